@@ -12,6 +12,10 @@ import dev.rondo.cluster.replication.RemoteCopy;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.MessageCodec;
+import dev.rondo.cluster.transport.ReadMessages;
+import dev.rondo.cluster.transport.RecoveryMessages;
+import dev.rondo.cluster.transport.RepairMessages;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
@@ -75,8 +79,8 @@ final class RepairClient {
   void hashes(NodeId peer, boolean leaves, int firstSlot, int lastSlot, Completion<long[]> done) {
     ask(
         peer,
-        id -> new Message.Hashes(id, state.epoch(), leaves, firstSlot, lastSlot),
-        Message.HashesReply.class,
+        id -> new RepairMessages.Hashes(id, state.epoch(), leaves, firstSlot, lastSlot),
+        RepairMessages.HashesReply.class,
         reply -> {
           ReplyCallback.requireOk(reply.status());
           long[] values = new long[reply.hashes().length / Long.BYTES];
@@ -90,8 +94,8 @@ final class RepairClient {
   void versions(NodeId peer, int slot, int leaf, long cursor, Completion<Versions> done) {
     ask(
         peer,
-        id -> new Message.Versions(id, state.epoch(), slot, leaf, cursor),
-        Message.VersionsReply.class,
+        id -> new RepairMessages.Versions(id, state.epoch(), slot, leaf, cursor),
+        RepairMessages.VersionsReply.class,
         page -> {
           ReplyCallback.requireOk(page.status());
           return new Versions(RowList.decode(page.rows()), page.nextCursor(), page.settledUpTo());
@@ -104,8 +108,8 @@ final class RepairClient {
   void entry(NodeId peer, Key key, Completion<@Nullable Entry> done) {
     ask(
         peer,
-        id -> new Message.Read(id, state.epoch(), key, Message.ReadKind.FULL_OR_OFFER),
-        Message.ReadReply.class,
+        id -> new ReadMessages.Read(id, state.epoch(), key, Message.ReadKind.FULL_OR_OFFER),
+        ReadMessages.ReadReply.class,
         read -> {
           ReplyCallback.requireOk(read.status());
           byte[] row = read.row();
@@ -135,22 +139,23 @@ final class RepairClient {
       done.failure(e);
       return;
     }
-    demand(peer, id -> new Message.RepairRow(id, state.epoch(), settledUpTo, key, row), done);
+    demand(
+        peer, id -> new RepairMessages.RepairRow(id, state.epoch(), settledUpTo, key, row), done);
   }
 
   /** Drops the other node's row of a key that should have been purged. */
   void purgeRow(NodeId peer, Key key, long upTo, Completion<Boolean> done) {
-    demand(peer, id -> new Message.PurgeRow(id, state.epoch(), upTo, key), done);
+    demand(peer, id -> new RepairMessages.PurgeRow(id, state.epoch(), upTo, key), done);
   }
 
   /** Requests a promise. */
   void promise(NodeId peer, long upTo, Completion<Boolean> done) {
-    demand(peer, id -> new Message.Promise(id, upTo), done);
+    demand(peer, id -> new RepairMessages.Promise(id, upTo), done);
   }
 
   /** Notifies a node that slots are settled. */
   void settle(NodeId peer, byte[] slots, long upTo, Completion<Boolean> done) {
-    demand(peer, id -> new Message.Settle(id, state.epoch(), upTo, slots), done);
+    demand(peer, id -> new RepairMessages.Settle(id, state.epoch(), upTo, slots), done);
   }
 
   private void demand(
@@ -158,7 +163,7 @@ final class RepairClient {
     ask(
         peer,
         message,
-        Message.WriteReply.class,
+        WriteMessages.WriteReply.class,
         write -> {
           ReplyCallback.requireOk(write.status());
           return true;
@@ -190,7 +195,10 @@ final class RepairClient {
                 ConnectionClass.BULK,
                 timers.deadlineIn(timeoutMillis),
                 id ->
-                    counted(isWrapped ? new Message.Recover(message.apply(id)) : message.apply(id)),
+                    counted(
+                        isWrapped
+                            ? new RecoveryMessages.Recover(message.apply(id))
+                            : message.apply(id)),
                 new ReplyCallback<>(type, decoding, isWorthWaiting, () -> {})));
   }
 

@@ -7,6 +7,8 @@ import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.RepairMessages;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
@@ -45,22 +47,22 @@ final class RepairService {
 
   void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
     table
-        .on(Message.Hashes.class, (from, asked, replyTo) -> hashes(asked, replyTo))
-        .on(Message.Versions.class, (from, asked, replyTo) -> versions(asked, replyTo))
-        .on(Message.Promise.class, (from, asked, replyTo) -> promise(asked, replyTo))
-        .on(Message.Settle.class, (from, settle, replyTo) -> settle(settle, replyTo))
-        .on(Message.RepairRow.class, this::repairRow)
-        .on(Message.PurgeRow.class, (from, row, replyTo) -> purgeRow(row, replyTo));
+        .on(RepairMessages.Hashes.class, (from, asked, replyTo) -> hashes(asked, replyTo))
+        .on(RepairMessages.Versions.class, (from, asked, replyTo) -> versions(asked, replyTo))
+        .on(RepairMessages.Promise.class, (from, asked, replyTo) -> promise(asked, replyTo))
+        .on(RepairMessages.Settle.class, (from, settle, replyTo) -> settle(settle, replyTo))
+        .on(RepairMessages.RepairRow.class, this::repairRow)
+        .on(RepairMessages.PurgeRow.class, (from, row, replyTo) -> purgeRow(row, replyTo));
   }
 
-  private void promise(Message.Promise asked, ReplyTo replyTo) {
+  private void promise(RepairMessages.Promise asked, ReplyTo replyTo) {
     boolean given = promises.give(asked.upTo());
-    replyTo.send(new Message.WriteReply(asked.id(), given ? Status.OK : Status.NOT_READY));
+    replyTo.send(new WriteMessages.WriteReply(asked.id(), given ? Status.OK : Status.NOT_READY));
   }
 
-  private void hashes(Message.Hashes asked, ReplyTo replyTo) {
+  private void hashes(RepairMessages.Hashes asked, ReplyTo replyTo) {
     Consumer<Status> refuse =
-        why -> replyTo.send(new Message.HashesReply(asked.id(), why, new byte[0]));
+        why -> replyTo.send(new RepairMessages.HashesReply(asked.id(), why, new byte[0]));
     if (isNoReplica(asked.epoch(), asked.firstSlot())
         || asked.lastSlot() - asked.firstSlot() >= SlotRange.MAX_SLOTS) {
       refuse.accept(Status.NOT_MINE);
@@ -73,7 +75,7 @@ final class RepairService {
             refuse,
             slots -> {
               byte[] hashes = asked.leaves() ? leavesOf(slots.get(0)) : rootsOf(slots);
-              replyTo.send(new Message.HashesReply(asked.id(), Status.OK, hashes));
+              replyTo.send(new RepairMessages.HashesReply(asked.id(), Status.OK, hashes));
             }));
   }
 
@@ -91,9 +93,9 @@ final class RepairService {
     return leaves.array();
   }
 
-  private void versions(Message.Versions asked, ReplyTo replyTo) {
+  private void versions(RepairMessages.Versions asked, ReplyTo replyTo) {
     Consumer<Status> refuse =
-        why -> replyTo.send(new Message.VersionsReply(asked.id(), why, 0, 0, new byte[0]));
+        why -> replyTo.send(new RepairMessages.VersionsReply(asked.id(), why, 0, 0, new byte[0]));
     if (isNoReplica(asked.epoch(), asked.slot())) {
       refuse.accept(Status.NOT_MINE);
       return;
@@ -106,7 +108,7 @@ final class RepairService {
             refuse,
             (ScanPage page) ->
                 replyTo.send(
-                    new Message.VersionsReply(
+                    new RepairMessages.VersionsReply(
                         asked.id(),
                         Status.OK,
                         page.nextCursor(),
@@ -114,19 +116,20 @@ final class RepairService {
                         RowList.encode(page.rows())))));
   }
 
-  private void settle(Message.Settle settle, ReplyTo replyTo) {
+  private void settle(RepairMessages.Settle settle, ReplyTo replyTo) {
     BitSet slots = SlotNumbers.decode(settle.slots());
     if (slots.stream().anyMatch(slot -> isNoReplica(settle.epoch(), slot))
         || slots.length() > Slots.COUNT) {
-      replyTo.send(new Message.WriteReply(settle.id(), Status.NOT_MINE));
+      replyTo.send(new WriteMessages.WriteReply(settle.id(), Status.NOT_MINE));
       return;
     }
     purge.settled(slots, settle.upTo());
-    replyTo.send(new Message.WriteReply(settle.id(), Status.OK));
+    replyTo.send(new WriteMessages.WriteReply(settle.id(), Status.OK));
   }
 
-  private void repairRow(NodeId from, Message.RepairRow repairRow, ReplyTo replyTo) {
-    Consumer<Status> answer = why -> replyTo.send(new Message.WriteReply(repairRow.id(), why));
+  private void repairRow(NodeId from, RepairMessages.RepairRow repairRow, ReplyTo replyTo) {
+    Consumer<Status> answer =
+        why -> replyTo.send(new WriteMessages.WriteReply(repairRow.id(), why));
     if (isNoReplica(repairRow.epoch(), repairRow.key().slot())) {
       answer.accept(Status.NOT_MINE);
       return;
@@ -147,8 +150,8 @@ final class RepairService {
         orFailing(answer, changed -> answer.accept(Status.OK)));
   }
 
-  private void purgeRow(Message.PurgeRow purgeRow, ReplyTo replyTo) {
-    Consumer<Status> answer = why -> replyTo.send(new Message.WriteReply(purgeRow.id(), why));
+  private void purgeRow(RepairMessages.PurgeRow purgeRow, ReplyTo replyTo) {
+    Consumer<Status> answer = why -> replyTo.send(new WriteMessages.WriteReply(purgeRow.id(), why));
     if (isNoReplica(purgeRow.epoch(), purgeRow.key().slot())) {
       answer.accept(Status.NOT_MINE);
       return;

@@ -20,6 +20,7 @@ import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.cluster.replication.Written;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.ElementRange;
 import dev.rondo.storage.entry.Entry;
@@ -118,7 +119,7 @@ public final class CloneDelivery {
   }
 
   /** Answers a replica; false if the request is not for an offered clone. */
-  public boolean answer(Message.ReadRanges request, ReplyTo replyTo) {
+  public boolean answer(ReadMessages.ReadRanges request, ReplyTo replyTo) {
     OfferedClone clone = offered.get(request.snapshot());
     if (clone == null) {
       return false;
@@ -126,7 +127,7 @@ public final class CloneDelivery {
     BiConsumer<Message.Status, byte[]> reply =
         (status, contents) ->
             replyTo.send(
-                new Message.RangesReply(request.id(), status, request.snapshot(), contents));
+                new ReadMessages.RangesReply(request.id(), status, request.snapshot(), contents));
     Completion<List<ElementRange>> done =
         Completions.of(
             ranges -> reply.accept(Message.Status.OK, ElementRange.encode(ranges)),

@@ -9,7 +9,7 @@ import dev.rondo.cluster.replication.BatchCodec;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.cluster.replication.WriteRecord;
 import dev.rondo.cluster.transport.KeyedRow;
-import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.EntryDeltaCodec;
 import java.util.List;
@@ -70,12 +70,14 @@ record AppliedWrite<T extends @Nullable Object>(
     return !part.record().flushed().isEmpty();
   }
 
-  /** As in {@link Message.Write}; no replica refuses a weak write. */
+  /** As in {@link WriteMessages.Write}; no replica refuses a weak write. */
   long leaseNumber() {
     if (lease != null && isLeased) {
       return lease.number();
     }
-    return request.level().isLocal() ? Message.Write.NO_CLIENT : Message.Write.WITHOUT_LEASE;
+    return request.level().isLocal()
+        ? WriteMessages.Write.NO_CLIENT
+        : WriteMessages.Write.WITHOUT_LEASE;
   }
 
   BatchCodec.Item item() {

@@ -6,8 +6,9 @@ import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.ForwardMessages;
+import dev.rondo.cluster.transport.ForwardMessages.ForwardReply;
 import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.transport.Message.ForwardReply;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;
 import java.util.ArrayList;
@@ -120,7 +121,7 @@ final class CommandBatch implements Requests.Outcome {
           state.addressOf(node),
           ConnectionClass.DATA,
           timers.deadlineIn(timeoutMillis),
-          id -> new Message.ForwardBatch(id, sentMillis, timeoutMillis, commands),
+          id -> new ForwardMessages.ForwardBatch(id, sentMillis, timeoutMillis, commands),
           this);
       if (needsLiveNode && !state.isLive(node)) {
         requests.disconnected(node); // the suspicion ended its requests just before this one began
@@ -131,7 +132,7 @@ final class CommandBatch implements Requests.Outcome {
   @Override
   public void replied(Message.Reply reply) {
     whenAnswered.run();
-    if (reply instanceof Message.ForwardBatchReply some) {
+    if (reply instanceof ForwardMessages.ForwardBatchReply some) {
       endEach(some.replies(), this::answerOne);
     } else if (reply instanceof ForwardReply toAll) {
       endEach(takeAll(), command -> answer(command, toAll));

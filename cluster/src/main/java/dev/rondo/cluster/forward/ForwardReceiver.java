@@ -2,10 +2,11 @@ package dev.rondo.cluster.forward;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.transport.ForwardMessages;
+import dev.rondo.cluster.transport.ForwardMessages.ForwardReply;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.transport.Message.ForwardReply;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.store.Store;
@@ -32,7 +33,7 @@ public final class ForwardReceiver {
   }
 
   /** Starts the commands of a batch, in their order, while its sender may still wait. */
-  public void run(Message.ForwardBatch batch, ReplyTo replyTo) {
+  public void run(ForwardMessages.ForwardBatch batch, ReplyTo replyTo) {
     List<byte[]> commands = batch.commands();
     accepted.addAndGet(commands.size());
     ReplyBatches replies =

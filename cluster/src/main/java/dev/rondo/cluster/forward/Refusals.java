@@ -2,7 +2,7 @@ package dev.rondo.cluster.forward;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.transport.Message.ForwardReply;
+import dev.rondo.cluster.transport.ForwardMessages.ForwardReply;
 import dev.rondo.cluster.transport.Message.Status;
 import java.nio.ByteBuffer;
 

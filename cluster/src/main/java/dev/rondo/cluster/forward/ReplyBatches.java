@@ -1,15 +1,16 @@
 package dev.rondo.cluster.forward;
 
+import dev.rondo.cluster.transport.ForwardMessages;
+import dev.rondo.cluster.transport.ForwardMessages.ForwardReply;
 import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.transport.Message.ForwardReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Collects the replies to the commands of a {@link Message.ForwardBatch}. Those of one iteration of
- * an event loop leave together, so a slow command delays no other. Thread-safe.
+ * Collects the replies to the commands of a {@link ForwardMessages.ForwardBatch}. Those of one
+ * iteration of an event loop leave together, so a slow command delays no other. Thread-safe.
  */
 final class ReplyBatches implements Consumer<ForwardReply> {
   /** A frame that the other node gets in two pieces is copied once more. */
@@ -29,7 +30,8 @@ final class ReplyBatches implements Consumer<ForwardReply> {
    */
   private boolean isScheduled = true;
 
-  ReplyBatches(Message.ForwardBatch batch, Iterations iterations, Consumer<Message.Reply> out) {
+  ReplyBatches(
+      ForwardMessages.ForwardBatch batch, Iterations iterations, Consumer<Message.Reply> out) {
     this.id = batch.id();
     this.unanswered = batch.parts();
     this.iterations = iterations;
@@ -76,7 +78,7 @@ final class ReplyBatches implements Consumer<ForwardReply> {
 
   private void send(List<ForwardReply> replies) {
     if (!replies.isEmpty()) {
-      out.accept(new Message.ForwardBatchReply(id, replies));
+      out.accept(new ForwardMessages.ForwardBatchReply(id, replies));
     }
   }
 }

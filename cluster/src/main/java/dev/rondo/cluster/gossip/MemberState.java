@@ -1,5 +1,7 @@
 package dev.rondo.cluster.gossip;
 
+import dev.rondo.cluster.transport.MalformedMessageException;
+
 /** The state of a member, as it reports it. Whether it is down is decided by the others. */
 public enum MemberState {
   /** Is not in the ring yet. */
@@ -28,7 +30,7 @@ public enum MemberState {
 
   static MemberState ofCode(int code) {
     if (code < 1 || code > VALUES.length) {
-      throw new MalformedPacketException("no such member state: " + code);
+      throw new MalformedMessageException("no such member state: " + code);
     }
     return VALUES[code - 1];
   }

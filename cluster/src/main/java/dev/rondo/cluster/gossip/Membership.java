@@ -7,6 +7,7 @@ import dev.rondo.cluster.gossip.Gossiper.Outgoing;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
+import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.Transport;
@@ -112,7 +113,7 @@ public final class Membership {
     GossipPacket packet;
     try {
       packet = PacketCodec.decode(gossip.packet());
-    } catch (MalformedPacketException e) {
+    } catch (MalformedMessageException e) {
       malformedPackets.increment();
       log.warn("refused gossip of node {}: {}", from, e.getMessage());
       return;

@@ -1,6 +1,6 @@
 package dev.rondo.cluster.gossip;
 
-import java.nio.ByteBuffer;
+import dev.rondo.cluster.transport.FieldWriter;
 import java.util.List;
 import java.util.zip.CRC32C;
 
@@ -61,9 +61,9 @@ final class Report {
     return ReportCodec.HEAD_BYTES + contents.length;
   }
 
-  void writeTo(ByteBuffer into) {
+  void writeTo(FieldWriter into) {
     ReportCodec.writeHead(member, contents.length, into);
-    into.put(contents);
+    into.raw(contents);
   }
 
   boolean suspects(Member other) {

@@ -1,8 +1,10 @@
 package dev.rondo.cluster.gossip;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.transport.FieldReader;
+import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.cluster.transport.NodeAddress;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,61 +23,62 @@ final class ReportCodec {
   private ReportCodec() {}
 
   static byte[] encodeContents(Member member, List<Suspicion> suspicions) {
-    ByteBuffer into = ByteBuffer.allocate(MAX_CONTENTS_BYTES);
-    into.put((byte) member.state().code());
-    into.putInt(member.weight());
-    into.putShort((short) member.loadPermille());
+    FieldWriter into = new FieldWriter();
+    into.u8(member.state().code());
+    into.i32(member.weight());
+    into.u16(member.loadPermille());
     writeAddress(member.busAddress(), into);
     writeAddress(member.clientAddress(), into);
     writeText(member.rack(), into);
     writeText(member.dataCentre(), into);
-    into.putShort((short) suspicions.size());
+    into.u16(suspicions.size());
     for (Suspicion suspicion : suspicions) {
-      into.putLong(suspicion.suspect().actor());
-      into.putLong(suspicion.incarnation());
+      into.i64(suspicion.suspect().actor());
+      into.i64(suspicion.incarnation());
     }
-    into.put((byte) member.protocolVersion());
+    into.u8(member.protocolVersion());
     boolean hasMore = member.sentinelPort() > 0 || member.isFull();
     if (member.tlsPort() > 0 || hasMore) {
-      into.putShort((short) member.tlsPort());
+      into.u16(member.tlsPort());
     }
     if (hasMore) {
-      into.putShort((short) member.sentinelPort());
+      into.u16(member.sentinelPort());
     }
     if (member.isFull()) {
-      into.put(FULL);
+      into.u8(FULL);
     }
-    byte[] contents = new byte[into.position()];
-    into.flip().get(contents);
+    byte[] contents = into.done();
+    if (contents.length > MAX_CONTENTS_BYTES) {
+      throw new IllegalArgumentException("a report of " + contents.length + " bytes");
+    }
     return contents;
   }
 
-  static void writeHead(Member member, int contentsBytes, ByteBuffer into) {
-    into.putLong(member.id().actor());
-    into.putLong(member.incarnation());
-    into.putLong(member.heartbeat());
-    into.putShort((short) contentsBytes);
+  static void writeHead(Member member, int contentsBytes, FieldWriter into) {
+    into.i64(member.id().actor());
+    into.i64(member.incarnation());
+    into.i64(member.heartbeat());
+    into.u16(contentsBytes);
   }
 
   /** Decodes one report; {@link PacketCodec} translates the exceptions of range errors. */
-  static Report read(ByteBuffer from) {
-    NodeId id = new NodeId(from.getLong());
-    long incarnation = from.getLong();
-    long heartbeat = from.getLong();
-    int length = Short.toUnsignedInt(from.getShort());
+  static Report read(FieldReader from) {
+    NodeId id = new NodeId(from.i64());
+    long incarnation = from.i64();
+    long heartbeat = from.i64();
+    int length = from.u16();
     if (length > MAX_CONTENTS_BYTES || length > from.remaining()) {
-      throw new MalformedPacketException("a report of " + length + " bytes");
+      throw new MalformedMessageException("a report of " + length + " bytes");
     }
-    byte[] contents = new byte[length];
-    from.get(contents);
+    byte[] contents = from.raw(length);
     return readContents(id, incarnation, heartbeat, contents);
   }
 
   private static Report readContents(NodeId id, long incarnation, long heartbeat, byte[] contents) {
-    ByteBuffer from = ByteBuffer.wrap(contents);
-    MemberState state = MemberState.ofCode(from.get());
-    int weight = from.getInt();
-    int loadPermille = from.getShort();
+    FieldReader from = new FieldReader(contents);
+    MemberState state = MemberState.ofCode((byte) from.u8());
+    int weight = from.i32();
+    int loadPermille = (short) from.u16();
     NodeAddress busAddress = readAddress(from);
     NodeAddress clientAddress = readAddress(from);
     String rack = readText(from);
@@ -93,41 +96,41 @@ final class ReportCodec {
             dataCentre,
             weight,
             loadPermille,
-            from.hasRemaining() ? Byte.toUnsignedInt(from.get()) : 0,
+            from.remaining() > 0 ? from.u8() : 0,
             readOptionalPort(from),
             readOptionalPort(from),
-            from.hasRemaining() && (from.get() & FULL) != 0);
+            from.remaining() > 0 && (from.u8() & FULL) != 0);
     return Report.received(member, suspicions, contents);
   }
 
-  private static int readOptionalPort(ByteBuffer from) {
-    return from.remaining() >= 2 ? Short.toUnsignedInt(from.getShort()) : 0;
+  private static int readOptionalPort(FieldReader from) {
+    return from.remaining() >= 2 ? from.u16() : 0;
   }
 
-  private static List<Suspicion> readSuspicions(ByteBuffer from) {
-    int count = Short.toUnsignedInt(from.getShort());
+  private static List<Suspicion> readSuspicions(FieldReader from) {
+    int count = from.u16();
     if (count > Report.MAX_SUSPICIONS || count > from.remaining() / SUSPICION_BYTES) {
-      throw new MalformedPacketException(count + " suspicions");
+      throw new MalformedMessageException(count + " suspicions");
     }
     List<Suspicion> suspicions = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      Suspicion next = new Suspicion(new NodeId(from.getLong()), from.getLong());
+      Suspicion next = new Suspicion(new NodeId(from.i64()), from.i64());
       if (i > 0 && suspicions.get(i - 1).suspect().compareTo(next.suspect()) >= 0) {
         // a witness that names a suspect twice would count twice
-        throw new MalformedPacketException("suspicions out of order");
+        throw new MalformedMessageException("suspicions out of order");
       }
       suspicions.add(next);
     }
     return suspicions;
   }
 
-  static void writeAddress(NodeAddress address, ByteBuffer into) {
+  static void writeAddress(NodeAddress address, FieldWriter into) {
     writeText(address.host(), into);
-    into.putShort((short) address.port());
+    into.u16(address.port());
   }
 
-  static NodeAddress readAddress(ByteBuffer from) {
-    return new NodeAddress(readText(from), Short.toUnsignedInt(from.getShort()));
+  static NodeAddress readAddress(FieldReader from) {
+    return new NodeAddress(readText(from), from.u16());
   }
 
   /** Bytes {@link #writeAddress} takes. */
@@ -135,15 +138,14 @@ final class ReportCodec {
     return 1 + address.host().getBytes(StandardCharsets.UTF_8).length + 2;
   }
 
-  private static void writeText(String text, ByteBuffer into) {
+  private static void writeText(String text, FieldWriter into) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-    into.put((byte) bytes.length);
-    into.put(bytes);
+    into.u8(bytes.length);
+    into.raw(bytes);
   }
 
-  private static String readText(ByteBuffer from) {
-    byte[] bytes = new byte[Byte.toUnsignedInt(from.get())];
-    from.get(bytes);
+  private static String readText(FieldReader from) {
+    byte[] bytes = from.raw(from.u8());
     return new String(bytes, StandardCharsets.UTF_8);
   }
 }

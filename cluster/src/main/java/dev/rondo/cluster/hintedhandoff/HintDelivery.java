@@ -12,6 +12,7 @@ import dev.rondo.cluster.replication.PeerCopies;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.key.Key;
@@ -209,12 +210,12 @@ public final class HintDelivery {
         state.addressOf(target),
         ConnectionClass.BULK,
         timers.deadlineIn(timeoutMillis),
-        id -> new Message.Write(id, state.epoch(), key, row, null),
+        id -> new WriteMessages.Write(id, state.epoch(), key, row, null),
         new Requests.Outcome() {
           @Override
           public void replied(Message.Reply reply) {
             Status status =
-                reply instanceof Message.WriteReply write ? write.status() : Status.FAILED;
+                reply instanceof WriteMessages.WriteReply write ? write.status() : Status.FAILED;
             ended.accept(
                 switch (status) {
                   case OK -> Outcome.ARRIVED;

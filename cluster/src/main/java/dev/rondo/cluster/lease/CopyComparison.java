@@ -7,8 +7,8 @@ import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.transport.ConnectionClass;
-import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.RepairMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.MerkleStore;
@@ -128,17 +128,17 @@ public final class CopyComparison {
       return IntStream.rangeClosed(first, last).allMatch(slot -> leases.hasGranted(node, slot));
     }
 
-    private void ask(NodeId node, Completion<Message.HashesReply> done) {
+    private void ask(NodeId node, Completion<RepairMessages.HashesReply> done) {
       requests.send(
           node,
           state.addressOf(node),
           ConnectionClass.BULK,
           timers.deadlineIn(TIMEOUT_MILLIS),
-          id -> new Message.Hashes(id, state.epoch(), false, first, last),
-          new ReplyCallback<>(Message.HashesReply.class, done));
+          id -> new RepairMessages.Hashes(id, state.epoch(), false, first, last),
+          new ReplyCallback<>(RepairMessages.HashesReply.class, done));
     }
 
-    private void compare(List<SlotLeaves> mine, Collection<Message.HashesReply> replies) {
+    private void compare(List<SlotLeaves> mine, Collection<RepairMessages.HashesReply> replies) {
       int slots = last - first + 1;
       List<LongBuffer> roots =
           replies.stream()

@@ -13,6 +13,7 @@ import dev.rondo.cluster.time.ClusterClock;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
+import dev.rondo.cluster.transport.LeaseMessages;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.key.Key;
@@ -407,12 +408,14 @@ public final class Leases implements SlotLeases {
         state.addressOf(node),
         ConnectionClass.GOSSIP, // as heartbeats: clients' requests must not delay it
         timers.deadlineIn(LeaseTimes.HELD_MILLIS),
-        id -> new Message.LeaseRequest(id, incarnation.getAsLong(), number, answered, runs, terms),
+        id ->
+            new LeaseMessages.LeaseRequest(
+                id, incarnation.getAsLong(), number, answered, runs, terms),
         new ReplyCallback<>(
-            Message.LeaseReply.class, reply -> answered(node, round, reply), () -> {}));
+            LeaseMessages.LeaseReply.class, reply -> answered(node, round, reply), () -> {}));
   }
 
-  private void answered(NodeId node, HeldLeases.Round round, Message.LeaseReply reply) {
+  private void answered(NodeId node, HeldLeases.Round round, LeaseMessages.LeaseReply reply) {
     BitSet slots = SlotRuns.decode(reply.slots());
     synchronized (this) {
       long now = nanoClock.getAsLong();
@@ -425,7 +428,7 @@ public final class Leases implements SlotLeases {
   }
 
   /** Answers the request of another node. */
-  public void answer(NodeId from, Message.LeaseRequest request, ReplyTo replyTo) {
+  public void answer(NodeId from, LeaseMessages.LeaseRequest request, ReplyTo replyTo) {
     BitSet slots = SlotRuns.decode(request.slots());
     Terms terms = Terms.decode(request.terms());
     local.observe(request.number());
@@ -440,7 +443,8 @@ public final class Leases implements SlotLeases {
               switching());
     }
     byte[] runs = answer.slots().equals(slots) ? request.slots() : SlotRuns.encode(answer.slots());
-    replyTo.send(new Message.LeaseReply(request.id(), answer.after(), answer.changed(), runs));
+    replyTo.send(
+        new LeaseMessages.LeaseReply(request.id(), answer.after(), answer.changed(), runs));
   }
 
   // Changes of the cluster.
@@ -476,6 +480,6 @@ public final class Leases implements SlotLeases {
 
   /** Registers the messages that this class handles. */
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
-    table.on(Message.LeaseRequest.class, this::answer);
+    table.on(LeaseMessages.LeaseRequest.class, this::answer);
   }
 }

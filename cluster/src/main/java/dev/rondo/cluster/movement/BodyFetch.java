@@ -6,6 +6,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.ReadKind;
+import dev.rondo.cluster.transport.RingMessages;
 import dev.rondo.storage.store.ScanPage;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -43,7 +44,7 @@ final class BodyFetch {
   record Place(long cursor, long bytesRead, long bytesInAll) {
     static final Place START = new Place(ScanPage.END, 0, 0);
 
-    Place after(Message.FetchBodiesReply page) {
+    Place after(RingMessages.FetchBodiesReply page) {
       long all = bytesInAll > 0 ? bytesInAll : Math.max(1, page.bytesRead() + page.bytesLeft());
       return new Place(
           page.nextCursor(),
@@ -131,9 +132,9 @@ final class BodyFetch {
     } else {
       intake.ask(
           from,
-          id -> new Message.FetchBodies(id, place.cursor(), slots.toByteArray()),
+          id -> new RingMessages.FetchBodies(id, place.cursor(), slots.toByteArray()),
           new ReplyCallback<>(
-              Message.FetchBodiesReply.class,
+              RingMessages.FetchBodiesReply.class,
               Completions.attempt(
                   both,
                   page -> {

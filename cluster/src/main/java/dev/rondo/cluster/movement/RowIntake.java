@@ -12,6 +12,7 @@ import dev.rondo.cluster.replication.RemoteCopy;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.ReadKind;
+import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.OfferCodec;
@@ -166,9 +167,9 @@ final class RowIntake {
                     entry -> merge(sender, key, entry, merged), () -> merged.success(false)));
     ask(
         sender,
-        id -> new Message.Read(id, node.state().epoch(), key, ReadKind.FULL_OR_OFFER),
+        id -> new ReadMessages.Read(id, node.state().epoch(), key, ReadKind.FULL_OR_OFFER),
         new ReplyCallback<>(
-            Message.ReadReply.class,
+            ReadMessages.ReadReply.class,
             Completions.attempt(
                 fetched,
                 read -> {

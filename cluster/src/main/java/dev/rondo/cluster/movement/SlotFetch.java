@@ -6,9 +6,9 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.ring.Movement;
 import dev.rondo.cluster.ring.SlotRun;
-import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.RingMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.store.ScanPage;
@@ -222,7 +222,7 @@ final class SlotFetch {
     intake.ask(
         part.sender(),
         id ->
-            new Message.FetchRows(
+            new RingMessages.FetchRows(
                 id,
                 dependencies.state().epoch(),
                 part.kind(),
@@ -231,7 +231,7 @@ final class SlotFetch {
                 part.cursor(),
                 RowPage.BYTES),
         new ReplyCallback<>(
-            Message.FetchRowsReply.class,
+            RingMessages.FetchRowsReply.class,
             page -> {
               if (page.status() == Status.OK) {
                 merge(part, page);
@@ -260,7 +260,7 @@ final class SlotFetch {
     later(RETRY_MILLIS, () -> fetch(part));
   }
 
-  private void merge(Part part, Message.FetchRowsReply page) {
+  private void merge(Part part, RingMessages.FetchRowsReply page) {
     List<RowPage.Row> rows;
     try {
       rows = RowPage.read(page.rows(), part.kind());

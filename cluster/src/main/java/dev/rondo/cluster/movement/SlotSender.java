@@ -11,6 +11,7 @@ import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.RingMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Slots;
@@ -45,7 +46,7 @@ public final class SlotSender {
   }
 
   /** Answers a request for a page in the order of the body log. */
-  public void pullBodies(Message.FetchBodies pull, ReplyTo replyTo) {
+  public void pullBodies(RingMessages.FetchBodies pull, ReplyTo replyTo) {
     store.execute(
         () -> bodies(pull),
         Completions.of(
@@ -56,7 +57,7 @@ public final class SlotSender {
             }));
   }
 
-  private Message.FetchBodiesReply bodies(Message.FetchBodies pull) {
+  private RingMessages.FetchBodiesReply bodies(RingMessages.FetchBodies pull) {
     BitSet slots = BitSet.valueOf(pull.slots());
     BulkReads reads = store.bulkReads();
     if (pull.cursor() == ScanPage.END && !reads.isBodyScanCheaper(shareOf(slots))) {
@@ -66,7 +67,8 @@ public final class SlotSender {
     long next = reads.scanBodies(slots, pull.cursor(), RowPage.BYTES, page::add);
     long left = next == ScanPage.END ? 0 : reads.bodyBytesFrom(next);
     long read = Math.max(0, reads.bodyBytesFrom(pull.cursor()) - left);
-    return new Message.FetchBodiesReply(pull.id(), Status.OK, next, read, left, page.toBytes());
+    return new RingMessages.FetchBodiesReply(
+        pull.id(), Status.OK, next, read, left, page.toBytes());
   }
 
   private double shareOf(BitSet slots) {
@@ -77,12 +79,13 @@ public final class SlotSender {
     return (double) slots.cardinality() / Math.max(1, own);
   }
 
-  private static Message.FetchBodiesReply refusalOf(Message.FetchBodies pull) {
-    return new Message.FetchBodiesReply(pull.id(), Status.FAILED, ScanPage.END, 0, 0, new byte[0]);
+  private static RingMessages.FetchBodiesReply refusalOf(RingMessages.FetchBodies pull) {
+    return new RingMessages.FetchBodiesReply(
+        pull.id(), Status.FAILED, ScanPage.END, 0, 0, new byte[0]);
   }
 
   /** Answers a request for a page. */
-  public void pull(Message.FetchRows pull, ReplyTo replyTo) {
+  public void pull(RingMessages.FetchRows pull, ReplyTo replyTo) {
     store.scanSlots(
         pull.firstSlot(),
         pull.lastSlot(),
@@ -99,7 +102,7 @@ public final class SlotSender {
             cause -> fail(pull, cause, replyTo)));
   }
 
-  private static void fail(Message.FetchRows pull, Throwable cause, ReplyTo replyTo) {
+  private static void fail(RingMessages.FetchRows pull, Throwable cause, ReplyTo replyTo) {
     LOG.warn(
         "slots {} to {} cannot be sent: a row cannot be read",
         pull.firstSlot(),
@@ -109,20 +112,21 @@ public final class SlotSender {
   }
 
   /** The receiver then asks other replicas. */
-  private static void refuse(Message.FetchRows pull, ReplyTo replyTo) {
-    replyTo.send(new Message.FetchRowsReply(pull.id(), Status.FAILED, ScanPage.END, new byte[0]));
+  private static void refuse(RingMessages.FetchRows pull, ReplyTo replyTo) {
+    replyTo.send(
+        new RingMessages.FetchRowsReply(pull.id(), Status.FAILED, ScanPage.END, new byte[0]));
   }
 
   /** A page that is being filled, row by row. */
   private final class Filling {
-    private final Message.FetchRows pull;
+    private final RingMessages.FetchRows pull;
     private final ReplyTo replyTo;
     private final List<ScanPage.Row> rows;
     private final long endCursor;
     private final RowPage filled;
     private int at;
 
-    Filling(Message.FetchRows pull, ScanPage page, ReplyTo replyTo) {
+    Filling(RingMessages.FetchRows pull, ScanPage page, ReplyTo replyTo) {
       this.pull = pull;
       this.replyTo = replyTo;
       this.rows = page.rows();
@@ -187,14 +191,14 @@ public final class SlotSender {
     }
 
     private void send(long cursor) {
-      replyTo.send(new Message.FetchRowsReply(pull.id(), Status.OK, cursor, filled.toBytes()));
+      replyTo.send(new RingMessages.FetchRowsReply(pull.id(), Status.OK, cursor, filled.toBytes()));
     }
   }
 
   /** Registers the messages that this class handles. */
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
     table
-        .on(Message.FetchRows.class, (from, pull, replyTo) -> pull(pull, replyTo))
-        .on(Message.FetchBodies.class, (from, pull, replyTo) -> pullBodies(pull, replyTo));
+        .on(RingMessages.FetchRows.class, (from, pull, replyTo) -> pull(pull, replyTo))
+        .on(RingMessages.FetchBodies.class, (from, pull, replyTo) -> pullBodies(pull, replyTo));
   }
 }

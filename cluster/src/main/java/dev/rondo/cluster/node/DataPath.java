@@ -19,9 +19,11 @@ import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.cluster.replication.WriteService;
 import dev.rondo.cluster.request.ReplicatedKeyspace;
 import dev.rondo.cluster.transaction.Transactions;
+import dev.rondo.cluster.transport.ForwardMessages;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.storage.Completion;
 import java.util.BitSet;
 import java.util.List;
@@ -123,17 +125,17 @@ final class DataPath {
     leases.addHandlers(table);
     table
         .on(
-            Message.ReadConfirmed.class,
+            ReadMessages.ReadConfirmed.class,
             (from, read, replyTo) -> keyspace.readConfirmed(read, reads.replying(read, replyTo)))
-        .on(Message.ReadRanges.class, this::readRanges)
-        .on(Message.ForwardBatch.class, this::runForwarded);
+        .on(ReadMessages.ReadRanges.class, this::readRanges)
+        .on(ForwardMessages.ForwardBatch.class, this::runForwarded);
   }
 
-  private void runForwarded(NodeId from, Message.ForwardBatch batch, ReplyTo replyTo) {
+  private void runForwarded(NodeId from, ForwardMessages.ForwardBatch batch, ReplyTo replyTo) {
     forwarded.run(batch, keyspace.streams().whileAnswering(from, batch.parts(), replyTo));
   }
 
-  private void readRanges(NodeId from, Message.ReadRanges read, ReplyTo replyTo) {
+  private void readRanges(NodeId from, ReadMessages.ReadRanges read, ReplyTo replyTo) {
     if (!keyspace.cloneDelivery().answer(read, replyTo)) {
       ranges.answer(from, read, replyTo);
     }

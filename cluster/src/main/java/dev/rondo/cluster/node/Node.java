@@ -43,6 +43,7 @@ import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.Transport;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.store.Store;
@@ -448,7 +449,7 @@ public final class Node implements Inbox {
     } else if (recovery.isRecovering()
         && message instanceof Message.Request request
         && Gate.stops(request)) {
-      replyTo.send(new Message.WriteReply(request.id(), Message.Status.NOT_READY));
+      replyTo.send(new WriteMessages.WriteReply(request.id(), Message.Status.NOT_READY));
     } else {
       handlers.handle(from, message, replyTo);
     }

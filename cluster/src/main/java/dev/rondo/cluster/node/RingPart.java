@@ -24,6 +24,7 @@ import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.transport.WriteMessages;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -124,7 +125,9 @@ final class RingPart {
   void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
     driver.addHandlers(table);
     sender.addHandlers(table);
-    table.on(Message.HintsDelivered.class, (from, notice, replyTo) -> hintsDelivered(from, notice));
+    table.on(
+        WriteMessages.HintsDelivered.class,
+        (from, notice, replyTo) -> hintsDelivered(from, notice));
   }
 
   /** Called several times a second. */
@@ -274,12 +277,12 @@ final class RingPart {
             .send(
                 member.busAddress(),
                 ConnectionClass.GOSSIP,
-                new Message.HintsDelivered(member.incarnation()));
+                new WriteMessages.HintsDelivered(member.incarnation()));
       }
     }
   }
 
-  private void hintsDelivered(NodeId from, Message.HintsDelivered notice) {
+  private void hintsDelivered(NodeId from, WriteMessages.HintsDelivered notice) {
     if (notice.incarnation() == membership.view().self().incarnation()) {
       lifecycle.delivered(from, now());
     }

@@ -2,10 +2,15 @@ package dev.rondo.cluster.peer;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.ForwardMessages;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.OpenParts;
+import dev.rondo.cluster.transport.ReadMessages;
+import dev.rondo.cluster.transport.RelayMessages;
+import dev.rondo.cluster.transport.RepairMessages;
 import dev.rondo.cluster.transport.Transport;
+import dev.rondo.cluster.transport.WriteMessages;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -111,9 +116,9 @@ public final class Requests {
     }
 
     boolean isWrite() {
-      return message instanceof Message.Write
-          || message instanceof Message.Batch
-          || message instanceof Message.RepairRow;
+      return message instanceof WriteMessages.Write
+          || message instanceof WriteMessages.Batch
+          || message instanceof RepairMessages.RepairRow;
     }
   }
 
@@ -180,7 +185,7 @@ public final class Requests {
       outcome.failed(Failure.OVERLOADED);
       return;
     }
-    boolean isRead = request instanceof Message.Read || outcome.isRead();
+    boolean isRead = request instanceof ReadMessages.Read || outcome.isRead();
     long slowNanos = isRead ? now + SLOW_FACTOR * peer.readTimes.slowNanos() : NEVER;
     Pending entry =
         new Pending(
@@ -248,19 +253,19 @@ public final class Requests {
   }
 
   private static long bytesOf(Message request) {
-    if (request instanceof Message.Batch batch) {
+    if (request instanceof WriteMessages.Batch batch) {
       return OVERHEAD_BYTES * batch.count() + batch.records().length;
     }
-    if (request instanceof Message.Relay relay) {
+    if (request instanceof RelayMessages.Relay relay) {
       return bytesOf(relay.message());
     }
-    if (request instanceof Message.Write write) {
+    if (request instanceof WriteMessages.Write write) {
       return OVERHEAD_BYTES + write.key().bytes().length + write.row().length;
     }
-    if (request instanceof Message.RepairRow mergeLive) {
+    if (request instanceof RepairMessages.RepairRow mergeLive) {
       return OVERHEAD_BYTES + mergeLive.key().bytes().length + mergeLive.row().length;
     }
-    if (request instanceof Message.ForwardBatch batch) {
+    if (request instanceof ForwardMessages.ForwardBatch batch) {
       long bytes = 0;
       for (byte[] command : batch.commands()) {
         bytes += OVERHEAD_BYTES + command.length;
@@ -278,7 +283,7 @@ public final class Requests {
       if (peer.overdue) {
         peer.overdue = false;
       }
-      if (reply instanceof Message.ReadReply || request.outcome.isRead()) {
+      if (reply instanceof ReadMessages.ReadReply || request.outcome.isRead()) {
         peer.readTimes.add(nanoClock.getAsLong() - request.sentNanos);
       }
       request.outcome.replied(reply);

@@ -1,6 +1,12 @@
 package dev.rondo.cluster.recovery;
 
+import dev.rondo.cluster.transport.ClockMessages;
+import dev.rondo.cluster.transport.ForwardMessages;
 import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.ReadMessages;
+import dev.rondo.cluster.transport.RecoveryMessages;
+import dev.rondo.cluster.transport.RelayMessages;
+import dev.rondo.cluster.transport.RingMessages;
 
 /** Which requests a recovering node refuses: all but those that cannot count its copy. */
 public final class Gate {
@@ -11,12 +17,12 @@ public final class Gate {
    * replicas have purged, they would keep it alive.
    */
   public static boolean stops(Message.Request request) {
-    return !(request instanceof Message.Mark
-        || request instanceof Message.Recover
-        || request instanceof Message.ReadRanges // follows a read or a write that was allowed
-        || request instanceof Message.ForwardBatch // commands use the replicas that count
-        || request instanceof Message.Relay // its message meets the gate of its last node
-        || request instanceof Message.Clock
-        || request instanceof Message.TopologyUpdate);
+    return !(request instanceof RecoveryMessages.Mark
+        || request instanceof RecoveryMessages.Recover
+        || request instanceof ReadMessages.ReadRanges // follows a read or a write that was allowed
+        || request instanceof ForwardMessages.ForwardBatch // commands use the replicas that count
+        || request instanceof RelayMessages.Relay // its message meets the gate of its last node
+        || request instanceof ClockMessages.Clock
+        || request instanceof RingMessages.TopologyUpdate);
   }
 }

@@ -6,7 +6,7 @@ import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.transport.ConnectionClass;
-import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.RecoveryMessages;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,7 +25,7 @@ final class MarkExchange {
 
   private static final class Peer {
     /** Null until the member has answered, since it was last unreachable. */
-    Message.@Nullable MarkReply answer;
+    RecoveryMessages.@Nullable MarkReply answer;
 
     boolean isAsked;
     long raiseMillis = Long.MIN_VALUE;
@@ -35,7 +35,7 @@ final class MarkExchange {
   private final Requests requests;
   private final Timers timers;
   private final Marks marks;
-  private final BiConsumer<NodeId, Message.MarkReply> judge;
+  private final BiConsumer<NodeId, RecoveryMessages.MarkReply> judge;
   private final Runnable whenAnswered;
   private final Map<NodeId, Peer> peers = new ConcurrentHashMap<>();
 
@@ -47,7 +47,7 @@ final class MarkExchange {
       Requests requests,
       Timers timers,
       Marks marks,
-      BiConsumer<NodeId, Message.MarkReply> judge,
+      BiConsumer<NodeId, RecoveryMessages.MarkReply> judge,
       Runnable whenAnswered) {
     this.state = state;
     this.requests = requests;
@@ -73,9 +73,9 @@ final class MarkExchange {
             state.addressOf(member),
             ConnectionClass.GOSSIP,
             timers.deadlineIn(TIMEOUT_MILLIS),
-            id -> new Message.Mark(id, marks.toSend(member)),
+            id -> new RecoveryMessages.Mark(id, marks.toSend(member)),
             new ReplyCallback<>(
-                Message.MarkReply.class,
+                RecoveryMessages.MarkReply.class,
                 reply -> answered(member, peer, reply),
                 () -> failed(peer)));
       }
@@ -83,7 +83,7 @@ final class MarkExchange {
   }
 
   private synchronized boolean tryBegin(NodeId member, Peer peer, boolean isNeeded) {
-    Message.MarkReply last = peer.answer;
+    RecoveryMessages.MarkReply last = peer.answer;
     boolean isDue =
         isNeeded
             || last == null
@@ -94,7 +94,7 @@ final class MarkExchange {
     return begins;
   }
 
-  private void answered(NodeId member, Peer peer, Message.MarkReply reply) {
+  private void answered(NodeId member, Peer peer, RecoveryMessages.MarkReply reply) {
     judge.accept(member, reply);
     synchronized (this) {
       long now = timers.monotonicMillis();
@@ -117,7 +117,7 @@ final class MarkExchange {
     return state.isLive(member) && (answerOf(member) != null || !state.isUpgraded(member));
   }
 
-  synchronized Message.@Nullable MarkReply answerOf(NodeId member) {
+  synchronized RecoveryMessages.@Nullable MarkReply answerOf(NodeId member) {
     Peer peer = peers.get(member);
     return peer == null ? null : peer.answer;
   }

@@ -14,6 +14,7 @@ import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.transport.RecoveryMessages;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.store.Store;
@@ -158,13 +159,13 @@ public final class Recovery {
   }
 
   /** Answers the mark of another node. */
-  public void answer(NodeId from, Message.Mark mark, ReplyTo replyTo) {
+  public void answer(NodeId from, RecoveryMessages.Mark mark, ReplyTo replyTo) {
     boolean deliversHints =
         uses.hints().targets().stream()
             .map(NodeId::new)
             .anyMatch(target -> !target.equals(from) && state.isLive(target));
     replyTo.send(
-        new Message.MarkReply(
+        new RecoveryMessages.MarkReply(
             mark.id(),
             marks.hear(from, mark.mark()),
             marks.wentBack(),
@@ -201,7 +202,7 @@ public final class Recovery {
   }
 
   /** A member whose rows are still to be merged only confirms the loss that is known. */
-  private synchronized void judge(NodeId member, Message.MarkReply reply) {
+  private synchronized void judge(NodeId member, RecoveryMessages.MarkReply reply) {
     settledUpTo = Math.max(settledUpTo, reply.settledUpTo());
     for (int i = 0; i < Math.min(flushedUpTo.length, reply.flushedUpTo().size()); i++) {
       flushedUpTo[i] = Math.max(flushedUpTo[i], reply.flushedUpTo().get(i));
@@ -293,7 +294,7 @@ public final class Recovery {
   }
 
   private PullRule ruleFor(NodeId member) {
-    Message.MarkReply answer = exchange.answerOf(member);
+    RecoveryMessages.MarkReply answer = exchange.answerOf(member);
     uses.local().observe(settledUpTo);
     List<Long> flushes = new ArrayList<>();
     for (long upTo : flushedUpTo) {
@@ -367,9 +368,9 @@ public final class Recovery {
   /** Registers the messages that this class handles. */
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
     table
-        .on(Message.Mark.class, this::answer)
+        .on(RecoveryMessages.Mark.class, this::answer)
         .on(
-            Message.Recover.class,
+            RecoveryMessages.Recover.class,
             (from, asked, replyTo) -> table.handle(from, asked.request(), replyTo));
   }
 }

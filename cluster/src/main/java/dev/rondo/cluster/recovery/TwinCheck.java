@@ -6,9 +6,9 @@ import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.transport.ClockMessages;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Contact;
-import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.Transport;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -45,7 +45,7 @@ public record TwinCheck(
         former,
         ConnectionClass.GOSSIP,
         timers.deadlineIn(PATIENCE_MILLIS),
-        Message.Clock::new,
-        new ReplyCallback<>(Message.ClockReply.class, Completions.always(decide)));
+        ClockMessages.Clock::new,
+        new ReplyCallback<>(ClockMessages.ClockReply.class, Completions.always(decide)));
   }
 }

@@ -6,6 +6,7 @@ import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MembershipView;
 import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.transport.ClockMessages;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
 import java.util.ArrayList;
@@ -186,7 +187,9 @@ public final class Detours {
         hop.busAddress(),
         ConnectionClass.GOSSIP,
         timers.deadlineIn(PROBE_MILLIS),
-        id -> paths.wrap(node.id(), ConnectionClass.GOSSIP, new Message.Clock(id), PROBE_MILLIS),
+        id ->
+            paths.wrap(
+                node.id(), ConnectionClass.GOSSIP, new ClockMessages.Clock(id), PROBE_MILLIS),
         new ReplyCallback<>(
             Message.Reply.class,
             reply -> probed(node.id(), hop.id(), true),

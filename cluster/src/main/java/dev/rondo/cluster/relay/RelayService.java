@@ -8,9 +8,10 @@ import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.transport.Message.Relay;
-import dev.rondo.cluster.transport.Message.RelayReply;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.RelayMessages;
+import dev.rondo.cluster.transport.RelayMessages.Relay;
+import dev.rondo.cluster.transport.RelayMessages.RelayReply;
 
 /** Passes relayed messages and their replies on, or unpacks them at their end. Thread-safe. */
 public final class RelayService {
@@ -113,7 +114,7 @@ public final class RelayService {
   /** Registers the messages that this class handles. */
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
     table
-        .on(Message.Relay.class, (from, relay, replyTo) -> receive(relay, replyTo))
-        .on(Message.RelayReply.class, (from, reply, replyTo) -> replied(from, reply));
+        .on(RelayMessages.Relay.class, (from, relay, replyTo) -> receive(relay, replyTo))
+        .on(RelayMessages.RelayReply.class, (from, reply, replyTo) -> replied(from, reply));
   }
 }

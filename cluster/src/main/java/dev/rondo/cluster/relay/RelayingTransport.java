@@ -7,6 +7,7 @@ import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Contact;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.transport.RelayMessages;
 import dev.rondo.cluster.transport.Transport;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +74,9 @@ public final class RelayingTransport implements Transport {
   public boolean send(NodeAddress to, ConnectionClass connectionClass, Message message) {
     Path path = byAddress.get(to);
     // no message passes two relays, and gossip spreads through other members by itself
-    if (path == null || message instanceof Message.Relay || message instanceof Message.Gossip) {
+    if (path == null
+        || message instanceof RelayMessages.Relay
+        || message instanceof Message.Gossip) {
       return direct.send(to, connectionClass, message);
     }
     if (!path.hasSent && message instanceof Message.Request) {
@@ -96,13 +99,14 @@ public final class RelayingTransport implements Transport {
    *
    * @param timeoutMillis how long the relay waits for the reply, unless the message names that
    */
-  Message.Relay wrap(
+  RelayMessages.Relay wrap(
       NodeId to, ConnectionClass connectionClass, Message message, int timeoutMillis) {
-    long id = message instanceof Message.Request request ? request.id() : Message.Relay.NO_REQUEST;
+    long id =
+        message instanceof Message.Request request ? request.id() : RelayMessages.Relay.NO_REQUEST;
     return message instanceof Message.Timed timed
-        ? new Message.Relay(
+        ? new RelayMessages.Relay(
             id, self, to, connectionClass, timed.sentMillis(), timed.timeoutMillis(), message)
-        : new Message.Relay(
+        : new RelayMessages.Relay(
             id,
             self,
             to,

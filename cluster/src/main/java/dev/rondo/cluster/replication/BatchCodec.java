@@ -1,14 +1,14 @@
 package dev.rondo.cluster.replication;
 
-import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.WriteMessages;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
 /**
- * Encodes the records of a {@link Message.Batch}, and the exceptions in its reply: see {@code
+ * Encodes the records of a {@link WriteMessages.Batch}, and the exceptions in its reply: see {@code
  * cluster/PROTOCOL.md}, "Batches". Pure. Malformed bytes give an {@link IllegalArgumentException}.
  */
 public final class BatchCodec {
@@ -19,7 +19,7 @@ public final class BatchCodec {
   /**
    * A record in a batch.
    *
-   * @param lease as in {@link Message.Write}
+   * @param lease as in {@link WriteMessages.Write}
    */
   public record Item(long lease, WriteRecord record) {}
 
@@ -38,7 +38,7 @@ public final class BatchCodec {
   }
 
   /** The records of a batch. */
-  public static List<Item> decode(Message.Batch batch) {
+  public static List<Item> decode(WriteMessages.Batch batch) {
     ByteBuffer in = ByteBuffer.wrap(batch.records());
     require(batch.count() <= in.remaining() / HEADER_BYTES);
     List<Item> items = new ArrayList<>(batch.count());
@@ -69,7 +69,7 @@ public final class BatchCodec {
   }
 
   /** The status of each record of a batch with so many. */
-  public static Status[] decode(Message.BatchReply reply, int count) {
+  public static Status[] decode(WriteMessages.BatchReply reply, int count) {
     ByteBuffer in = ByteBuffer.wrap(reply.exceptions());
     require(in.remaining() % EXCEPTION_BYTES == 0);
     Status[] statuses = new Status[count];

@@ -2,8 +2,8 @@ package dev.rondo.cluster.replication;
 
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
-import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.WriteMessages;
 import java.util.Arrays;
 
 /**
@@ -25,7 +25,7 @@ final class Confirmation {
   private int open;
   private boolean isSent;
 
-  Confirmation(Message.Batch batch, ReplyTo replyTo) {
+  Confirmation(WriteMessages.Batch batch, ReplyTo replyTo) {
     this.id = batch.id();
     this.replyTo = replyTo;
     this.statuses = new Status[batch.count()];
@@ -64,6 +64,6 @@ final class Confirmation {
       }
       isSent = true;
     }
-    replyTo.send(new Message.BatchReply(id, BatchCodec.encode(statuses)));
+    replyTo.send(new WriteMessages.BatchReply(id, BatchCodec.encode(statuses)));
   }
 }

@@ -1,7 +1,7 @@
 package dev.rondo.cluster.replication;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.WriteMessages;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param hintFor the replica for which the node keeps the write as a hint; null when it is a
  *     replica itself
- * @param lease as in {@link dev.rondo.cluster.transport.Message.Write}
+ * @param lease as in {@link dev.rondo.cluster.transport.WriteMessages.Write}
  */
 public record Destination(NodeId node, @Nullable NodeId hintFor, long lease, long deadlineNanos) {
 
   /** A replica that gets something which no client waits for. */
   public Destination(NodeId node, long deadlineNanos) {
-    this(node, null, Message.Write.NO_CLIENT, deadlineNanos);
+    this(node, null, WriteMessages.Write.NO_CLIENT, deadlineNanos);
   }
 }

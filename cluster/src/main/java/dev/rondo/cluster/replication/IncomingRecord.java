@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A {@link WriteRecord} of another node, decoded.
  *
- * @param lease as in {@link dev.rondo.cluster.transport.Message.Write}
+ * @param lease as in {@link dev.rondo.cluster.transport.WriteMessages.Write}
  */
 record IncomingRecord(long lease, Map<Integer, Long> flushed, List<IncomingRow> rows) {
   /**

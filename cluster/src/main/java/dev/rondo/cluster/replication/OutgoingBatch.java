@@ -7,14 +7,15 @@ import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.WriteMessages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records that go to one replica as one {@link Message.Batch}. Its reply confirms them all. Filled
- * by one thread at a time, and then sent; it ends on any thread.
+ * Records that go to one replica as one {@link WriteMessages.Batch}. Its reply confirms them all.
+ * Filled by one thread at a time, and then sent; it ends on any thread.
  */
 final class OutgoingBatch implements Requests.Outcome {
   private final ClusterState state;
@@ -73,7 +74,7 @@ final class OutgoingBatch implements Requests.Outcome {
           state.addressOf(node),
           ConnectionClass.DATA,
           records.deadlineNanos(),
-          id -> new Message.Batch(id, records.epoch(), records.items().size(), bytes),
+          id -> new WriteMessages.Batch(id, records.epoch(), records.items().size(), bytes),
           this);
     }
   }

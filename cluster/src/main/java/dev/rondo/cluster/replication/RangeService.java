@@ -4,8 +4,8 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
-import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.ElementRange;
 import dev.rondo.storage.entry.Entry;
@@ -64,16 +64,16 @@ public final class RangeService {
   }
 
   /** Answers a request. */
-  public void answer(NodeId from, Message.ReadRanges request, ReplyTo replyTo) {
+  public void answer(NodeId from, ReadMessages.ReadRanges request, ReplyTo replyTo) {
     Reader reader = new Reader(from, request.key());
-    Completion<Message.RangesReply> done =
+    Completion<ReadMessages.RangesReply> done =
         Completions.of(
             replyTo::send,
             cause -> {
               LOG.warn("ranges of {} cannot be read for node {}", request.key(), from, cause);
               replyTo.send(reply(request, Status.FAILED, NOTHING));
             });
-    if (request.snapshot() == Message.ReadRanges.OPEN) {
+    if (request.snapshot() == ReadMessages.ReadRanges.OPEN) {
       local.hold(request.key(), Completions.then(done, held -> open(reader, request, held, done)));
     } else if (request.ranges().length == 0) {
       release(request.snapshot());
@@ -83,16 +83,16 @@ public final class RangeService {
     }
   }
 
-  private static Message.RangesReply reply(
-      Message.ReadRanges request, Status status, byte[] contents) {
-    return new Message.RangesReply(request.id(), status, request.snapshot(), contents);
+  private static ReadMessages.RangesReply reply(
+      ReadMessages.ReadRanges request, Status status, byte[] contents) {
+    return new ReadMessages.RangesReply(request.id(), status, request.snapshot(), contents);
   }
 
   private void open(
       Reader reader,
-      Message.ReadRanges request,
+      ReadMessages.ReadRanges request,
       StoreTransaction.Held held,
-      Completion<Message.RangesReply> done) {
+      Completion<ReadMessages.RangesReply> done) {
     Entry entry = held.entry();
     if (entry == null || !(entry.elements() instanceof TreeElements tree)) {
       held.close();
@@ -111,7 +111,7 @@ public final class RangeService {
             new RangeReader(tree, local.encoding().rangeLimits()),
             nanoClock.getAsLong()))) {
       done.success(
-          new Message.RangesReply(request.id(), Status.OK, number, OfferCodec.encode(entry)));
+          new ReadMessages.RangesReply(request.id(), Status.OK, number, OfferCodec.encode(entry)));
     } else {
       held.close();
       done.success(reply(request, Status.OVERLOADED, NOTHING));
@@ -125,7 +125,7 @@ public final class RangeService {
     return snapshots.size() < MAX_SNAPSHOTS && snapshots.putIfAbsent(number, snapshot) == null;
   }
 
-  private Message.RangesReply read(Reader reader, Message.ReadRanges request) {
+  private ReadMessages.RangesReply read(Reader reader, ReadMessages.ReadRanges request) {
     Snapshot snapshot;
     synchronized (this) {
       snapshot = snapshots.get(request.snapshot());

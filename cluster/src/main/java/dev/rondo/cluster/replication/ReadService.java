@@ -11,6 +11,7 @@ import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.cluster.upgrade.MixedCluster;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
@@ -42,9 +43,9 @@ public final class ReadService {
   }
 
   /** Answers a read. */
-  public void read(NodeId from, Message.Read read, ReplyTo replyTo) {
+  public void read(NodeId from, ReadMessages.Read read, ReplyTo replyTo) {
     if (isNotMine(read.epoch(), read.key())) {
-      replyTo.send(new Message.ReadReply(read.id(), Status.NOT_MINE, null));
+      replyTo.send(new ReadMessages.ReadReply(read.id(), Status.NOT_MINE, null));
       return;
     }
     int slot = read.key().slot();
@@ -54,30 +55,31 @@ public final class ReadService {
         replying(read.id(), read.kind(), replyTo, row -> found(from, read.id(), slot, row)));
   }
 
-  private Message.ReadReply found(NodeId reader, long id, int slot, Optional<byte[]> found) {
+  private ReadMessages.ReadReply found(NodeId reader, long id, int slot, Optional<byte[]> found) {
     byte[] row = found.orElse(null);
     if (!state.isUpgraded(reader)) {
-      return new Message.ReadReply(
+      return new ReadMessages.ReadReply(
           id, Status.OK, row, MixedCluster.holderForReader(leases, slot), 0);
     }
     long term = leases.promisedTerm(slot);
-    return new Message.ReadReply(id, Status.OK, row, null, term == SlotLeases.NO_TERM ? 0 : term);
+    return new ReadMessages.ReadReply(
+        id, Status.OK, row, null, term == SlotLeases.NO_TERM ? 0 : term);
   }
 
   /** A completion that answers a read of the holder with an entry. */
-  public Completion<@Nullable Entry> replying(Message.ReadConfirmed read, ReplyTo replyTo) {
+  public Completion<@Nullable Entry> replying(ReadMessages.ReadConfirmed read, ReplyTo replyTo) {
     return replying(
         read.id(),
         read.kind(),
         replyTo,
-        row -> new Message.ReadReply(read.id(), Status.OK, row.orElse(null)));
+        row -> new ReadMessages.ReadReply(read.id(), Status.OK, row.orElse(null)));
   }
 
   private Completion<@Nullable Entry> replying(
       long id,
       ReadKind kind,
       ReplyTo replyTo,
-      Function<Optional<byte[]>, Message.ReadReply> reply) {
+      Function<Optional<byte[]>, ReadMessages.ReadReply> reply) {
     return new Completion<>() {
       @Override
       public void success(@Nullable Entry stored) {
@@ -93,21 +95,21 @@ public final class ReadService {
 
       @Override
       public void failure(Throwable cause) {
-        replyTo.send(new Message.ReadReply(id, statusOf(cause), null));
+        replyTo.send(new ReadMessages.ReadReply(id, statusOf(cause), null));
       }
     };
   }
 
   /** Answers what another replica's copy misses. */
-  public void readChanges(Message.ReadChanges read, ReplyTo replyTo) {
+  public void readChanges(ReadMessages.ReadChanges read, ReplyTo replyTo) {
     if (isNotMine(read.epoch(), read.key())) {
-      replyTo.send(new Message.ReadReply(read.id(), Status.NOT_MINE, null));
+      replyTo.send(new ReadMessages.ReadReply(read.id(), Status.NOT_MINE, null));
       return;
     }
     Completion<Optional<byte[]>> done =
         Completions.of(
-            row -> replyTo.send(new Message.ReadReply(read.id(), Status.OK, row.orElse(null))),
-            cause -> replyTo.send(new Message.ReadReply(read.id(), statusOf(cause), null)));
+            row -> replyTo.send(new ReadMessages.ReadReply(read.id(), Status.OK, row.orElse(null))),
+            cause -> replyTo.send(new ReadMessages.ReadReply(read.id(), statusOf(cause), null)));
     VectorClock seen;
     try {
       seen =
@@ -148,7 +150,7 @@ public final class ReadService {
   /** Registers the messages that this class handles. */
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
     table
-        .on(Message.Read.class, this::read)
-        .on(Message.ReadChanges.class, (from, read, replyTo) -> readChanges(read, replyTo));
+        .on(ReadMessages.Read.class, this::read)
+        .on(ReadMessages.ReadChanges.class, (from, read, replyTo) -> readChanges(read, replyTo));
   }
 }

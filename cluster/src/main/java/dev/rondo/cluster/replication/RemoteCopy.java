@@ -11,6 +11,7 @@ import dev.rondo.cluster.replica.RangeSource;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.ElementRange;
 import dev.rondo.storage.entry.Entry;
@@ -44,7 +45,7 @@ public final class RemoteCopy implements RangeSource {
   private final Key key;
   private final Pace pace;
   private final long epoch;
-  private long snapshot = Message.ReadRanges.OPEN;
+  private long snapshot = ReadMessages.ReadRanges.OPEN;
 
   public RemoteCopy(
       ClusterState state, Requests requests, Timers timers, NodeId node, Key key, Pace pace) {
@@ -99,9 +100,9 @@ public final class RemoteCopy implements RangeSource {
   /** If the request is lost, the snapshot expires. */
   @Override
   public void close() {
-    if (snapshot != Message.ReadRanges.OPEN) {
+    if (snapshot != ReadMessages.ReadRanges.OPEN) {
       send(NO_RANGES, TIMEOUT_MILLIS, Completions.always(() -> {}));
-      snapshot = Message.ReadRanges.OPEN;
+      snapshot = ReadMessages.ReadRanges.OPEN;
     }
   }
 
@@ -130,14 +131,15 @@ public final class RemoteCopy implements RangeSource {
             }));
   }
 
-  private void send(byte[] ranges, long timeoutMillis, Completion<Message.RangesReply> done) {
+  private void send(byte[] ranges, long timeoutMillis, Completion<ReadMessages.RangesReply> done) {
     requests.send(
         node,
         state.addressOf(node),
         ConnectionClass.BULK,
         timers.deadlineIn(timeoutMillis),
-        id -> new Message.ReadRanges(id, snapshot, key, ranges),
-        new ReplyCallback<>(Message.RangesReply.class, done, () -> state.isLive(node), () -> {}));
+        id -> new ReadMessages.ReadRanges(id, snapshot, key, ranges),
+        new ReplyCallback<>(
+            ReadMessages.RangesReply.class, done, () -> state.isLive(node), () -> {}));
   }
 
   private ClusterException unavailable(String reason) {

@@ -16,6 +16,8 @@ import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.ReadMessages;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
@@ -113,7 +115,7 @@ public final class ReplicaClient {
           Completions.<@Nullable Entry, Optional<Entry>>map(done, Optional::ofNullable));
       return;
     }
-    Completion<Message.ReadReply> decoding =
+    Completion<ReadMessages.ReadReply> decoding =
         Completions.attempt(
             done,
             reply -> {
@@ -125,8 +127,8 @@ public final class ReplicaClient {
         state.addressOf(node),
         ConnectionClass.DATA,
         deadlineNanos,
-        id -> new Message.Read(id, state.epoch(), key, kind),
-        new ReplyCallback<>(Message.ReadReply.class, decoding, () -> false, slow));
+        id -> new ReadMessages.Read(id, state.epoch(), key, kind),
+        new ReplyCallback<>(ReadMessages.ReadReply.class, decoding, () -> false, slow));
   }
 
   /** Reads the entry that the holder of the slot's lease would show to its own clients. */
@@ -137,12 +139,12 @@ public final class ReplicaClient {
         state.addressOf(holder),
         ConnectionClass.DATA,
         deadlineNanos,
-        id -> new Message.ReadConfirmed(id, state.epoch(), key, kind),
+        id -> new ReadMessages.ReadConfirmed(id, state.epoch(), key, kind),
         new ReplyCallback<>(
-            Message.ReadReply.class, Completions.attempt(done, reply -> decode(reply, kind))));
+            ReadMessages.ReadReply.class, Completions.attempt(done, reply -> decode(reply, kind))));
   }
 
-  private static Optional<Entry> decode(Message.ReadReply reply, ReadKind kind) {
+  private static Optional<Entry> decode(ReadMessages.ReadReply reply, ReadKind kind) {
     if (reply.status() == Status.UNREADABLE) {
       throw new UnreadableException();
     }
@@ -179,7 +181,7 @@ public final class ReplicaClient {
       send(to, row.key(), row.bytes(), needsEntry, result); // a large value is not copied
     } else {
       byte[] bytes = BatchCodec.encode(List.of(new BatchCodec.Item(to.lease(), record)));
-      send(to, id -> new Message.Batch(id, state.epoch(), 1, bytes), needsEntry, result);
+      send(to, id -> new WriteMessages.Batch(id, state.epoch(), 1, bytes), needsEntry, result);
     }
   }
 
@@ -274,9 +276,9 @@ public final class ReplicaClient {
         state.addressOf(node),
         ConnectionClass.DATA,
         deadlineNanos,
-        id -> new Message.ReadChanges(id, state.epoch(), key, version),
+        id -> new ReadMessages.ReadChanges(id, state.epoch(), key, version),
         new ReplyCallback<>(
-            Message.ReadReply.class,
+            ReadMessages.ReadReply.class,
             Completions.then(
                 done,
                 read -> {
@@ -335,7 +337,7 @@ public final class ReplicaClient {
    */
   private void writeMissed(Destination to, Key key, Consumer<Written> result) {
     Runnable isCovered =
-        to.lease() == Message.Write.NO_CLIENT
+        to.lease() == WriteMessages.Write.NO_CLIENT
             ? () -> result.accept(Written.YES)
             : () -> writeWhole(to, key, result);
     missing(to.node(), key, to.deadlineNanos(), sending(to, key, isCovered, result));
@@ -361,17 +363,17 @@ public final class ReplicaClient {
   private void send(
       Destination to, Key key, byte[] row, Runnable needsEntry, Consumer<Written> result) {
     // a fallback node is no replica, and grants no leases
-    long lease = to.hintFor() == null ? to.lease() : Message.Write.NO_CLIENT;
+    long lease = to.hintFor() == null ? to.lease() : WriteMessages.Write.NO_CLIENT;
     send(
         to,
-        id -> new Message.Write(id, state.epoch(), key, row, to.hintFor(), lease),
+        id -> new WriteMessages.Write(id, state.epoch(), key, row, to.hintFor(), lease),
         needsEntry,
         result);
   }
 
   /** The status of each record that a reply is for. */
   public static Status[] statusesIn(Message.Reply reply, int records) {
-    if (reply instanceof Message.BatchReply batch) {
+    if (reply instanceof WriteMessages.BatchReply batch) {
       try {
         return BatchCodec.decode(batch, records);
       } catch (IllegalArgumentException e) {
@@ -379,7 +381,7 @@ public final class ReplicaClient {
       }
     }
     Status[] all = new Status[records];
-    Arrays.fill(all, reply instanceof Message.WriteReply one ? one.status() : Status.FAILED);
+    Arrays.fill(all, reply instanceof WriteMessages.WriteReply one ? one.status() : Status.FAILED);
     return all;
   }
 

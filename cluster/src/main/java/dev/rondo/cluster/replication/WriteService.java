@@ -14,6 +14,7 @@ import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
@@ -83,13 +84,13 @@ public final class WriteService {
   }
 
   /** Merges the records of a batch, in their order. */
-  public void write(NodeId from, Message.Batch batch, ReplyTo replyTo) {
+  public void write(NodeId from, WriteMessages.Batch batch, ReplyTo replyTo) {
     List<IncomingRecord> records = new ArrayList<>();
     try {
       BatchCodec.decode(batch).forEach(item -> records.add(IncomingRecord.decode(item)));
     } catch (StoreException | IllegalArgumentException corrupt) {
       LOG.warn("node {} sent a batch that cannot be decoded", from, corrupt);
-      replyTo.send(new Message.WriteReply(batch.id(), Status.FAILED));
+      replyTo.send(new WriteMessages.WriteReply(batch.id(), Status.FAILED));
       return;
     }
     Confirmation confirmation = new Confirmation(batch, replyTo);
@@ -120,15 +121,16 @@ public final class WriteService {
   }
 
   /** Merges one row, or keeps it as a hint for another node. */
-  public void write(NodeId from, Message.Write write, ReplyTo replyTo) {
-    Consumer<Status> answer = status -> replyTo.send(new Message.WriteReply(write.id(), status));
+  public void write(NodeId from, WriteMessages.Write write, ReplyTo replyTo) {
+    Consumer<Status> answer =
+        status -> replyTo.send(new WriteMessages.WriteReply(write.id(), status));
     local.runBySize(
         write.row().length,
         () -> writeRow(from, write, answer),
         cause -> answer.accept(Status.FAILED));
   }
 
-  private void writeRow(NodeId from, Message.Write write, Consumer<Status> answer) {
+  private void writeRow(NodeId from, WriteMessages.Write write, Consumer<Status> answer) {
     CloneOffer clone;
     IncomingRow row;
     try {
@@ -228,7 +230,7 @@ public final class WriteService {
     }
 
     private boolean isSuperseded(int slot) {
-      return record.lease() > Message.Write.WITHOUT_LEASE
+      return record.lease() > WriteMessages.Write.WITHOUT_LEASE
           && leases.isSuperseded(slot, sender, record.lease());
     }
 
@@ -262,7 +264,7 @@ public final class WriteService {
         if (isSuperseded(slot)) {
           return Status.SUPERSEDED;
         }
-        if (record.lease() == Message.Write.WITHOUT_LEASE && leases.holder(slot) == null) {
+        if (record.lease() == WriteMessages.Write.WITHOUT_LEASE && leases.holder(slot) == null) {
           leases.writtenWithoutLease(slot);
         }
       }
@@ -272,6 +274,6 @@ public final class WriteService {
 
   /** Registers the messages that this class handles. */
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
-    table.on(Message.Batch.class, this::write).on(Message.Write.class, this::write);
+    table.on(WriteMessages.Batch.class, this::write).on(WriteMessages.Write.class, this::write);
   }
 }

@@ -41,6 +41,7 @@ import dev.rondo.cluster.transaction.Parts;
 import dev.rondo.cluster.transaction.Transactions;
 import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
@@ -198,7 +199,7 @@ public final class ReplicatedKeyspace implements Keyspace {
   }
 
   /** Reads a key for another node, as the holder of its slot's lease. */
-  public void readConfirmed(Message.ReadConfirmed read, Completion<@Nullable Entry> done) {
+  public void readConfirmed(ReadMessages.ReadConfirmed read, Completion<@Nullable Entry> done) {
     boolean needsElements = read.kind() != Message.ReadKind.VERSION;
     reads.readAsHolder(
         new Reads.Request(read.key(), needsElements, Level.Named.QUORUM, waitPolicy.deadline()),

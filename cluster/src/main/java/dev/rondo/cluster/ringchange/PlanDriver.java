@@ -18,6 +18,7 @@ import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.RingMessages;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -95,12 +96,12 @@ public final class PlanDriver {
   }
 
   /** Receives a topology; the reply says whether this node is ready for the next one. */
-  public Message.TopologyReply adopt(Message.TopologyUpdate shown) {
+  public RingMessages.TopologyReply adopt(RingMessages.TopologyUpdate shown) {
     rings.offer(shown.topology());
     Topology topology = rings.topology();
     return topology == null
-        ? new Message.TopologyReply(shown.id(), 0, false)
-        : new Message.TopologyReply(shown.id(), topology.epoch(), isReadyHere.test(topology));
+        ? new RingMessages.TopologyReply(shown.id(), 0, false)
+        : new RingMessages.TopologyReply(shown.id(), topology.epoch(), isReadyHere.test(topology));
   }
 
   /** Does the next steps that are possible; called regularly. */
@@ -211,9 +212,9 @@ public final class PlanDriver {
         state.addressOf(node),
         ConnectionClass.BULK,
         timers.deadlineIn(TIMEOUT_MILLIS),
-        id -> new Message.TopologyUpdate(id, bytes),
+        id -> new RingMessages.TopologyUpdate(id, bytes),
         new ReplyCallback<>(
-            Message.TopologyReply.class,
+            RingMessages.TopologyReply.class,
             adopted ->
                 answered(node, topology, adopted.epoch() == topology.epoch() && adopted.ready()),
             () -> answered(node, topology, false)));
@@ -265,6 +266,6 @@ public final class PlanDriver {
 
   /** Registers the messages that this class handles. */
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
-    table.on(Message.TopologyUpdate.class, (from, ring, replyTo) -> replyTo.send(adopt(ring)));
+    table.on(RingMessages.TopologyUpdate.class, (from, ring, replyTo) -> replyTo.send(adopt(ring)));
   }
 }

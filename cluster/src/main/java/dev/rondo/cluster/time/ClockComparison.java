@@ -8,6 +8,7 @@ import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.time.ClockVote.PeerClock;
+import dev.rondo.cluster.transport.ClockMessages;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
@@ -151,13 +152,13 @@ public final class ClockComparison {
    * Answers another node that asks for the time. Hybrid time follows this clock, so it is sent only
    * when the nodes agree on it.
    */
-  public void answer(Message.Clock question, ReplyTo replyTo) {
+  public void answer(ClockMessages.Clock question, ReplyTo replyTo) {
     boolean agreed = clock.isAgreed();
     replyTo.send(
-        new Message.ClockReply(
+        new ClockMessages.ClockReply(
             question.id(),
-            Message.ClockReply.bounded(clock.machineMillis()),
-            Message.ClockReply.bounded(clock.millis()),
+            ClockMessages.ClockReply.bounded(clock.machineMillis()),
+            ClockMessages.ClockReply.bounded(clock.millis()),
             agreed,
             agreed ? local.nextHybridTime() : 0));
   }
@@ -224,14 +225,14 @@ public final class ClockComparison {
         member.busAddress(),
         ConnectionClass.GOSSIP,
         timers.deadlineIn(TIMEOUT_MILLIS),
-        Message.Clock::new,
+        ClockMessages.Clock::new,
         new ReplyCallback<>(
-            Message.ClockReply.class,
+            ClockMessages.ClockReply.class,
             reply -> heard(member.id(), reply, sentNanos),
             () -> LOG.debug("node {} did not report its time", member.id())));
   }
 
-  private void heard(NodeId node, Message.ClockReply reply, long sentNanos) {
+  private void heard(NodeId node, ClockMessages.ClockReply reply, long sentNanos) {
     local.observe(reply.hybridTime());
     long nowNanos = nanoClock.getAsLong();
     if (nowNanos - sentNanos > TIMEOUT_MILLIS * NANOS_PER_MILLI) {
@@ -347,6 +348,6 @@ public final class ClockComparison {
 
   /** Registers the messages that this class handles. */
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
-    table.on(Message.Clock.class, (from, question, replyTo) -> answer(question, replyTo));
+    table.on(ClockMessages.Clock.class, (from, question, replyTo) -> answer(question, replyTo));
   }
 }

@@ -2,10 +2,10 @@ package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.forward.FieldReader;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.transaction.HolderRequest.Claimant;
+import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.version.Mark;
 import java.util.List;

@@ -1,8 +1,5 @@
 package dev.rondo.cluster.transaction;
 
-import dev.rondo.cluster.forward.FieldReader;
-import dev.rondo.cluster.forward.FieldWriter;
-import dev.rondo.cluster.forward.MalformedForwardException;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Insertion;
@@ -11,6 +8,9 @@ import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.transaction.HolderRequest.Claimant;
 import dev.rondo.cluster.transport.Declarations;
+import dev.rondo.cluster.transport.FieldReader;
+import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
@@ -29,8 +29,8 @@ final class HolderCodec {
    */
   private static final int VERSION = 0x41;
 
-  private static final Declarations<HolderRequest.Kind<HolderRequest>> REQUESTS =
-      new Declarations<>(HolderRequest.class, HolderRequest.Kind.class, HolderRequest.Kind::number);
+  private static final Declarations<HolderRequest, HolderRequest.Reader> REQUESTS =
+      new Declarations<>(HolderRequest.class);
 
   private static final int MIN_USED_BYTES = 12;
 
@@ -65,29 +65,31 @@ final class HolderCodec {
 
   static byte[] encode(HolderRequest request) {
     Claimant by = request.claimant();
-    HolderRequest.Kind<HolderRequest> kind = REQUESTS.of(request);
+
     FieldWriter out = new FieldWriter().u8(VERSION).u8(KINDS.indexOf(by.kind()));
     out.i64(by.age().since()).i64(by.age().node()).i64(by.attempt()).text(by.level().toString());
-    kind.writer().accept(request, out.u8(kind.number()));
-    return out.done();
+    return REQUESTS.of(request).write(request, out).done();
   }
 
   /**
-   * @throws MalformedForwardException when the bytes cannot be decoded
+   * @throws MalformedMessageException when the bytes cannot be decoded
    */
   static HolderRequest decode(byte[] bytes) {
-    FieldReader in = new FieldReader(bytes);
-    in.expectVersion(VERSION);
     try {
-      Claimant by =
-          new Claimant(
-              in.oneOf(KINDS), new Claims.Age(in.i64(), in.i64()), in.i64(), Level.parse(text(in)));
-      HolderRequest request = REQUESTS.get(in.u8()).reader().apply(by, in);
+      HolderRequest.Reader in = new HolderRequest.Reader(bytes);
+      HolderRequest request = REQUESTS.get(in.u8()).reader().apply(in);
       in.end();
       return request;
     } catch (IllegalArgumentException | StoreException e) {
-      throw new MalformedForwardException("a request of a transaction is malformed: " + e);
+      throw new MalformedMessageException("a request of a transaction is malformed: " + e);
     }
+  }
+
+  /** Reads the version and the claimant, with which a request begins. */
+  static Claimant claimant(FieldReader in) {
+    in.expectVersion(VERSION);
+    return new Claimant(
+        in.oneOf(KINDS), new Claims.Age(in.i64(), in.i64()), in.i64(), Level.parse(text(in)));
   }
 
   static FieldWriter write(Mark mark, FieldWriter out) {

@@ -1,27 +1,31 @@
 package dev.rondo.cluster.transaction;
 
-import dev.rondo.cluster.forward.FieldReader;
-import dev.rondo.cluster.forward.FieldWriter;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Insertion;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.UsedKey;
+import dev.rondo.cluster.transport.FieldReader;
+import dev.rondo.cluster.transport.Kind;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Mark;
 import dev.rondo.storage.version.VectorClock;
 import java.util.List;
-import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 
 /** What an executor or a resolver asks of the holders of keys and ledgers. */
 sealed interface HolderRequest {
   Claimant claimant();
 
-  /** The declaration of a request: its number, and its fields after those of its claimant. */
-  record Kind<R extends HolderRequest>(
-      int number, BiConsumer<R, FieldWriter> writer, BiFunction<Claimant, FieldReader, R> reader) {}
+  /** Reads the claimant, which precedes the number of a request. */
+  final class Reader extends FieldReader {
+    private final Claimant claimant;
+
+    Reader(byte[] bytes) {
+      super(bytes);
+      this.claimant = HolderCodec.claimant(this);
+    }
+  }
 
   /**
    * One attempt of a transaction.
@@ -56,7 +60,7 @@ sealed interface HolderRequest {
     private static final List<Claiming> CLAIMINGS =
         List.of(Claiming.NO, Claiming.FIRST, Claiming.FURTHER);
 
-    static final Kind<Read> KIND =
+    static final Kind<Read, Reader> KIND =
         new Kind<>(
             6,
             (m, out) ->
@@ -64,9 +68,9 @@ sealed interface HolderRequest {
                     .u8(CLAIMINGS.indexOf(m.claiming))
                     .flag(m.asWriter)
                     .flag(m.needsElements),
-            (by, in) ->
+            in ->
                 new Read(
-                    by,
+                    in.claimant,
                     in.list(2, Integer.MAX_VALUE, () -> HolderCodec.key(in)),
                     in.oneOf(CLAIMINGS),
                     in.flag(),
@@ -75,25 +79,26 @@ sealed interface HolderRequest {
 
   /** Asks for {@link PageExport#pages} of a collection that was read. */
   record Pages(Claimant claimant, Key key, long id, int more) implements HolderRequest {
-    static final Kind<Pages> KIND =
+    static final Kind<Pages, Reader> KIND =
         new Kind<>(
             7,
             (m, out) -> out.key(m.key).varint(m.id).i64(m.more),
-            (by, in) -> new Pages(by, HolderCodec.key(in), in.varint(), (int) in.i64()));
+            in -> new Pages(in.claimant, HolderCodec.key(in), in.varint(), (int) in.i64()));
   }
 
   /** Marks and claims keys, if they are as they were read. */
   record SetMarks(
       Claimant claimant, Mark mark, long nowMillis, List<UsedKey> keys, boolean addsData)
       implements HolderRequest {
-    static final Kind<SetMarks> KIND =
+    static final Kind<SetMarks, Reader> KIND =
         new Kind<>(
             8,
             (m, out) ->
                 HolderCodec.write(m.keys, HolderCodec.write(m.mark, out).i64(m.nowMillis))
                     .flag(m.addsData),
-            (by, in) ->
-                new SetMarks(by, HolderCodec.mark(in), in.i64(), HolderCodec.used(in), in.flag()));
+            in ->
+                new SetMarks(
+                    in.claimant, HolderCodec.mark(in), in.i64(), HolderCodec.used(in), in.flag()));
   }
 
   /**
@@ -103,11 +108,11 @@ sealed interface HolderRequest {
    */
   record Validate(Claimant claimant, List<UsedKey> keys, boolean releases)
       implements HolderRequest {
-    static final Kind<Validate> KIND =
+    static final Kind<Validate, Reader> KIND =
         new Kind<>(
             9,
             (m, out) -> HolderCodec.write(m.keys, out).flag(m.releases),
-            (by, in) -> new Validate(by, HolderCodec.used(in), in.flag()));
+            in -> new Validate(in.claimant, HolderCodec.used(in), in.flag()));
   }
 
   /**
@@ -117,39 +122,39 @@ sealed interface HolderRequest {
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Enter(Claimant claimant, Mark mark, byte[] changes) implements HolderRequest {
-    static final Kind<Enter> KIND =
+    static final Kind<Enter, Reader> KIND =
         new Kind<>(
             10,
             (m, out) -> HolderCodec.write(m.mark, out).bytes(m.changes),
-            (by, in) -> new Enter(by, HolderCodec.mark(in), in.bytes(Integer.MAX_VALUE)));
+            in -> new Enter(in.claimant, HolderCodec.mark(in), in.bytes(Integer.MAX_VALUE)));
   }
 
   /** Returns a committed {@link LedgerEntry}. If there is none, it closes the mark: a conflict. */
   record Decide(Claimant claimant, Mark mark) implements HolderRequest {
-    static final Kind<Decide> KIND =
+    static final Kind<Decide, Reader> KIND =
         new Kind<>(
             11,
             (m, out) -> HolderCodec.write(m.mark, out),
-            (by, in) -> new Decide(by, HolderCodec.mark(in)));
+            in -> new Decide(in.claimant, HolderCodec.mark(in)));
   }
 
   /** Applies their effects to the keys that still have the mark, removes it, and releases them. */
   record EndMarks(Claimant claimant, Mark mark, long nowMillis, List<UsedKey> keys)
       implements HolderRequest {
-    static final Kind<EndMarks> KIND =
+    static final Kind<EndMarks, Reader> KIND =
         new Kind<>(
             12,
             (m, out) -> HolderCodec.write(m.keys, HolderCodec.write(m.mark, out).i64(m.nowMillis)),
-            (by, in) -> new EndMarks(by, HolderCodec.mark(in), in.i64(), HolderCodec.used(in)));
+            in -> new EndMarks(in.claimant, HolderCodec.mark(in), in.i64(), HolderCodec.used(in)));
   }
 
   /** All marks of a committed transaction have ended, so it may leave its ledger. */
   record Forget(Claimant claimant, Mark mark) implements HolderRequest {
-    static final Kind<Forget> KIND =
+    static final Kind<Forget, Reader> KIND =
         new Kind<>(
             13,
             (m, out) -> HolderCodec.write(m.mark, out),
-            (by, in) -> new Forget(by, HolderCodec.mark(in)));
+            in -> new Forget(in.claimant, HolderCodec.mark(in)));
   }
 
   /**
@@ -160,20 +165,20 @@ sealed interface HolderRequest {
    */
   record WriteAll(Claimant claimant, List<UsedKey> keys, boolean lacksLease)
       implements HolderRequest {
-    static final Kind<WriteAll> KIND =
+    static final Kind<WriteAll, Reader> KIND =
         new Kind<>(
             14,
             (m, out) -> HolderCodec.write(m.keys, out).flag(m.lacksLease),
-            (by, in) -> new WriteAll(by, HolderCodec.used(in), in.flag()));
+            in -> new WriteAll(in.claimant, HolderCodec.used(in), in.flag()));
   }
 
   /** Claims a key, and reads its version. Only for {@link OlderNodes}. */
   record Acquire(Claimant claimant, Key key, boolean hasOtherKeys) implements HolderRequest {
-    static final Kind<Acquire> KIND =
+    static final Kind<Acquire, Reader> KIND =
         new Kind<>(
             1,
             (m, out) -> out.key(m.key).flag(m.hasOtherKeys),
-            (by, in) -> new Acquire(by, HolderCodec.key(in), in.flag()));
+            in -> new Acquire(in.claimant, HolderCodec.key(in), in.flag()));
   }
 
   /**
@@ -190,7 +195,7 @@ sealed interface HolderRequest {
       List<Change.Effect> effects,
       boolean isTarget)
       implements HolderRequest {
-    static final Kind<Write> KIND =
+    static final Kind<Write, Reader> KIND =
         new Kind<>(
             2,
             (m, out) ->
@@ -198,9 +203,9 @@ sealed interface HolderRequest {
                     .clock(m.version)
                     .list(m.effects, effect -> HolderCodec.write(effect, out))
                     .flag(m.isTarget),
-            (by, in) ->
+            in ->
                 new Write(
-                    by,
+                    in.claimant,
                     HolderCodec.key(in),
                     in.clock(),
                     in.list(1, Integer.MAX_VALUE, () -> HolderCodec.effect(in)),
@@ -215,20 +220,22 @@ sealed interface HolderRequest {
    * Claims the target of a move, inserts an element, and releases it. Only from {@link OlderNodes}.
    */
   record Insert(Claimant claimant, Key key, Insertion insertion) implements HolderRequest {
-    static final Kind<Insert> KIND =
+    static final Kind<Insert, Reader> KIND =
         new Kind<>(
             3,
             (m, out) -> HolderCodec.write(m.insertion, out.key(m.key)),
-            (by, in) -> new Insert(by, HolderCodec.key(in), HolderCodec.insertion(in)));
+            in -> new Insert(in.claimant, HolderCodec.key(in), HolderCodec.insertion(in)));
   }
 
   /** The attempt is still running. */
   record Renew(Claimant claimant) implements HolderRequest {
-    static final Kind<Renew> KIND = new Kind<>(4, (m, out) -> {}, (by, in) -> new Renew(by));
+    static final Kind<Renew, Reader> KIND =
+        new Kind<>(4, (m, out) -> {}, in -> new Renew(in.claimant));
   }
 
   /** The attempt has ended. */
   record Release(Claimant claimant) implements HolderRequest {
-    static final Kind<Release> KIND = new Kind<>(5, (m, out) -> {}, (by, in) -> new Release(by));
+    static final Kind<Release, Reader> KIND =
+        new Kind<>(5, (m, out) -> {}, in -> new Release(in.claimant));
   }
 }

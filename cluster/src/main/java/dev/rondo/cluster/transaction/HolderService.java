@@ -2,9 +2,9 @@ package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.forward.FieldWriter;
-import dev.rondo.cluster.forward.MalformedForwardException;
+import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.cluster.transport.Handlers;
+import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.storage.Completion;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -58,7 +58,7 @@ final class HolderService {
               HolderRequest request;
               try {
                 request = HolderCodec.decode(forwarded);
-              } catch (MalformedForwardException malformed) {
+              } catch (MalformedMessageException malformed) {
                 done.failure(ClusterException.unavailable(String.valueOf(malformed.getMessage())));
                 return;
               }

@@ -1,8 +1,8 @@
 package dev.rondo.cluster.transaction;
 
-import dev.rondo.cluster.forward.FieldReader;
-import dev.rondo.cluster.forward.FieldWriter;
 import dev.rondo.cluster.keyspace.UsedKey;
+import dev.rondo.cluster.transport.FieldReader;
+import dev.rondo.cluster.transport.FieldWriter;
 import java.util.List;
 
 /**

@@ -1,32 +1,30 @@
 package dev.rondo.cluster.transport;
 
 import java.nio.ByteBuffer;
-import java.util.BitSet;
 
 /**
- * Converts messages to bytes and back, each with its {@link MessageType}. A message is sent as a
- * head and a tail. The tail has the message's large arrays, which are not copied for that.
+ * Converts messages to bytes and back, each with its {@link Kind}. A message is sent as a head and
+ * a tail. The tail has the message's large arrays, which are not copied for that.
  */
 public final class MessageCodec {
   /** The version of the encoding, the first byte of every head. */
   public static final int VERSION = 1;
 
-  private static final Declarations<MessageType<Message>> TYPES =
-      new Declarations<>(Message.class, MessageType.class, MessageType::number);
-
-  private static final BitSet REQUESTS = TYPES.numbersOf(Message.Request.class);
+  private static final Declarations<Message, MessageReader> KINDS =
+      new Declarations<>(Message.class);
 
   private MessageCodec() {}
 
   /** Encodes a message without copying arrays. */
   public static Frame frame(Message message) {
-    MessageType<Message> type = TYPES.of(message);
-    return type.writer().apply(message, type);
+    return new Frame(message, write(message, new FieldWriter().u8(VERSION)));
   }
 
-  /** Whether messages of a type need a reply; their first number is their id. */
-  static boolean isRequest(int type) {
-    return REQUESTS.get(type);
+  /** Writes the number and the fields of a message, which may be inside another one. */
+  static FieldWriter write(Message message, FieldWriter out) {
+    return message instanceof WriteMessages.Write write
+        ? write.kind().write(write, out)
+        : KINDS.of(message).write(message, out);
   }
 
   /**
@@ -36,12 +34,19 @@ public final class MessageCodec {
    * @throws IllegalArgumentException if the bytes cannot be decoded
    */
   public static Message read(byte[] head, ByteBuffer tail) {
-    Fields in = new Fields(head, tail);
-    long version = in.number();
+    try {
+      return read(new MessageReader(head, tail));
+    } catch (MalformedMessageException e) {
+      throw new IllegalArgumentException("a message cannot be decoded: " + e.getMessage(), e);
+    }
+  }
+
+  private static Message read(MessageReader in) {
+    long version = in.varint();
     if (version != VERSION) {
       throw new IllegalArgumentException("a message of unknown version " + version);
     }
-    Message message = TYPES.get(in.integer()).reader().apply(in);
+    Message message = KINDS.get(in.integer()).reader().apply(in);
     if (in.hasMore()) {
       throw new IllegalArgumentException("a message is too long");
     }
@@ -49,12 +54,13 @@ public final class MessageCodec {
   }
 
   /** Decodes the message inside a relay, or inside the reply to one. */
-  static Message readRelayed(Fields in, boolean isReply) {
+  static Message readRelayed(MessageReader in, boolean isReply) {
     int type = in.integer();
-    if (type == Message.Relay.TYPE.number() || type == Message.RelayReply.TYPE.number()) {
+    if (type == RelayMessages.Relay.KIND.number()
+        || type == RelayMessages.RelayReply.KIND.number()) {
       throw new IllegalArgumentException("a message is relayed twice");
     }
-    Message message = TYPES.get(type).reader().apply(in);
+    Message message = KINDS.get(type).reader().apply(in);
     if ((message instanceof Message.Reply) != isReply) {
       throw new IllegalArgumentException("a message is relayed in the wrong direction");
     }

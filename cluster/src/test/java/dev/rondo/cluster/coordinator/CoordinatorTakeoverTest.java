@@ -8,6 +8,8 @@ import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.request.ReplicatedKeyspace;
 import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.ReadMessages;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
@@ -85,19 +87,20 @@ class CoordinatorTakeoverTest {
     List<TestPeers.Sent> questions = peers.takeSent();
     assertThat(questions).hasSize(1);
     TestPeers.Sent question = questions.get(0);
-    if (question.message() instanceof Message.ReadChanges changes) {
+    if (question.message() instanceof ReadMessages.ReadChanges changes) {
       byte[] row = entry == null ? null : EntryCodec.encode(StoredRow.of(entry));
       peers.requests.replied(
-          question.to(), new Message.ReadReply(changes.id(), Message.Status.OK, row));
+          question.to(), new ReadMessages.ReadReply(changes.id(), Message.Status.OK, row));
     } else {
-      assertThat(((Message.Read) question.message()).kind()).isEqualTo(Message.ReadKind.VERSION);
+      assertThat(((ReadMessages.Read) question.message()).kind())
+          .isEqualTo(Message.ReadKind.VERSION);
       peers.answerRead(question, entry);
     }
     return peers.takeSent();
   }
 
   private void answerWrites(List<TestPeers.Sent> writes) {
-    assertThat(writes).hasSize(2).allMatch(sent -> sent.message() instanceof Message.Batch);
+    assertThat(writes).hasSize(2).allMatch(sent -> sent.message() instanceof WriteMessages.Batch);
     writes.forEach(write -> peers.answerWrite(write, Message.Status.OK));
   }
 
@@ -132,7 +135,7 @@ class CoordinatorTakeoverTest {
 
     set("two");
 
-    assertThat(peers.sent).noneMatch(sent -> sent.message() instanceof Message.ReadChanges);
+    assertThat(peers.sent).noneMatch(sent -> sent.message() instanceof ReadMessages.ReadChanges);
     peers.pass(3000);
     assertThat(answers).hasSize(2).doesNotContain("two");
   }

@@ -13,7 +13,9 @@ import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.request.ReplicatedKeyspace;
 import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.cluster.transport.SteppedIterations;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.key.Key;
@@ -126,7 +128,9 @@ final class HolderTest {
     loop.commit();
 
     assertThat(answers).containsExactly("set", "failed");
-    assertThat(peers.sent).isNotEmpty().allMatch(sent -> sent.message() instanceof Message.Batch);
+    assertThat(peers.sent)
+        .isNotEmpty()
+        .allMatch(sent -> sent.message() instanceof WriteMessages.Batch);
   }
 
   @Test
@@ -154,7 +158,7 @@ final class HolderTest {
     peers.pass(50);
     assertThat(peers.sent)
         .isNotEmpty()
-        .allMatch(sent -> sent.message() instanceof Message.ReadChanges);
+        .allMatch(sent -> sent.message() instanceof ReadMessages.ReadChanges);
   }
 
   @Test

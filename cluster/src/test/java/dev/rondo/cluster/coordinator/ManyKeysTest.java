@@ -15,6 +15,7 @@ import dev.rondo.cluster.replication.WriteRecord;
 import dev.rondo.cluster.replication.Written;
 import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -59,8 +60,8 @@ class ManyKeysTest {
   private List<KeyedRow> answer(Message.Status status) {
     List<Sent> sent = Awaitility.await().until(peers::takeSent, taken -> !taken.isEmpty());
     assertThat(sent).hasSize(1);
-    Message.Batch write = (Message.Batch) sent.get(0).message();
-    peers.requests.replied(OTHER, new Message.WriteReply(write.id(), status));
+    WriteMessages.Batch write = (WriteMessages.Batch) sent.get(0).message();
+    peers.requests.replied(OTHER, new WriteMessages.WriteReply(write.id(), status));
     return BatchCodec.decode(write).get(0).record().rows();
   }
 

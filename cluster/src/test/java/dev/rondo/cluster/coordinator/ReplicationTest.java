@@ -10,9 +10,9 @@ import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.request.ReplicatedKeyspace;
-import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.SteppedIterations;
+import dev.rondo.cluster.transport.WriteMessages;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -89,8 +89,8 @@ final class ReplicationTest {
   }
 
   private void reply(Sent batch, byte[] exceptions) {
-    long id = ((Message.Batch) batch.message()).id();
-    peers.requests.replied(batch.to(), new Message.BatchReply(id, exceptions));
+    long id = ((WriteMessages.Batch) batch.message()).id();
+    peers.requests.replied(batch.to(), new WriteMessages.BatchReply(id, exceptions));
   }
 
   @Test
@@ -293,7 +293,7 @@ final class ReplicationTest {
     IntStream.range(0, 600).forEach(i -> set("k" + i));
 
     assertThat(to(B, commit()))
-        .map(batch -> ((Message.Batch) batch.message()).count())
+        .map(batch -> ((WriteMessages.Batch) batch.message()).count())
         .containsExactly(512, 88);
   }
 

@@ -17,7 +17,9 @@ import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.cluster.transport.Transport;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.engine.DiskStore;
@@ -132,31 +134,31 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   }
 
   public void answerRead(Sent request, @Nullable Entry entry) {
-    Message.Read read = (Message.Read) request.message();
+    ReadMessages.Read read = (ReadMessages.Read) request.message();
     byte[] row =
         entry == null
             ? null
             : read.kind() == Message.ReadKind.FULL
                 ? EntryCodec.encode(StoredRow.of(entry))
                 : EntryCodec.encodeVersion(entry);
-    requests.replied(request.to(), new Message.ReadReply(read.id(), Message.Status.OK, row));
+    requests.replied(request.to(), new ReadMessages.ReadReply(read.id(), Message.Status.OK, row));
   }
 
   /** The entry that a write carries. */
   public static Entry entryOf(Sent request) {
     byte[] row =
-        request.message() instanceof Message.Batch batch
+        request.message() instanceof WriteMessages.Batch batch
             ? BatchCodec.decode(batch).get(0).record().rows().get(0).bytes()
-            : ((Message.Write) request.message()).row();
+            : ((WriteMessages.Write) request.message()).row();
     return EntryCodec.decode(ByteCursor.wrap(row)).entry();
   }
 
   /** The keys of a batch in brackets, or the key of a single write. */
   public static String keysOf(Sent sent) {
-    if (sent.message() instanceof Message.Write write) {
+    if (sent.message() instanceof WriteMessages.Write write) {
       return nameOf(write.key());
     }
-    return BatchCodec.decode((Message.Batch) sent.message()).stream()
+    return BatchCodec.decode((WriteMessages.Batch) sent.message()).stream()
         .map(item -> nameOf(item.record().rows().get(0).key()))
         .toList()
         .toString();
@@ -168,7 +170,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
 
   public void answerWrite(Sent request, Message.Status status) {
     Message.Request write = (Message.Request) request.message();
-    requests.replied(request.to(), new Message.WriteReply(write.id(), status));
+    requests.replied(request.to(), new WriteMessages.WriteReply(write.id(), status));
   }
 
   /** Lets time pass. */

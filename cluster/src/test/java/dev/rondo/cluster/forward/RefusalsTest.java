@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.transport.ForwardMessages;
 import dev.rondo.cluster.transport.Message;
 import java.util.HexFormat;
 import java.util.List;
@@ -15,7 +16,7 @@ class RefusalsTest {
 
   @Test
   void movedSlotNamesItsCoordinator() {
-    Message.ForwardReply reply = Refusals.encode(1, new MovedException(new NodeId(7)));
+    ForwardMessages.ForwardReply reply = Refusals.encode(1, new MovedException(new NodeId(7)));
     assertThat(reply.status()).isEqualTo(Message.Status.NOT_MINE);
     assertThat(HexFormat.of().formatHex(reply.reply())).isEqualTo("0000000000000007");
     assertThat(Refusals.decode(NODE, reply))

@@ -8,6 +8,7 @@ import dev.rondo.cluster.gossip.GossipPacket.Delta;
 import dev.rondo.cluster.gossip.GossipPacket.Digest;
 import dev.rondo.cluster.gossip.GossipPacket.Row;
 import dev.rondo.cluster.gossip.GossipPacket.State;
+import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.cluster.transport.NodeAddress;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -259,7 +260,7 @@ final class PacketCodecTest {
       try {
         // what is read can be written again
         assertThat(PacketCodec.encode(PacketCodec.decode(packet))).isNotEmpty();
-      } catch (MalformedPacketException e) {
+      } catch (MalformedMessageException e) {
         refused++;
       }
     }
@@ -296,6 +297,6 @@ final class PacketCodecTest {
 
   private static void assertRefused(byte[] packet) {
     assertThatThrownBy(() -> PacketCodec.decode(packet))
-        .isInstanceOf(MalformedPacketException.class);
+        .isInstanceOf(MalformedMessageException.class);
   }
 }

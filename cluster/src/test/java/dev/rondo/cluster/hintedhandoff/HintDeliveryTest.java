@@ -6,8 +6,8 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.TestPeers;
 import dev.rondo.cluster.coordinator.TestPeers.Sent;
 import dev.rondo.cluster.peer.InFlightLimits;
-import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
@@ -62,7 +62,7 @@ class HintDeliveryTest {
               return sent.size() >= expected;
             });
     for (Sent each : sent) {
-      Key key = ((Message.Write) each.message()).key();
+      Key key = ((WriteMessages.Write) each.message()).key();
       boolean bad = key.equals(TestPeers.key("bad"));
       if (!bad) {
         arrived.add(key.toString());

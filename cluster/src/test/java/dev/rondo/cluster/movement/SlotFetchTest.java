@@ -7,8 +7,8 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.TestPeers;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.ring.Movement;
-import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.RingMessages;
 import dev.rondo.storage.store.ScanPage;
 import java.nio.file.Path;
 import java.util.List;
@@ -61,15 +61,15 @@ class SlotFetchTest {
     List<TestPeers.Sent> sent = Awaitility.await().until(peers::takeSent, some -> !some.isEmpty());
     assertThat(sent).hasSize(1);
     NodeId asked = sent.get(0).to();
-    if (sent.get(0).message() instanceof Message.FetchBodies bodies) {
+    if (sent.get(0).message() instanceof RingMessages.FetchBodies bodies) {
       peers.requests.replied(
           asked,
-          new Message.FetchBodiesReply(bodies.id(), status, ScanPage.END, 1, 0, new byte[0]));
+          new RingMessages.FetchBodiesReply(bodies.id(), status, ScanPage.END, 1, 0, new byte[0]));
       return asked.actor() + " BODIES";
     }
-    Message.FetchRows request = (Message.FetchRows) sent.get(0).message();
+    RingMessages.FetchRows request = (RingMessages.FetchRows) sent.get(0).message();
     peers.requests.replied(
-        asked, new Message.FetchRowsReply(request.id(), status, ScanPage.END, new byte[0]));
+        asked, new RingMessages.FetchRowsReply(request.id(), status, ScanPage.END, new byte[0]));
     return asked.actor() + " " + request.kind();
   }
 

@@ -15,6 +15,7 @@ import dev.rondo.cluster.ring.TokenAllocator;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
@@ -84,10 +85,10 @@ class SlotReceiverTest {
 
   private void writeBy(Topology topology) {
     byte[] row = EntryCodec.encode(StoredRow.of(TestPeers.written(1, 5, "v")));
-    Message.Write write = new Message.Write(7, topology.epoch(), KEY, row, null);
+    WriteMessages.Write write = new WriteMessages.Write(7, topology.epoch(), KEY, row, null);
     CompletableFuture<Message.Reply> reply = new CompletableFuture<>();
     service.write(OTHER, write, reply::complete);
-    assertThat(reply.join()).isEqualTo(new Message.WriteReply(7, Status.OK));
+    assertThat(reply.join()).isEqualTo(new WriteMessages.WriteReply(7, Status.OK));
   }
 
   /** A node may learn that a plan was cancelled before it learns of the plan. */

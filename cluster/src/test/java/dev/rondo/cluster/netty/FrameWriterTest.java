@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.transport.Frame;
 import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.transport.Message.Write;
 import dev.rondo.cluster.transport.MessageCodec;
+import dev.rondo.cluster.transport.WriteMessages.Write;
 import dev.rondo.storage.key.Key;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;

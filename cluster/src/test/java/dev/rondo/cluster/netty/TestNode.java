@@ -1,10 +1,10 @@
 package dev.rondo.cluster.netty;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.transport.ForwardMessages.ForwardBatch;
+import dev.rondo.cluster.transport.ForwardMessages.ForwardReply;
 import dev.rondo.cluster.transport.Inbox;
 import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.transport.Message.ForwardBatch;
-import dev.rondo.cluster.transport.Message.ForwardReply;
 import dev.rondo.cluster.transport.Message.Reply;
 import dev.rondo.cluster.transport.Message.Request;
 import dev.rondo.cluster.transport.Message.Status;

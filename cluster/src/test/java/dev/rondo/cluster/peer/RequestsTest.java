@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.Requests.Failure;
+import dev.rondo.cluster.transport.ClockMessages;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.cluster.transport.Transport;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +60,7 @@ class RequestsTest {
         address,
         ConnectionClass.DATA,
         deadlineNanos,
-        id -> new Message.Read(id, 1, KEY, Message.ReadKind.FULL),
+        id -> new ReadMessages.Read(id, 1, KEY, Message.ReadKind.FULL),
         new Requests.Outcome() {
           @Override
           public void replied(Message.Reply reply) {
@@ -116,7 +119,7 @@ class RequestsTest {
         ADDRESS,
         ConnectionClass.GOSSIP,
         timers.deadlineIn(100),
-        Message.Clock::new,
+        ClockMessages.Clock::new,
         new ReplyCallback<>(Message.Reply.class, reply -> {}, () -> {}));
 
     assertThat(needsTicks).isFalse();
@@ -129,7 +132,7 @@ class RequestsTest {
         ADDRESS,
         ConnectionClass.DATA,
         timers.deadlineIn(100),
-        id -> new Message.Write(id, 1, KEY, new byte[bytes], null),
+        id -> new WriteMessages.Write(id, 1, KEY, new byte[bytes], null),
         new Requests.Outcome() {
           @Override
           public void replied(Message.Reply reply) {
@@ -205,7 +208,7 @@ class RequestsTest {
   }
 
   private static Message.Reply reply(long id) {
-    return new Message.ReadReply(id, Message.Status.OK, null);
+    return new ReadMessages.ReadReply(id, Message.Status.OK, null);
   }
 
   @Test

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.cluster.coordinator.TestPeers;
 import dev.rondo.cluster.transport.KeyedRow;
-import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.WriteMessages;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -30,7 +30,7 @@ final class BatchCodecTest {
           + "01020000000000000009";
 
   private static List<BatchCodec.Item> decode(int count, byte[] records) {
-    return BatchCodec.decode(new Message.Batch(1, 1, count, records));
+    return BatchCodec.decode(new WriteMessages.Batch(1, 1, count, records));
   }
 
   @Test
@@ -52,7 +52,7 @@ final class BatchCodecTest {
     byte[] bytes = BatchCodec.encode(statuses);
 
     assertThat(HEX.formatHex(bytes)).isEqualTo("0000000107" + "000000030b");
-    assertThat(BatchCodec.decode(new Message.BatchReply(1, bytes), 4)).isEqualTo(statuses);
+    assertThat(BatchCodec.decode(new WriteMessages.BatchReply(1, bytes), 4)).isEqualTo(statuses);
     assertThat(BatchCodec.encode(new Status[] {Status.OK})).isEmpty();
   }
 
@@ -71,7 +71,7 @@ final class BatchCodecTest {
   @ParameterizedTest
   @ValueSource(strings = {"00", "0000000200", "ffffffff00", "000000007f", "00000000ff"})
   void malformedReplyIsRefused(String exceptions) {
-    Message.BatchReply reply = new Message.BatchReply(1, HEX.parseHex(exceptions));
+    WriteMessages.BatchReply reply = new WriteMessages.BatchReply(1, HEX.parseHex(exceptions));
 
     assertThatThrownBy(() -> BatchCodec.decode(reply, 2))
         .isInstanceOf(IllegalArgumentException.class);

@@ -7,6 +7,7 @@ import dev.rondo.cluster.coordinator.TestPeers;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Elements;
@@ -73,7 +74,7 @@ class EarlyRecordsTest {
   }
 
   private void write(long id, byte[] row) {
-    service.write(new NodeId(WRITER), new Message.Write(id, 1, KEY, row, null), replies::add);
+    service.write(new NodeId(WRITER), new WriteMessages.Write(id, 1, KEY, row, null), replies::add);
   }
 
   private byte[] delta(int from) {
@@ -104,6 +105,6 @@ class EarlyRecordsTest {
   }
 
   private static Message.Status status(Message.Reply reply) {
-    return ((Message.WriteReply) reply).status();
+    return ((WriteMessages.WriteReply) reply).status();
   }
 }

@@ -10,6 +10,7 @@ import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.DataType;
@@ -77,11 +78,11 @@ class RangeServiceTest {
     done.join();
   }
 
-  private Message.RangesReply ask(int node, long snapshot, byte[] ranges) {
+  private ReadMessages.RangesReply ask(int node, long snapshot, byte[] ranges) {
     CompletableFuture<Message> reply = new CompletableFuture<>();
     service.answer(
-        new NodeId(node), new Message.ReadRanges(1, snapshot, KEY, ranges), reply::complete);
-    return (Message.RangesReply) reply.join();
+        new NodeId(node), new ReadMessages.ReadRanges(1, snapshot, KEY, ranges), reply::complete);
+    return (ReadMessages.RangesReply) reply.join();
   }
 
   @Test

@@ -6,8 +6,9 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.TestPeers;
 import dev.rondo.cluster.peer.InFlightLimits;
-import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.ReadMessages;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
@@ -66,7 +67,7 @@ final class ReplicaClientTest {
   private void answerWrites() {
     while (!peers.sent.isEmpty()) {
       TestPeers.Sent sent = peers.sent.remove(0);
-      boolean isOld = ((Message.Write) sent.message()).lease() == OLD_LEASE;
+      boolean isOld = ((WriteMessages.Write) sent.message()).lease() == OLD_LEASE;
       peers.answerWrite(sent, isOld ? Status.SUPERSEDED : Status.OK);
     }
   }
@@ -122,8 +123,8 @@ final class ReplicaClientTest {
         KEY,
         peers.timers.deadlineIn(1000),
         Completions.of(fetched::complete, fetched::completeExceptionally));
-    Message.ReadChanges question = (Message.ReadChanges) peers.sent.remove(0).message();
-    peers.requests.replied(REPLICA, new Message.ReadReply(question.id(), Status.OK, missing));
+    ReadMessages.ReadChanges question = (ReadMessages.ReadChanges) peers.sent.remove(0).message();
+    peers.requests.replied(REPLICA, new ReadMessages.ReadReply(question.id(), Status.OK, missing));
     assertThat(fetched.join()).isTrue();
   }
 }

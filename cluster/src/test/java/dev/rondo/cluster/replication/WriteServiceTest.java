@@ -10,6 +10,7 @@ import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
@@ -87,7 +88,7 @@ final class WriteServiceTest {
 
   private void receive(BatchCodec.Item... items) {
     byte[] records = BatchCodec.encode(List.of(items));
-    service.write(SENDER, new Message.Batch(1, 1, items.length, records), replies::add);
+    service.write(SENDER, new WriteMessages.Batch(1, 1, items.length, records), replies::add);
   }
 
   private void assertReply(Status... statuses) {

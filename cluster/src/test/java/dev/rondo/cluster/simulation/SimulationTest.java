@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.ForwardMessages;
 import dev.rondo.cluster.transport.Inbox;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.transport.WriteMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,10 +27,11 @@ final class SimulationTest {
   private final class Log implements Inbox {
     @Override
     public void receive(NodeId from, Message message, ReplyTo replyTo) {
-      if (message instanceof Message.ForwardBatch request) {
-        replyTo.send(new Message.ForwardReply(request.id(), Message.Status.OK, new byte[0]));
+      if (message instanceof ForwardMessages.ForwardBatch request) {
+        replyTo.send(
+            new ForwardMessages.ForwardReply(request.id(), Message.Status.OK, new byte[0]));
         seen.add("forward " + request.id());
-      } else if (message instanceof Message.HintsDelivered delivered) {
+      } else if (message instanceof WriteMessages.HintsDelivered delivered) {
         seen.add("hints " + delivered.incarnation());
       } else {
         seen.add(message.getClass().getSimpleName());
@@ -49,7 +52,8 @@ final class SimulationTest {
   private void send(int number) {
     assertThat(
             one.transport()
-                .send(two.address(), ConnectionClass.DATA, new Message.HintsDelivered(number)))
+                .send(
+                    two.address(), ConnectionClass.DATA, new WriteMessages.HintsDelivered(number)))
         .isTrue();
   }
 
@@ -89,7 +93,7 @@ final class SimulationTest {
             .send(
                 two.address(),
                 ConnectionClass.DATA,
-                new Message.ForwardBatch(5, 0, 100, List.of(new byte[0])));
+                new ForwardMessages.ForwardBatch(5, 0, 100, List.of(new byte[0])));
     settle();
     assertThat(sent).isTrue();
     assertThat(seen).containsExactly("forward 5", "ForwardReply");
@@ -105,7 +109,7 @@ final class SimulationTest {
     assertThat(seen).isEmpty();
     assertThat(
             two.transport()
-                .send(one.address(), ConnectionClass.DATA, new Message.HintsDelivered(3)))
+                .send(one.address(), ConnectionClass.DATA, new WriteMessages.HintsDelivered(3)))
         .isTrue();
     settle();
     network.heal();
@@ -145,7 +149,7 @@ final class SimulationTest {
     assertThat(seen).containsExactly("hints 1");
     assertThat(
             one.transport()
-                .send(two.address(), ConnectionClass.DATA, new Message.HintsDelivered(2)))
+                .send(two.address(), ConnectionClass.DATA, new WriteMessages.HintsDelivered(2)))
         .isTrue();
     two.start(node -> new Log());
     settle();

@@ -3,7 +3,6 @@ package dev.rondo.cluster.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.rondo.cluster.forward.MalformedForwardException;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Insertion;
@@ -11,6 +10,7 @@ import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.transaction.HolderRequest.Claimant;
+import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.key.Key;
@@ -39,7 +39,7 @@ class HolderCodecTest {
     for (int length = 1; length < bytes.length; length++) {
       byte[] cut = Arrays.copyOf(bytes, length);
       assertThatThrownBy(() -> HolderCodec.decode(cut))
-          .isInstanceOf(MalformedForwardException.class);
+          .isInstanceOf(MalformedMessageException.class);
     }
   }
 

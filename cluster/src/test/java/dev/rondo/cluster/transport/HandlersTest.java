@@ -11,12 +11,14 @@ final class HandlersTest {
   private sealed interface Example {}
 
   private record One() implements Example {
-    static final Integer NUMBER = 1;
+    static final Kind<One, FieldReader> KIND = new Kind<>(1, (m, out) -> {}, in -> new One());
   }
 
   private record Two() implements Example {
-    static final Integer NUMBER = One.NUMBER;
+    static final Kind<Two, FieldReader> KIND = new Kind<>(1, (m, out) -> {}, in -> new Two());
   }
+
+  private record Undeclared() {}
 
   private final Handlers<Example, String, List<String>> handlers =
       new Handlers<Example, String, List<String>>(Example.class)
@@ -40,10 +42,10 @@ final class HandlersTest {
 
   @Test
   void aMissingOrRepeatedNumberIsAnError() {
-    assertThat(Two.NUMBER).isEqualTo(One.NUMBER);
-    assertThatThrownBy(() -> new Declarations<>(Example.class, Integer.class, number -> number))
+    assertThat(Two.KIND.number()).isEqualTo(One.KIND.number());
+    assertThatThrownBy(() -> new Declarations<>(Example.class))
         .hasMessageContaining("has the number of");
-    assertThatThrownBy(() -> new Declarations<>(Example.class, String.class, String::length))
+    assertThatThrownBy(() -> new Declarations<>(Undeclared.class))
         .hasMessageContaining("has no number");
   }
 }

@@ -6,33 +6,33 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.simulation.Frames;
-import dev.rondo.cluster.transport.Message.Clock;
-import dev.rondo.cluster.transport.Message.ClockReply;
-import dev.rondo.cluster.transport.Message.FetchRows;
-import dev.rondo.cluster.transport.Message.FetchRowsReply;
-import dev.rondo.cluster.transport.Message.ForwardBatch;
-import dev.rondo.cluster.transport.Message.ForwardBatchReply;
-import dev.rondo.cluster.transport.Message.ForwardReply;
+import dev.rondo.cluster.transport.ClockMessages.Clock;
+import dev.rondo.cluster.transport.ClockMessages.ClockReply;
+import dev.rondo.cluster.transport.ForwardMessages.ForwardBatch;
+import dev.rondo.cluster.transport.ForwardMessages.ForwardBatchReply;
+import dev.rondo.cluster.transport.ForwardMessages.ForwardReply;
+import dev.rondo.cluster.transport.LeaseMessages.LeaseReply;
+import dev.rondo.cluster.transport.LeaseMessages.LeaseRequest;
 import dev.rondo.cluster.transport.Message.Gossip;
-import dev.rondo.cluster.transport.Message.Hashes;
-import dev.rondo.cluster.transport.Message.HashesReply;
-import dev.rondo.cluster.transport.Message.HintsDelivered;
-import dev.rondo.cluster.transport.Message.LeaseReply;
-import dev.rondo.cluster.transport.Message.LeaseRequest;
-import dev.rondo.cluster.transport.Message.Promise;
-import dev.rondo.cluster.transport.Message.PurgeRow;
-import dev.rondo.cluster.transport.Message.Read;
 import dev.rondo.cluster.transport.Message.ReadKind;
-import dev.rondo.cluster.transport.Message.ReadReply;
-import dev.rondo.cluster.transport.Message.RepairRow;
-import dev.rondo.cluster.transport.Message.Settle;
 import dev.rondo.cluster.transport.Message.Status;
-import dev.rondo.cluster.transport.Message.TopologyReply;
-import dev.rondo.cluster.transport.Message.TopologyUpdate;
-import dev.rondo.cluster.transport.Message.Versions;
-import dev.rondo.cluster.transport.Message.VersionsReply;
-import dev.rondo.cluster.transport.Message.Write;
-import dev.rondo.cluster.transport.Message.WriteReply;
+import dev.rondo.cluster.transport.ReadMessages.Read;
+import dev.rondo.cluster.transport.ReadMessages.ReadReply;
+import dev.rondo.cluster.transport.RepairMessages.Hashes;
+import dev.rondo.cluster.transport.RepairMessages.HashesReply;
+import dev.rondo.cluster.transport.RepairMessages.Promise;
+import dev.rondo.cluster.transport.RepairMessages.PurgeRow;
+import dev.rondo.cluster.transport.RepairMessages.RepairRow;
+import dev.rondo.cluster.transport.RepairMessages.Settle;
+import dev.rondo.cluster.transport.RepairMessages.Versions;
+import dev.rondo.cluster.transport.RepairMessages.VersionsReply;
+import dev.rondo.cluster.transport.RingMessages.FetchRows;
+import dev.rondo.cluster.transport.RingMessages.FetchRowsReply;
+import dev.rondo.cluster.transport.RingMessages.TopologyReply;
+import dev.rondo.cluster.transport.RingMessages.TopologyUpdate;
+import dev.rondo.cluster.transport.WriteMessages.HintsDelivered;
+import dev.rondo.cluster.transport.WriteMessages.Write;
+import dev.rondo.cluster.transport.WriteMessages.WriteReply;
 import dev.rondo.storage.key.Key;
 import java.lang.reflect.RecordComponent;
 import java.nio.ByteBuffer;
@@ -77,10 +77,10 @@ final class MessageCodecTest {
         new Golden(
             new Write(-1, 9, key, ascii("row"), null), "0104ffffffffffffffffff010900026b31/726f77"),
         new Golden(new Write(1, 9, key, ascii("r"), new NodeId(130)), "010401098201026b31/72"),
-        new Golden(new Message.ReadRanges(1, 9, key, ascii("r")), "011c0109026b31/72"),
-        new Golden(new Message.RangesReply(1, Status.OK, 9, ascii("r")), "011d010009/72"),
+        new Golden(new ReadMessages.ReadRanges(1, 9, key, ascii("r")), "011c0109026b31/72"),
+        new Golden(new ReadMessages.RangesReply(1, Status.OK, 9, ascii("r")), "011d010009/72"),
         new Golden(new Read(1, 9, key, ReadKind.FULL_OR_OFFER), "0102010902026b31/"),
-        new Golden(new Message.ReadChanges(1, 9, key, ascii("v")), "010f0109026b31/76"),
+        new Golden(new ReadMessages.ReadChanges(1, 9, key, ascii("v")), "010f0109026b31/76"),
         new Golden(
             new Write(1, 9, key, ascii("r"), null, Write.WITHOUT_LEASE), "010b01090000026b31/72"),
         new Golden(new Write(1, 9, key, ascii("r"), null, 300), "010b010900ac02026b31/72"),
@@ -88,10 +88,11 @@ final class MessageCodecTest {
         new Golden(
             new LeaseRequest(1, 2, 300, 5, ascii("s"), ascii("tt")), "010c0102ac020501/737474"),
         new Golden(new ReadReply(5, Status.OK, ascii("row"), null, 300), "0103050005ac02/726f77"),
-        new Golden(new Message.ReadConfirmed(1, 9, key, ReadKind.VERSION), "0128010901026b31/"),
+        new Golden(
+            new ReadMessages.ReadConfirmed(1, 9, key, ReadKind.VERSION), "0128010901026b31/"),
         new Golden(new LeaseReply(1, 300, 4, ascii("s")), "010d01ac0204/73"),
-        new Golden(new Message.Batch(1, 300, 2, ascii("r")), "011001ac0202/72"),
-        new Golden(new Message.BatchReply(1, ascii("x")), "011101/78"),
+        new Golden(new WriteMessages.Batch(1, 300, 2, ascii("r")), "011001ac0202/72"),
+        new Golden(new WriteMessages.BatchReply(1, ascii("x")), "011101/78"),
         new Golden(new WriteReply(1, Status.SUPERSEDED), "01050107/"),
         new Golden(new WriteReply(1, Status.OK_LEASED), "01050108/"),
         new Golden(new WriteReply(1, Status.OK_HOLDER), "01050109/"),
@@ -101,21 +102,22 @@ final class MessageCodecTest {
         new Golden(commands, "01120103e80703020001/616263"),
         new Golden(replies, "01130102020001000302/726e6f"),
         new Golden(
-            new Message.Relay(
+            new RelayMessages.Relay(
                 1, new NodeId(2), new NodeId(3), ConnectionClass.DATA, 4, 5, commands),
             "0150010203000405" + "120103e80703020001/616263"),
         new Golden(
-            new Message.RelayReply(1, new NodeId(3), Status.OK, replies),
+            new RelayMessages.RelayReply(1, new NodeId(3), Status.OK, replies),
             "0151010300" + "130102020001000302/726e6f"),
         new Golden(new HintsDelivered(6), "010806/"),
-        new Golden(new Message.Mark(1, 300), "013c01ac02/"),
+        new Golden(new RecoveryMessages.Mark(1, 300), "013c01ac02/"),
         new Golden(
-            new Message.MarkReply(1, 2, true, false, 3, List.of(0L, 4L)), "013d0102010003020004/"),
+            new RecoveryMessages.MarkReply(1, 2, true, false, 3, List.of(0L, 4L)),
+            "013d0102010003020004/"),
         new Golden(
-            new Message.Recover(new Read(1, 9, key, ReadKind.FULL_OR_OFFER)),
+            new RecoveryMessages.Recover(new Read(1, 9, key, ReadKind.FULL_OR_OFFER)),
             "013e01" + "02010902026b31/"),
         new Golden(
-            new Message.Relay(
+            new RelayMessages.Relay(
                 1,
                 new NodeId(2),
                 new NodeId(3),
@@ -125,7 +127,7 @@ final class MessageCodecTest {
                 new HintsDelivered(6)),
             "01500102030204ac020806/"),
         new Golden(
-            new Message.Relay(
+            new RelayMessages.Relay(
                 1,
                 new NodeId(2),
                 new NodeId(3),
@@ -135,10 +137,11 @@ final class MessageCodecTest {
                 new Write(7, 9, key, ascii("r"), null)),
             "015001020300040504070900026b31/72"),
         new Golden(
-            new Message.RelayReply(
+            new RelayMessages.RelayReply(
                 1, new NodeId(3), Status.OK, new ReadReply(5, Status.OK, ascii("r"))),
             "015101030003050001/72"),
-        new Golden(new Message.RelayReply(1, new NodeId(3), Status.NOT_READY, null), "0151010303/"),
+        new Golden(
+            new RelayMessages.RelayReply(1, new NodeId(3), Status.NOT_READY, null), "0151010303/"),
         new Golden(new Clock(300), "0109ac02/"),
         new Golden(new ClockReply(1, 300, 5, true, 9), "010a01ac02050109/"),
         new Golden(
@@ -149,9 +152,9 @@ final class MessageCodecTest {
         new Golden(
             new FetchRows(1, 9, ReadKind.VERSION, 0, 16383, 4, 1024), "012001090100ff7f048008/"),
         new Golden(new FetchRowsReply(1, Status.OK, 300, ascii("r")), "01210100ac02/72"),
-        new Golden(new Message.FetchBodies(1, 300, new byte[] {5}), "012201ac02/05"),
+        new Golden(new RingMessages.FetchBodies(1, 300, new byte[] {5}), "012201ac02/05"),
         new Golden(
-            new Message.FetchBodiesReply(1, Status.OK, 300, 7, 8, ascii("r")),
+            new RingMessages.FetchBodiesReply(1, Status.OK, 300, 7, 8, ascii("r")),
             "01230100ac020708/72"),
         new Golden(new Hashes(1, 9, false, 3, 300), "011401090003ac02/"),
         new Golden(new Hashes(1, 9, true, 3, 3), "011401090103" + "03/"),
@@ -200,7 +203,7 @@ final class MessageCodecTest {
     String clock = "0109";
     String nine = "ff".repeat(9);
     assertThat(read(HexFormat.of().parseHex(clock + nine + "01"), new byte[0]))
-        .isEqualTo(new Message.Clock(-1));
+        .isEqualTo(new ClockMessages.Clock(-1));
     for (String id : List.of("8000", nine + "00", nine + "02", nine + "03", nine + "8101", "80")) {
       byte[] head = HexFormat.of().parseHex(clock + id);
       assertThatThrownBy(() -> read(head, new byte[0]))
@@ -293,7 +296,8 @@ final class MessageCodecTest {
   @Test
   void negativeTimeoutIsRefused() {
     assertThatThrownBy(
-            () -> MessageCodec.frame(new Message.ForwardBatch(1, 1, -1, List.of(ascii("")))))
+            () ->
+                MessageCodec.frame(new ForwardMessages.ForwardBatch(1, 1, -1, List.of(ascii("")))))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
@@ -355,7 +359,7 @@ final class MessageCodecTest {
               number(random));
       case 4 -> new WriteReply(id, status);
       case 5 ->
-          new Message.ForwardBatch(
+          new ForwardMessages.ForwardBatch(
               id, random.nextLong(), random.nextInt(Integer.MAX_VALUE), List.of(tail));
       case 6 -> new ForwardReply(id, status, tail);
       default -> new HintsDelivered(id);

@@ -1,16 +1,17 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.forward.FieldReader;
-import dev.rondo.cluster.forward.FieldWriter;
-import dev.rondo.cluster.forward.MalformedForwardException;
 import dev.rondo.cluster.transport.Declarations;
+import dev.rondo.cluster.transport.FieldReader;
+import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.transport.Kind;
+import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.key.Key;
 import org.jspecify.annotations.Nullable;
 
-/** Turns a {@link ForwardRequest} into bytes and back, each with its {@link RequestKind}. Pure. */
+/** Turns a {@link ForwardRequest} into bytes and back, each with its {@link Kind}. Pure. */
 final class ForwardCodec {
   static final int VERSION = 1;
 
@@ -21,8 +22,8 @@ final class ForwardCodec {
 
   private static final int MAX_USER_BYTES = 1 << 20;
 
-  private static final Declarations<RequestKind<ForwardRequest>> KINDS =
-      new Declarations<>(ForwardRequest.class, RequestKind.class, RequestKind::number);
+  private static final Declarations<ForwardRequest, RequestReader> KINDS =
+      new Declarations<>(ForwardRequest.class);
 
   private ForwardCodec() {}
 
@@ -34,9 +35,7 @@ final class ForwardCodec {
     if (request instanceof ForwardRequest.OfClient work && !work.caller().user().isEmpty()) {
       out.u8(FOR_USER).bytes(Bytes.of(work.caller().user()));
     }
-    RequestKind<ForwardRequest> kind = KINDS.of(request);
-    kind.writer().accept(request, out.u8(kind.number()));
-    return out.done();
+    return KINDS.of(request).write(request, out).done();
   }
 
   /**
@@ -61,7 +60,7 @@ final class ForwardCodec {
    * Reads a request.
    *
    * @param limits hold for each command as if a client of this node had sent it
-   * @throws MalformedForwardException if the bytes cannot be decoded
+   * @throws MalformedMessageException if the bytes cannot be decoded
    */
   static ForwardRequest decode(byte[] bytes, RequestLimits limits) {
     RequestReader in = new RequestReader(bytes, limits);
@@ -84,7 +83,7 @@ final class ForwardCodec {
     try {
       request = KINDS.get(kind).reader().apply(in);
     } catch (IllegalArgumentException | StoreException e) {
-      throw new MalformedForwardException(String.valueOf(e.getMessage()));
+      throw new MalformedMessageException(String.valueOf(e.getMessage()));
     }
     require(!hasPrefix || request instanceof ForwardRequest.OfClient, "a prefix without a command");
     in.end();
@@ -112,14 +111,14 @@ final class ForwardCodec {
       }
       in.skipBytes();
       return new Key(database, in.bytes(request.length));
-    } catch (MalformedForwardException reportedByDecode) {
+    } catch (MalformedMessageException reportedByDecode) {
       return null;
     }
   }
 
   private static void require(boolean holds, String otherwise) {
     if (!holds) {
-      throw new MalformedForwardException(otherwise);
+      throw new MalformedMessageException(otherwise);
     }
   }
 }

@@ -1,8 +1,8 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.forward.FieldReader;
-import dev.rondo.cluster.forward.FieldWriter;
-import dev.rondo.cluster.forward.MalformedForwardException;
+import dev.rondo.cluster.transport.FieldReader;
+import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
@@ -70,7 +70,7 @@ final class ForwardReplyCodec {
               case TOUCHED -> new TransactionReply.Touched();
               case DONE -> new TransactionReply.Done(replies(in));
               case FAILED -> new TransactionReply.Failed(Bytes.text(in.bytes(MAX_ERROR_BYTES)));
-              default -> throw new MalformedForwardException("unknown outcome");
+              default -> throw new MalformedMessageException("unknown outcome");
             });
   }
 
@@ -96,7 +96,7 @@ final class ForwardReplyCodec {
   private static ScanPage page(int database, FieldReader in) {
     long next = in.i64();
     if (next < 0 || next >>> 32 >= Slots.COUNT) {
-      throw new MalformedForwardException("no cursor: " + next);
+      throw new MalformedMessageException("no cursor: " + next);
     }
     Supplier<ScanPage.Row> row =
         () ->
@@ -109,7 +109,7 @@ final class ForwardReplyCodec {
     try {
       return EntryCodec.decodeVersion(ByteCursor.wrap(bytes)).entry();
     } catch (StoreException e) {
-      throw new MalformedForwardException(String.valueOf(e.getMessage()));
+      throw new MalformedMessageException(String.valueOf(e.getMessage()));
     }
   }
 
@@ -121,7 +121,7 @@ final class ForwardReplyCodec {
   static long decodeNumber(byte[] bytes) {
     long number = decode(bytes, FieldReader::i64);
     if (number < 0) {
-      throw new MalformedForwardException("a negative number");
+      throw new MalformedMessageException("a negative number");
     }
     return number;
   }

@@ -1,11 +1,12 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.forward.FieldReader;
-import dev.rondo.cluster.forward.FieldWriter;
-import dev.rondo.cluster.forward.MalformedForwardException;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.transport.FieldReader;
+import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.transport.Kind;
+import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.edge.acl.ForeignAccounts;
@@ -21,7 +22,7 @@ import java.util.List;
 
 /**
  * A request from one node's command layer to another's. Each record declares its number, and how it
- * is written and read, in a {@link RequestKind}; {@code server/FORWARD.md} specifies the bytes.
+ * is written and read, in a {@link Kind}; {@code server/FORWARD.md} specifies the bytes.
  */
 sealed interface ForwardRequest {
   /** Longer names are cut: they are only displayed. */
@@ -125,7 +126,7 @@ sealed interface ForwardRequest {
       int database = in.u8();
       int resp = in.u8();
       if (resp != 2 && resp != 3) {
-        throw new MalformedForwardException("unknown version of RESP " + resp);
+        throw new MalformedMessageException("unknown version of RESP " + resp);
       }
       return new Caller(
           database,
@@ -160,7 +161,7 @@ sealed interface ForwardRequest {
       }
       int number = code & ~NUMBERED_LEVEL;
       if (code < NUMBERED_LEVEL || number < 1 || number > Level.Count.MAX) {
-        throw new MalformedForwardException("unknown level " + code);
+        throw new MalformedMessageException("unknown level " + code);
       }
       return new Level.Count(number);
     }
@@ -174,8 +175,8 @@ sealed interface ForwardRequest {
   /** One command; answered with its reply in RESP. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Command(Caller caller, byte[][] arguments) implements OfClient {
-    static final RequestKind<Command> KIND =
-        new RequestKind<>(
+    static final Kind<Command, RequestReader> KIND =
+        new Kind<>(
             1,
             (m, out) -> m.caller.write(out).arguments(m.arguments),
             in -> new Command(Caller.read(in), in.arguments()));
@@ -183,8 +184,8 @@ sealed interface ForwardRequest {
 
   /** A read whose reply is too long for one message; answered with the first {@link ReplyPart}. */
   record LongRead(Command command) implements ForwardRequest {
-    static final RequestKind<LongRead> KIND =
-        new RequestKind<>(
+    static final Kind<LongRead, RequestReader> KIND =
+        new Kind<>(
             20,
             (m, out) -> Command.KIND.writer().accept(m.command, out),
             in -> new LongRead(Command.KIND.reader().apply(in)));
@@ -196,21 +197,21 @@ sealed interface ForwardRequest {
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record NoLoop(byte[] request) implements ForwardRequest {
-    static final RequestKind<NoLoop> KIND =
-        new RequestKind<>(
+    static final Kind<NoLoop, RequestReader> KIND =
+        new Kind<>(
             70, (m, out) -> out.bytes(m.request), in -> new NoLoop(in.bytes(Integer.MAX_VALUE)));
   }
 
   /** Continues a {@link LongRead}; answered with a {@link ReplyPart}. */
   record NextPart(long number) implements ForwardRequest {
-    static final RequestKind<NextPart> KIND =
-        new RequestKind<>(21, (m, out) -> out.i64(m.number), in -> new NextPart(in.i64()));
+    static final Kind<NextPart, RequestReader> KIND =
+        new Kind<>(21, (m, out) -> out.i64(m.number), in -> new NextPart(in.i64()));
   }
 
   /** Queued commands, to be run as one; answered with a {@link TransactionReply}. */
   record Transaction(Caller caller, List<byte[][]> queue, WatchedKeys watched) implements OfClient {
-    static final RequestKind<Transaction> KIND =
-        new RequestKind<>(
+    static final Kind<Transaction, RequestReader> KIND =
+        new Kind<>(
             2,
             (m, out) -> m.writeWatched(m.caller.write(out).commands(m.queue)),
             in ->
@@ -238,8 +239,8 @@ sealed interface ForwardRequest {
    * @param lastSlot no key of a later slot
    */
   record Page(int database, long cursor, int maxKeys, int lastSlot) implements ForwardRequest {
-    static final RequestKind<Page> KIND =
-        new RequestKind<>(
+    static final Kind<Page, RequestReader> KIND =
+        new Kind<>(
             3,
             (m, out) -> out.u8(m.database).i64(m.cursor).varint(m.maxKeys).u16(m.lastSlot),
             in -> new Page(in.u8(), in.i64(), in.varint(10_000), in.slot()));
@@ -252,8 +253,8 @@ sealed interface ForwardRequest {
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Publish(SubscriptionKind kind, byte[] channel, byte[] message) implements ForwardRequest {
-    static final RequestKind<Publish> KIND =
-        new RequestKind<>(
+    static final Kind<Publish, RequestReader> KIND =
+        new Kind<>(
             5,
             (m, out) ->
                 out.u8(SUBSCRIPTION_KINDS.indexOf(m.kind)).bytes(m.channel).bytes(m.message),
@@ -262,7 +263,7 @@ sealed interface ForwardRequest {
 
   /** A hybrid time after everything the node knows of; answered with a number. */
   record Time() implements ForwardRequest {
-    static final RequestKind<Time> KIND = new RequestKind<>(6, (m, out) -> {}, in -> new Time());
+    static final Kind<Time, RequestReader> KIND = new Kind<>(6, (m, out) -> {}, in -> new Time());
   }
 
   /**
@@ -271,8 +272,8 @@ sealed interface ForwardRequest {
    * @param upTo a hybrid time; copies without a later write are refused from then on
    */
   record Flush(List<Integer> databases, long upTo) implements ForwardRequest {
-    static final RequestKind<Flush> KIND =
-        new RequestKind<>(
+    static final Kind<Flush, RequestReader> KIND =
+        new Kind<>(
             7,
             (m, out) -> out.list(m.databases, out::u8).i64(m.upTo),
             in -> new Flush(in.list(1, 256, in::u8), in.i64()));
@@ -284,8 +285,8 @@ sealed interface ForwardRequest {
 
   /** How many keys the node holds; answered with a number. */
   record Count(int database) implements ForwardRequest {
-    static final RequestKind<Count> KIND =
-        new RequestKind<>(4, (m, out) -> out.u8(m.database), in -> new Count(in.u8()));
+    static final Kind<Count, RequestReader> KIND =
+        new Kind<>(4, (m, out) -> out.u8(m.database), in -> new Count(in.u8()));
   }
 
   /**
@@ -295,7 +296,7 @@ sealed interface ForwardRequest {
    * @param seen the answer to the previous poll; 0 when there was none
    */
   record Await(WaitTarget waitTarget, long seen, int timeoutMillis) implements ForwardRequest {
-    static final RequestKind<Await> KIND = new RequestKind<>(8, Await::write, Await::read);
+    static final Kind<Await, RequestReader> KIND = new Kind<>(8, Await::write, Await::read);
 
     private void write(FieldWriter out) {
       Key key = waitTarget.key();
@@ -313,8 +314,8 @@ sealed interface ForwardRequest {
 
   /** Keyspace notifications for the node's subscribers; no answer. */
   record Events(List<KeyNotification> notifications) implements ForwardRequest {
-    static final RequestKind<Events> KIND =
-        new RequestKind<>(
+    static final Kind<Events, RequestReader> KIND =
+        new Kind<>(
             9,
             (m, out) -> out.list(m.notifications, each -> write(each, out)),
             in -> new Events(in.list(4, MAX_BATCH, () -> read(in))));
@@ -348,8 +349,8 @@ sealed interface ForwardRequest {
    * @param time when it was set, a hybrid time
    */
   record EventSetting(String setting, long time) implements ForwardRequest {
-    static final RequestKind<EventSetting> KIND =
-        new RequestKind<>(
+    static final Kind<EventSetting, RequestReader> KIND =
+        new Kind<>(
             10,
             (m, out) -> out.text(m.setting).i64(m.time),
             in -> new EventSetting(in.text(), in.i64()));
@@ -360,15 +361,15 @@ sealed interface ForwardRequest {
    * copy of. Answered with 1 if it was notified of all changes since its last request, otherwise 0.
    */
   record Watch(NodeId watcher) implements ForwardRequest {
-    static final RequestKind<Watch> KIND =
-        new RequestKind<>(
+    static final Kind<Watch, RequestReader> KIND =
+        new Kind<>(
             11, (m, out) -> out.i64(m.watcher.actor()), in -> new Watch(new NodeId(in.i64())));
   }
 
   /** Keys that have changed, whatever their database; no answer. */
   record Changed(List<byte[]> keys) implements ForwardRequest {
-    static final RequestKind<Changed> KIND =
-        new RequestKind<>(
+    static final Kind<Changed, RequestReader> KIND =
+        new Kind<>(
             12,
             (m, out) -> out.list(m.keys, out::bytes),
             in -> new Changed(in.list(1, MAX_BATCH, in::bulk)));
@@ -381,8 +382,8 @@ sealed interface ForwardRequest {
   /** All libraries of functions that a node knows, to be merged; answered with nothing. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Libraries(byte[] catalog) implements ForwardRequest {
-    static final RequestKind<Libraries> KIND =
-        new RequestKind<>(
+    static final Kind<Libraries, RequestReader> KIND =
+        new Kind<>(
             13, (m, out) -> out.bytes(m.catalog), in -> new Libraries(in.bytes(MAX_CATALOG_BYTES)));
   }
 
@@ -391,15 +392,15 @@ sealed interface ForwardRequest {
    * it is the encoded catalog.
    */
   record MissedLibraries(String digest) implements ForwardRequest {
-    static final RequestKind<MissedLibraries> KIND =
-        new RequestKind<>(14, (m, out) -> out.text(m.digest), in -> new MissedLibraries(in.text()));
+    static final Kind<MissedLibraries, RequestReader> KIND =
+        new Kind<>(14, (m, out) -> out.text(m.digest), in -> new MissedLibraries(in.text()));
   }
 
   /** All changes of users that a node knows, to be merged; answered with nothing. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Users(byte[] catalog) implements ForwardRequest {
-    static final RequestKind<Users> KIND =
-        new RequestKind<>(
+    static final Kind<Users, RequestReader> KIND =
+        new Kind<>(
             16, (m, out) -> out.bytes(m.catalog), in -> new Users(in.bytes(MAX_CATALOG_BYTES)));
   }
 
@@ -408,22 +409,22 @@ sealed interface ForwardRequest {
    * is the encoded catalog.
    */
   record MissedUsers(String digest) implements ForwardRequest {
-    static final RequestKind<MissedUsers> KIND =
-        new RequestKind<>(17, (m, out) -> out.text(m.digest), in -> new MissedUsers(in.text()));
+    static final Kind<MissedUsers, RequestReader> KIND =
+        new Kind<>(17, (m, out) -> out.text(m.digest), in -> new MissedUsers(in.text()));
   }
 
   /** A logbook to be merged; answered with nothing. Only for nodes of protocol version 9. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Logbook(byte[] catalog) implements ForwardRequest {
-    static final RequestKind<Logbook> KIND =
-        new RequestKind<>(
+    static final Kind<Logbook, RequestReader> KIND =
+        new Kind<>(
             22, (m, out) -> out.bytes(m.catalog), in -> new Logbook(in.bytes(MAX_CATALOG_BYTES)));
   }
 
   /** As {@link MissedUsers}, for the logbook. */
   record MissedLogbook(String digest) implements ForwardRequest {
-    static final RequestKind<MissedLogbook> KIND =
-        new RequestKind<>(23, (m, out) -> out.text(m.digest), in -> new MissedLogbook(in.text()));
+    static final Kind<MissedLogbook, RequestReader> KIND =
+        new Kind<>(23, (m, out) -> out.text(m.digest), in -> new MissedLogbook(in.text()));
   }
 
   /**
@@ -432,8 +433,8 @@ sealed interface ForwardRequest {
    * @param names empty for all that have subscribers
    */
   record Subscribers(SubscriptionKind kind, List<String> names) implements ForwardRequest {
-    static final RequestKind<Subscribers> KIND =
-        new RequestKind<>(
+    static final Kind<Subscribers, RequestReader> KIND =
+        new Kind<>(
             15,
             (m, out) ->
                 out.u8(SUBSCRIPTION_KINDS.indexOf(m.kind))

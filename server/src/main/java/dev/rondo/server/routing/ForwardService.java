@@ -3,11 +3,11 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.forward.ForwardHandler;
-import dev.rondo.cluster.forward.MalformedForwardException;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Handlers;
+import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RequestLimits;
@@ -128,7 +128,7 @@ public final class ForwardService implements ForwardHandler {
     try {
       Arrival arrival = new Arrival(clock.millis(), timeoutMillis, lateMillis, 0);
       handlers.handle(arrival, ForwardCodec.decode(command, limits.get()), done);
-    } catch (MalformedForwardException e) {
+    } catch (MalformedMessageException e) {
       LOG.warn("another node sent an invalid request: {}", e.getMessage());
       done.failure(unavailable("a node cannot decode the forwarded request"));
     }
@@ -163,7 +163,7 @@ public final class ForwardService implements ForwardHandler {
   private void noLoop(Arrival at, NoLoop noLoop, Completion<byte[]> done) {
     ForwardRequest request = ForwardCodec.decode(noLoop.request(), limits.get());
     if (!(request instanceof ForwardRequest.OfClient)) {
-      throw new MalformedForwardException("NOLOOP for a request that is no command");
+      throw new MalformedMessageException("NOLOOP for a request that is no command");
     }
     long origin = remoteTracking.beginOrigin();
     Completion<byte[]> withChanges =
@@ -178,7 +178,7 @@ public final class ForwardService implements ForwardHandler {
           new Arrival(at.millis(), at.timeoutMillis(), at.lateMillis(), origin),
           request,
           withChanges);
-    } catch (MalformedForwardException e) {
+    } catch (MalformedMessageException e) {
       remoteTracking.endOrigin(origin);
       throw e;
     }
@@ -190,7 +190,7 @@ public final class ForwardService implements ForwardHandler {
     Command own = coordinating.table().command(command.arguments());
     CommandSpec spec = own.spec();
     if (!mayBeForwarded(spec)) {
-      throw new MalformedForwardException("this command cannot be forwarded");
+      throw new MalformedMessageException("this command cannot be forwarded");
     }
     Dispatcher dispatcher = spec.is(CommandFlag.EVERYWHERE) ? local : coordinating;
     Session session = session(at, command.caller());
@@ -210,7 +210,7 @@ public final class ForwardService implements ForwardHandler {
     ForwardRequest.Command command = read.command();
     Command own = coordinating.table().command(command.arguments());
     if (!mayBeForwarded(own.spec()) || !own.is(CommandFlag.READONLY)) {
-      throw new MalformedForwardException("this command is no read");
+      throw new MalformedMessageException("this command is no read");
     }
     Session session = session(at, command.caller());
     dispatch(
@@ -319,7 +319,7 @@ public final class ForwardService implements ForwardHandler {
     for (byte[][] arguments : request.queue()) {
       Queued queued = new Queued(coordinating.table().command(arguments), null);
       if (!mayBeQueued(queued)) {
-        throw new MalformedForwardException(
+        throw new MalformedMessageException(
             "this command cannot be part of a forwarded transaction");
       }
       writes |= queued.command().mayWrite();

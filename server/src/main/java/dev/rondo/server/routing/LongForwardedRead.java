@@ -3,7 +3,7 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.Forwarder;
-import dev.rondo.cluster.forward.MalformedForwardException;
+import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.server.command.replies.StreamTarget;
 import dev.rondo.storage.Completion;
 
@@ -52,7 +52,7 @@ final class LongForwardedRead implements Completion<byte[]> {
     ReplyPart part;
     try {
       part = ForwardReplyCodec.decodePart(answer);
-    } catch (MalformedForwardException e) {
+    } catch (MalformedMessageException e) {
       failure(e);
       return;
     }

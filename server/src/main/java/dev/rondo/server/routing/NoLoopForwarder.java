@@ -3,10 +3,10 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.forward.FieldReader;
-import dev.rondo.cluster.forward.FieldWriter;
 import dev.rondo.cluster.forward.Forwarder;
-import dev.rondo.cluster.forward.MalformedForwardException;
+import dev.rondo.cluster.transport.FieldReader;
+import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.server.edge.session.OwnChange;
 import dev.rondo.server.edge.session.Session;
 import dev.rondo.storage.Completion;
@@ -56,7 +56,7 @@ record NoLoopForwarder(Forwarder forwarder, Session session, List<Key> keys) imp
           byte[] reply;
           try {
             reply = decode(answer, changes);
-          } catch (MalformedForwardException e) {
+          } catch (MalformedMessageException e) {
             failed.accept(ClusterException.timeout("the reply of another node cannot be decoded"));
             return;
           }

@@ -1,7 +1,7 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.forward.MalformedForwardException;
+import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.server.edge.session.ClientPause;
 import dev.rondo.storage.Completion;
 import java.time.InstantSource;
@@ -10,7 +10,7 @@ import java.time.InstantSource;
 record RequestChecks(ClientPause pause, InstantSource clock, int databases) {
   int checkDatabase(int database) {
     if (database >= databases) {
-      throw new MalformedForwardException("no database " + database);
+      throw new MalformedMessageException("no database " + database);
     }
     return database;
   }

@@ -1,7 +1,7 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.forward.FieldReader;
-import dev.rondo.cluster.forward.MalformedForwardException;
+import dev.rondo.cluster.transport.FieldReader;
+import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.edge.session.WatchedKeys;
@@ -44,7 +44,7 @@ final class RequestReader extends FieldReader {
   int slot() {
     int slot = u16();
     if (slot >= Slots.COUNT) {
-      throw new MalformedForwardException("no slot: " + slot);
+      throw new MalformedMessageException("no slot: " + slot);
     }
     return slot;
   }
@@ -52,7 +52,7 @@ final class RequestReader extends FieldReader {
   byte[][] arguments() {
     byte[][] arguments = new byte[count(1, limits.maxArguments())][];
     if (arguments.length == 0) {
-      throw new MalformedForwardException("a command without a name");
+      throw new MalformedMessageException("a command without a name");
     }
     long bytes = 0;
     for (int i = 0; i < arguments.length; i++) {
@@ -60,7 +60,7 @@ final class RequestReader extends FieldReader {
       bytes += arguments[i].length;
     }
     if (bytes > limits.maxRequestBytes()) {
-      throw new MalformedForwardException("a command of %d bytes".formatted(bytes));
+      throw new MalformedMessageException("a command of %d bytes".formatted(bytes));
     }
     return arguments;
   }

@@ -1,6 +1,6 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.forward.MalformedForwardException;
+import dev.rondo.cluster.transport.MalformedMessageException;
 import java.util.List;
 
 /** The result of a transaction that ran on another node. */
@@ -22,7 +22,7 @@ sealed interface TransactionReply {
   static TransactionReply decode(byte[] encoded) {
     try {
       return ForwardReplyCodec.decodeTransaction(encoded);
-    } catch (MalformedForwardException e) {
+    } catch (MalformedMessageException e) {
       return new Failed("TIMEOUT the reply of another node cannot be decoded: " + e.getMessage());
     }
   }

@@ -4,6 +4,7 @@ import dev.rondo.cluster.replication.BatchCodec;
 import dev.rondo.cluster.replication.WriteRecord;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.MessageCodec;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.resp.RequestLimits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,7 +14,7 @@ import java.util.List;
 /** What one node sends to another: messages, and everything that is encoded inside them. */
 final class MessageTarget implements FuzzTarget {
   private static final String ILLEGAL = "IllegalArgumentException";
-  private static final String MALFORMED = "MalformedForwardException";
+  private static final String MALFORMED = "MalformedMessageException";
   private static final String CORRUPT = "StoreException";
 
   static final List<Decoder> DECODERS =
@@ -23,7 +24,7 @@ final class MessageTarget implements FuzzTarget {
               "WriteRecord.decode", ILLEGAL, bytes -> WriteRecord.decode(ByteBuffer.wrap(bytes))),
           Decoder.of("cluster.netty.Hello.decode", ILLEGAL),
           Decoder.of("cluster.lease.SlotRuns.decode", ILLEGAL),
-          Decoder.of("cluster.gossip.PacketCodec.decode", "MalformedPacketException"),
+          Decoder.of("cluster.gossip.PacketCodec.decode", "MalformedMessageException"),
           Decoder.of("cluster.ring.RingCodec.decode", ILLEGAL),
           Decoder.of("cluster.ring.TopologyCodec.decode", ILLEGAL),
           Decoder.of("cluster.transaction.HolderCodec.decode", MALFORMED),
@@ -61,9 +62,9 @@ final class MessageTarget implements FuzzTarget {
         MessageCodec.read(
             Arrays.copyOfRange(bytes, 1, tail),
             ByteBuffer.wrap(Arrays.copyOfRange(bytes, tail, bytes.length)));
-    if (message instanceof Message.Batch batch) {
+    if (message instanceof WriteMessages.Batch batch) {
       BatchCodec.decode(batch);
-    } else if (message instanceof Message.BatchReply reply) {
+    } else if (message instanceof WriteMessages.BatchReply reply) {
       BatchCodec.decode(reply, 3);
     }
   }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.forward.MalformedForwardException;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.command.Bytes;
@@ -329,7 +329,7 @@ final class ForwardCodecTest {
       })
   void malformedBytesAreRefused(String hex) {
     assertThatThrownBy(() -> decode(HexFormat.of().parseHex(hex)))
-        .isInstanceOf(MalformedForwardException.class);
+        .isInstanceOf(MalformedMessageException.class);
   }
 
   @Test
@@ -343,7 +343,7 @@ final class ForwardCodecTest {
             limits.withMaxBulkBytes(2),
             limits.withMaxRequestBytes(3))) {
       assertThatThrownBy(() -> ForwardCodec.decode(bytes, tighter))
-          .isInstanceOf(MalformedForwardException.class);
+          .isInstanceOf(MalformedMessageException.class);
     }
   }
 
@@ -353,7 +353,7 @@ final class ForwardCodecTest {
     byte[] whole = ForwardCodec.encode(TRANSACTION);
     for (int length = 0; length < whole.length; length++) {
       byte[] cut = Arrays.copyOf(whole, length);
-      assertThatThrownBy(() -> decode(cut)).isInstanceOf(MalformedForwardException.class);
+      assertThatThrownBy(() -> decode(cut)).isInstanceOf(MalformedMessageException.class);
     }
     for (int i = 0; i < 20_000; i++) {
       byte[] broken = whole.clone();
@@ -370,7 +370,7 @@ final class ForwardCodecTest {
   private static void survives(Runnable decode) {
     try {
       decode.run();
-    } catch (MalformedForwardException expected) {
+    } catch (MalformedMessageException expected) {
       assertThat(expected).hasMessageMatching("(?s).+");
     }
   }

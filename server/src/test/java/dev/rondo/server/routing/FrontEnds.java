@@ -23,7 +23,9 @@ import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.cluster.transport.Transport;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.resp.InlineArguments;
 import dev.rondo.resp.ReplyBuffer;
@@ -563,11 +565,11 @@ final class FrontEnds implements AutoCloseable {
       if (dead.contains(other.id)) {
         return false;
       }
-      if (message instanceof Message.Read read) {
+      if (message instanceof ReadMessages.Read read) {
         other.reads.read(id, read, reply -> requests.replied(other.id, reply));
-      } else if (message instanceof Message.Batch write) {
+      } else if (message instanceof WriteMessages.Batch write) {
         other.writes.write(id, write, reply -> requests.replied(other.id, reply));
-      } else if (message instanceof Message.Write write) {
+      } else if (message instanceof WriteMessages.Write write) {
         other.writes.write(id, write, reply -> requests.replied(other.id, reply));
       } else {
         throw new IllegalArgumentException("not expected: " + message);

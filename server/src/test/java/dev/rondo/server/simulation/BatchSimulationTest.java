@@ -8,7 +8,10 @@ import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.replication.ReplicaQueues;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.cluster.transport.ForwardMessages;
 import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.RelayMessages;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
@@ -69,7 +72,7 @@ final class BatchSimulationTest {
           IntSummaryStatistics records = new IntSummaryStatistics();
           cluster.network.addTap(
               (from, to, connectionClass, message) -> {
-                if (message instanceof Message.Batch batch) {
+                if (message instanceof WriteMessages.Batch batch) {
                   records.accept(batch.count());
                 }
               });
@@ -103,9 +106,9 @@ final class BatchSimulationTest {
           cluster.network.addTap(
               (from, to, connectionClass, message) -> {
                 Message counted = isRelayed ? relayedIn(message) : message;
-                if (counted instanceof Message.ForwardBatch batch) {
+                if (counted instanceof ForwardMessages.ForwardBatch batch) {
                   commands.accept(batch.parts());
-                } else if (counted instanceof Message.ForwardBatchReply batch) {
+                } else if (counted instanceof ForwardMessages.ForwardBatchReply batch) {
                   replies.accept(batch.parts());
                 }
               });
@@ -120,10 +123,10 @@ final class BatchSimulationTest {
   }
 
   private static @Nullable Message relayedIn(Message message) {
-    if (message instanceof Message.Relay relay) {
+    if (message instanceof RelayMessages.Relay relay) {
       return relay.message();
     }
-    return message instanceof Message.RelayReply relayed ? relayed.reply() : null;
+    return message instanceof RelayMessages.RelayReply relayed ? relayed.reply() : null;
   }
 
   /** Replicas merge such a field into the head of its row. */

@@ -6,7 +6,9 @@ import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.cluster.transport.ForwardMessages;
 import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.key.Key;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -149,7 +151,7 @@ final class ClaimSimulationTest {
           s.done(s.a, "SET " + old + " ann");
           // keys are claimed 128 at a time, so that of the old key follows the first replies
           String others = String.join(" ", SimClient.keys(fresh, 127));
-          s.afterNext(s.c, Message.ForwardBatch.class, s.c::pause);
+          s.afterNext(s.c, ForwardMessages.ForwardBatch.class, s.c::pause);
           CompletableFuture<Answer> logout =
               s.begin(s.c, "DEL %s %s %s".formatted(fresh, others, old));
           s.pass(1200);
@@ -170,7 +172,7 @@ final class ClaimSimulationTest {
           String key = s.cluster.keyOf(s.b, "k");
           String line = "MSET " + key + " 1 " + s.cluster.keyOf(s.c, "other") + " 1";
           for (int millis = 500; millis <= 600; millis += 50) {
-            s.afterNext(s.b, Message.ForwardBatchReply.class, s.a::pause);
+            s.afterNext(s.b, ForwardMessages.ForwardBatchReply.class, s.a::pause);
             CompletableFuture<Answer> first = s.begin(s.a, line);
             s.pass(10);
             CompletableFuture<Answer> second = s.begin(s.b, "SET " + key + " 2 GET");
@@ -193,7 +195,7 @@ final class ClaimSimulationTest {
         s -> {
           String key = s.cluster.keyOf(s.b, "k");
           s.done(s.a, "SET " + key + " old");
-          s.afterNext(s.b, Message.ForwardBatchReply.class, s.a::pause);
+          s.afterNext(s.b, ForwardMessages.ForwardBatchReply.class, s.a::pause);
           CompletableFuture<Answer> late =
               s.begin(s.a, "DEL " + key + " " + s.cluster.keyOf(s.a, "other"));
           s.pass(10);
@@ -210,7 +212,7 @@ final class ClaimSimulationTest {
           String queue = s.cluster.keyOf(s.a, "queue");
           String working = s.cluster.keyOf(s.b, "working");
           s.done(s.a, "RPUSH " + queue + " first second");
-          s.afterNext(s.b, Message.ForwardBatchReply.class, s.a::crash);
+          s.afterNext(s.b, ForwardMessages.ForwardBatchReply.class, s.a::crash);
           Answer moved = s.await(s.begin(s.c, "RPOPLPUSH " + queue + " " + working));
           assertThat(moved.outcome()).isEqualTo(Answer.Outcome.UNKNOWN);
           s.cluster.heal();
@@ -298,7 +300,7 @@ final class ClaimSimulationTest {
           String key = s.cluster.keyOf(s.a, "k");
           s.done(s.a, "SADD " + key + " a b");
           s.pass(10);
-          s.afterNext(s.b, Message.BatchReply.class, () -> s.cutOff(s.a));
+          s.afterNext(s.b, WriteMessages.BatchReply.class, () -> s.cutOff(s.a));
           Duration far = Duration.ofMillis(20);
           s.cluster.network.setQuality(s.a.machine, s.c.machine, new LinkQuality(far, far, 0, 0));
           assertThat(s.await(s.begin(s.c, lines.formatted(key).split(";"))).outcome())
@@ -316,7 +318,9 @@ final class ClaimSimulationTest {
           s.done(s.a, "SADD " + key + "source a b");
           s.pass(10);
           s.afterNext(
-              s.a, Message.Batch.class, () -> s.cluster.network.cut(s.a.machine, s.c.machine));
+              s.a,
+              WriteMessages.Batch.class,
+              () -> s.cluster.network.cut(s.a.machine, s.c.machine));
           CompletableFuture<Answer> repeated = s.begin(s.c, store);
           s.pass(50);
           assertThat(s.done(s.a, "SCARD " + key + "target")).isEqualTo("2");

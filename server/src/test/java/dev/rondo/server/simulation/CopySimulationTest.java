@@ -10,8 +10,9 @@ import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.MessageCodec;
+import dev.rondo.cluster.transport.ReadMessages;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
@@ -56,10 +57,10 @@ final class CopySimulationTest {
       simulation.runFor(Duration.ofMillis(500));
       cluster.network.addTap(
           (from, to, connectionClass, message) -> {
-            if (message instanceof Message.Write
-                || message instanceof Message.Batch
-                || message instanceof Message.ReadReply
-                || message instanceof Message.RangesReply) {
+            if (message instanceof WriteMessages.Write
+                || message instanceof WriteMessages.Batch
+                || message instanceof ReadMessages.ReadReply
+                || message instanceof ReadMessages.RangesReply) {
               int bytes = (int) MessageCodec.frame(message).tailBytes();
               assertThat(bytes).as("%s", message).isLessThan(ITEMS * ITEM_BYTES / 4);
               sentBytes += bytes;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.RepairMessages;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
@@ -166,7 +166,7 @@ final class FailedWriteSimulationTest {
           byte[] row = EntryCodec.encode(StoredRow.of(s.failed));
           s.a.receive(
               s.b.id(),
-              new Message.RepairRow(1, s.a.node().state().epoch(), 0, ONE, row),
+              new RepairMessages.RepairRow(1, s.a.node().state().epoch(), 0, ONE, row),
               reply -> {});
           s.pass(10);
 

@@ -8,7 +8,9 @@ import dev.rondo.cluster.replication.BatchCodec;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.cluster.transport.ForwardMessages;
 import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import dev.rondo.storage.key.Key;
 import java.nio.charset.StandardCharsets;
@@ -434,9 +436,9 @@ final class LeaseSimulationTest {
         s -> {
           s.cluster.network.addTap(
               (from, to, connectionClass, message) -> {
-                if (message instanceof Message.Batch batch) {
+                if (message instanceof WriteMessages.Batch batch) {
                   assertThat(BatchCodec.decode(batch))
-                      .noneMatch(item -> item.lease() == Message.Write.WITHOUT_LEASE);
+                      .noneMatch(item -> item.lease() == WriteMessages.Write.WITHOUT_LEASE);
                 }
               });
           s.cluster.network.breakConnections(s.a.machine, s.b.machine);
@@ -540,7 +542,7 @@ final class LeaseSimulationTest {
           List<Message> attempts = new ArrayList<>();
           s.cluster.network.addTap(
               (from, to, connectionClass, message) -> {
-                if (message instanceof Message.ForwardBatch) {
+                if (message instanceof ForwardMessages.ForwardBatch) {
                   attempts.add(message);
                 }
               });

@@ -11,7 +11,7 @@ import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ringchange.PlanRefusedException;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
-import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.RingMessages;
 import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import dev.rondo.storage.entry.Entry;
@@ -362,7 +362,7 @@ final class MovementSimulationTest {
           AtomicInteger bodyBytes = new AtomicInteger();
           cluster.network.addTap(
               (from, to, connectionClass, message) -> {
-                if (message instanceof Message.FetchBodiesReply page
+                if (message instanceof RingMessages.FetchBodiesReply page
                     && bodyBytes.getAndAdd(page.rows().length) == 0) {
                   SimClient.start(cluster, mixed(), Duration.ofSeconds(2));
                 }

@@ -12,8 +12,11 @@ import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.MessageCodec;
+import dev.rondo.cluster.transport.ReadMessages;
+import dev.rondo.cluster.transport.RepairMessages;
+import dev.rondo.cluster.transport.RingMessages;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import dev.rondo.storage.entry.DataType;
@@ -67,13 +70,13 @@ final class RangeSimulationTest {
       cluster.members.forEach(member -> member.alter(KEY, member == stale ? old : present));
       cluster.network.addTap(
           (from, to, connectionClass, message) -> {
-            if (message instanceof Message.Write
-                || message instanceof Message.Batch
-                || message instanceof Message.ReadReply
-                || message instanceof Message.RepairRow
-                || message instanceof Message.FetchRowsReply
-                || message instanceof Message.ReadRanges
-                || message instanceof Message.RangesReply) {
+            if (message instanceof WriteMessages.Write
+                || message instanceof WriteMessages.Batch
+                || message instanceof ReadMessages.ReadReply
+                || message instanceof RepairMessages.RepairRow
+                || message instanceof RingMessages.FetchRowsReply
+                || message instanceof ReadMessages.ReadRanges
+                || message instanceof ReadMessages.RangesReply) {
               int bytes = (int) MessageCodec.frame(message).tailBytes();
               assertThat(bytes).as("%s", message).isLessThan(WHOLE_BYTES / 20);
               sentBytes += bytes;

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.simulation.Seeds;
-import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.ForwardMessages;
+import dev.rondo.cluster.transport.ReadMessages;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import dev.rondo.storage.key.Key;
 import java.time.Duration;
@@ -48,9 +50,9 @@ final class RequestCostSimulationTest {
           AtomicInteger sent = new AtomicInteger();
           cluster.network.addTap(
               (from, to, connectionClass, message) -> {
-                if (message instanceof Message.ForwardBatch
-                    || message instanceof Message.Read
-                    || message instanceof Message.Batch) {
+                if (message instanceof ForwardMessages.ForwardBatch
+                    || message instanceof ReadMessages.Read
+                    || message instanceof WriteMessages.Batch) {
                   sent.incrementAndGet();
                 }
               });

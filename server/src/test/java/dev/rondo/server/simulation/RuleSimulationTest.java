@@ -8,7 +8,10 @@ import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.SimNetwork;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.LeaseMessages;
+import dev.rondo.cluster.transport.ReadMessages;
+import dev.rondo.cluster.transport.RepairMessages;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
@@ -108,7 +111,9 @@ final class RuleSimulationTest {
 
     void deliver(SimMember to, byte[] row) {
       to.receive(
-          c.id(), new Message.Write(1, to.node().state().epoch(), key, row, null), reply -> {});
+          c.id(),
+          new WriteMessages.Write(1, to.node().state().epoch(), key, row, null),
+          reply -> {});
       pass(200);
     }
 
@@ -137,7 +142,7 @@ final class RuleSimulationTest {
     s.b.pause();
     meanwhile.run();
     s.network.heal();
-    s.network.drop((from, to, message) -> message instanceof Message.LeaseRequest);
+    s.network.drop((from, to, message) -> message instanceof LeaseMessages.LeaseRequest);
     s.network.breakConnections(s.a.machine, s.c.machine);
 
     assertThat(late.get()).startsWith("TIMEOUT");
@@ -178,10 +183,10 @@ final class RuleSimulationTest {
               (from, to, message) ->
                   from == s.b.machine
                       && (to == e.machine
-                          ? message instanceof Message.LeaseRequest
+                          ? message instanceof LeaseMessages.LeaseRequest
                           : to == d.machine
-                              && (message instanceof Message.ReadChanges
-                                  || message instanceof Message.Hashes));
+                              && (message instanceof ReadMessages.ReadChanges
+                                  || message instanceof RepairMessages.Hashes));
           s.network.drop(choosesReplicas);
           s.awaitLease(s.b);
           Supplier<String> second = s.send(s.b, QUORUM, "SET K b NX");
@@ -262,7 +267,7 @@ final class RuleSimulationTest {
           s.pass(100);
           s.network.drop(
               (from, to, message) ->
-                  from == s.b.machine && message instanceof Message.LeaseRequest);
+                  from == s.b.machine && message instanceof LeaseMessages.LeaseRequest);
           s.failOnA("RPUSH K a");
           s.pass(1500);
 

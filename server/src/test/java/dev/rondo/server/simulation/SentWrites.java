@@ -4,6 +4,8 @@ import dev.rondo.cluster.replication.BatchCodec;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.RelayMessages;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.key.Key;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,12 +34,12 @@ final class SentWrites {
 
   /** The keys of each record in a message. */
   private static List<List<Key>> keysOf(Message message) {
-    if (message instanceof Message.Batch batch) {
+    if (message instanceof WriteMessages.Batch batch) {
       return BatchCodec.decode(batch).stream()
           .map(item -> item.record().rows().stream().map(KeyedRow::key).toList())
           .toList();
     }
-    return message instanceof Message.Write write ? List.of(List.of(write.key())) : List.of();
+    return message instanceof WriteMessages.Write write ? List.of(List.of(write.key())) : List.of();
   }
 
   /**
@@ -62,12 +64,13 @@ final class SentWrites {
     if (sent == null) {
       return;
     }
-    Message.Reply reply = arrived instanceof Message.RelayReply relayed ? relayed.reply() : arrived;
+    Message.Reply reply =
+        arrived instanceof RelayMessages.RelayReply relayed ? relayed.reply() : arrived;
     for (int i = 0; i < sent.records().size(); i++) {
       boolean isRefused =
-          reply instanceof Message.BatchReply batch
+          reply instanceof WriteMessages.BatchReply batch
               ? BatchCodec.decode(batch, sent.records().size())[i] == Message.Status.SUPERSEDED
-              : reply instanceof Message.WriteReply one
+              : reply instanceof WriteMessages.WriteReply one
                   && one.status() == Message.Status.SUPERSEDED;
       if (isRefused) {
         history.onlyRepairFinds(sent.records().get(i)); // such a refusal leaves no hint

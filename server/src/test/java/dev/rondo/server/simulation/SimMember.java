@@ -18,6 +18,7 @@ import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.OpenParts;
+import dev.rondo.cluster.transport.RelayMessages;
 import dev.rondo.cluster.transport.Transport;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.storage.engine.DiskStore;
@@ -317,7 +318,7 @@ final class SimMember implements Inbox {
       public boolean send(NodeAddress to, ConnectionClass connectionClass, Message message) {
         opened.afterCommit(() -> {});
         writes.sent(
-            message instanceof Message.Relay relay && relay.from().equals(id())
+            message instanceof RelayMessages.Relay relay && relay.from().equals(id())
                 ? relay.message()
                 : message);
         if (message instanceof Message.Timed timed && timed.timeoutMillis() > SILENCE_MILLIS) {

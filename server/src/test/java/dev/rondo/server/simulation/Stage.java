@@ -10,6 +10,7 @@ import dev.rondo.cluster.simulation.SimNode;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.transport.RelayMessages;
 import dev.rondo.storage.key.Slots;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -178,7 +179,7 @@ final class Stage {
     network.cut(one, other);
     network.drop(
         (from, to, message) ->
-            message instanceof Message.Relay relay
+            message instanceof RelayMessages.Relay relay
                 ? ends.contains(relay.from()) && ends.contains(relay.to())
                 : message instanceof Message.Gossip && from == one);
   }

@@ -1,4 +1,4 @@
-package dev.rondo.cluster.forward;
+package dev.rondo.cluster.transport;
 
 import dev.rondo.storage.version.VectorClock;
 import java.nio.charset.StandardCharsets;
@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Reads fields from untrusted bytes: returns a value or throws {@link MalformedForwardException},
+ * Reads fields from untrusted bytes: returns a value or throws {@link MalformedMessageException},
  * and allocates no more memory than the bytes take.
  */
 public class FieldReader {
@@ -34,6 +34,10 @@ public class FieldReader {
     return u8() << 8 | u8();
   }
 
+  public int i32() {
+    return u16() << 16 | u16();
+  }
+
   public long i64() {
     require(8);
     long value = 0;
@@ -55,14 +59,14 @@ public class FieldReader {
         return value;
       }
     }
-    throw new MalformedForwardException("malformed number");
+    throw new MalformedMessageException("malformed number");
   }
 
   /** Reads a varint of at most {@code max}. */
   public int varint(long max) {
     long value = varint();
     if (value < 0 || value > Math.min(max, Integer.MAX_VALUE)) {
-      throw new MalformedForwardException(
+      throw new MalformedMessageException(
           "%s is more than %d".formatted(Long.toUnsignedString(value), max));
     }
     return (int) value;
@@ -101,7 +105,17 @@ public class FieldReader {
 
   /** Reads a count, as {@link #count} does, and so many items. */
   public <T> List<T> list(int minBytesEach, long max, Supplier<T> item) {
-    int size = count(minBytesEach, max);
+    return items(count(minBytesEach, max), item);
+  }
+
+  /** As {@link #list}, with a count of two bytes. */
+  public <T> List<T> shortList(int minBytesEach, Supplier<T> item) {
+    int size = u16();
+    require(size * minBytesEach);
+    return items(size, item);
+  }
+
+  static <T> List<T> items(int size, Supplier<T> item) {
     List<T> items = new ArrayList<>(size);
     while (items.size() < size) {
       items.add(item.get());
@@ -127,19 +141,24 @@ public class FieldReader {
   public void expectVersion(int expected) {
     int version = u8();
     if (version != expected) {
-      throw new MalformedForwardException("unknown version " + version);
+      throw new MalformedMessageException("unknown version " + version);
     }
+  }
+
+  /** How many bytes have not been read. */
+  public int remaining() {
+    return bytes.length - at;
   }
 
   public void end() {
     if (at != bytes.length) {
-      throw new MalformedForwardException("%d bytes too many".formatted(bytes.length - at));
+      throw new MalformedMessageException("%d bytes too many".formatted(bytes.length - at));
     }
   }
 
   private void require(int more) {
     if (bytes.length - at < more) {
-      throw new MalformedForwardException("ends early");
+      throw new MalformedMessageException("ends early");
     }
   }
 }

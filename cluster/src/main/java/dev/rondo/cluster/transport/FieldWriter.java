@@ -1,4 +1,4 @@
-package dev.rondo.cluster.forward;
+package dev.rondo.cluster.transport;
 
 import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.key.Key;
@@ -13,8 +13,11 @@ public final class FieldWriter {
   /** For the short fields at the beginning, and for those that follow a long value. */
   private static final int ROOM_BYTES = 48;
 
+  private static final List<byte[]> NO_TAIL = List.of(new byte[0]);
+
   private byte[] out = new byte[ROOM_BYTES];
   private int size;
+  private List<byte[]> tail = NO_TAIL;
 
   private void ensure(int more) {
     if (more > out.length - size) {
@@ -34,6 +37,10 @@ public final class FieldWriter {
 
   public FieldWriter u16(int value) {
     return u8(value >>> 8).u8(value);
+  }
+
+  public FieldWriter i32(int value) {
+    return u16(value >>> 16).u16(value);
   }
 
   public FieldWriter i64(long value) {
@@ -120,6 +127,30 @@ public final class FieldWriter {
   /** A database, and bytes. */
   public FieldWriter key(Key key) {
     return u8(key.database()).bytes(key.bytes());
+  }
+
+  @SuppressWarnings("EnumOrdinal") // a test holds the order fixed
+  FieldWriter constant(Enum<?> constant) {
+    return varint(constant.ordinal());
+  }
+
+  /** A key that ends the head of a {@link Frame}, so it needs no length. */
+  FieldWriter lastKey(Key key) {
+    return u8(key.database()).raw(key.bytes());
+  }
+
+  /** Sets the tail of a {@link Frame}, which is not copied. */
+  FieldWriter tail(byte[] array) {
+    return tail(List.of(array));
+  }
+
+  FieldWriter tail(List<byte[]> arrays) {
+    tail = arrays;
+    return this;
+  }
+
+  List<byte[]> tail() {
+    return tail;
   }
 
   /** The bytes; nothing may be written afterwards. */

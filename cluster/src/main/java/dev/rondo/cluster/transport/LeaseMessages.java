@@ -1,0 +1,62 @@
+package dev.rondo.cluster.transport;
+
+import dev.rondo.cluster.transport.Message.Reply;
+import dev.rondo.cluster.transport.Message.Request;
+import java.util.List;
+
+/** The messages that request and grant leases. */
+@SuppressWarnings("ArrayRecordComponent") // never compared; copying values is expensive
+public interface LeaseMessages {
+  /**
+   * Requests and renews leases of slots. It names all slots that the sender has or wants: a lease
+   * that it does not name is returned.
+   *
+   * @param incarnation of the sender
+   * @param number of the leases; a hybrid time, higher than in all earlier requests
+   * @param heard the number of the latest request whose reply the sender received; 0 for none
+   * @param slots as {@code dev.rondo.cluster.lease.SlotRuns} writes them
+   * @param terms those of the leases that it holds; nothing for a receiver of version 8
+   */
+  record LeaseRequest(
+      long id, long incarnation, long number, long heard, byte[] slots, byte[] terms)
+      implements Request {
+    static final Kind<LeaseRequest, MessageReader> KIND =
+        new Kind<>(12, LeaseRequest::write, LeaseRequest::read);
+
+    private void write(FieldWriter out) {
+      out.varint(id).varint(incarnation).varint(number).varint(heard);
+      if (terms.length == 0) {
+        out.tail(slots);
+      } else {
+        out.varint(slots.length).tail(List.of(slots, terms));
+      }
+    }
+
+    private static LeaseRequest read(MessageReader in) {
+      return new LeaseRequest(
+          in.varint(),
+          in.varint(),
+          in.varint(),
+          in.varint(),
+          in.hasNumber() ? in.part() : in.tail(),
+          in.tail());
+    }
+  }
+
+  /**
+   * The reply to a {@link LeaseRequest}.
+   *
+   * @param after 0, or a hybrid time: some slots were refused because the number of the request was
+   *     not higher than this
+   * @param changed differs from that of the previous reply if another node may have written to a
+   *     slot of the receiver since
+   * @param slots those whose leases the sender grants
+   */
+  record LeaseReply(long id, long after, long changed, byte[] slots) implements Reply {
+    static final Kind<LeaseReply, MessageReader> KIND =
+        new Kind<>(
+            13,
+            (m, out) -> out.varint(m.id).varint(m.after).varint(m.changed).tail(m.slots),
+            in -> new LeaseReply(in.varint(), in.varint(), in.varint(), in.tail()));
+  }
+}

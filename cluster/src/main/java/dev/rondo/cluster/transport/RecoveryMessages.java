@@ -1,0 +1,90 @@
+package dev.rondo.cluster.transport;
+
+import dev.rondo.cluster.transport.Message.Reply;
+import dev.rondo.cluster.transport.Message.Request;
+import dev.rondo.cluster.transport.ReadMessages.Read;
+import dev.rondo.cluster.transport.RepairMessages.Hashes;
+import dev.rondo.cluster.transport.RepairMessages.Versions;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The messages that detect and recover a node that has lost writes. */
+public interface RecoveryMessages {
+  /** Tells a member a counter that the sender has on its disk, and that only grows. */
+  record Mark(long id, long mark) implements Request {
+    static final Kind<Mark, MessageReader> KIND =
+        new Kind<>(
+            60,
+            (m, out) -> out.varint(m.id).varint(m.mark),
+            in -> new Mark(in.varint(), in.counter()));
+  }
+
+  /**
+   * The reply to a {@link Mark}.
+   *
+   * @param mark the highest that the receiver has ever got from the sender
+   * @param wentBack whether the receiver recovers from an old copy of its directory
+   * @param deliversHints whether it has hints for a live node other than the sender
+   * @param settledUpTo the latest event up to which any of its slots is settled
+   * @param flushedUpTo for each of its databases, the event up to which it was flushed
+   */
+  record MarkReply(
+      long id,
+      long mark,
+      boolean wentBack,
+      boolean deliversHints,
+      long settledUpTo,
+      List<Long> flushedUpTo)
+      implements Reply {
+    static final Kind<MarkReply, MessageReader> KIND =
+        new Kind<>(
+            61,
+            MarkReply::write,
+            in ->
+                new MarkReply(
+                    in.varint(),
+                    in.counter(),
+                    in.flag(),
+                    in.flag(),
+                    in.hybridTime(),
+                    in.list(in::hybridTime)));
+
+    private void write(FieldWriter out) {
+      out.varint(id).varint(mark).flag(wentBack).flag(deliversHints).varint(settledUpTo);
+      out.list(flushedUpTo, out::varint);
+    }
+  }
+
+  /**
+   * A request of a recovering node, which another recovering node answers, too.
+   *
+   * @param request a {@link Hashes}, {@link Versions} or {@link Read}; its reply answers this
+   */
+  record Recover(Request request) implements Request {
+    static final Kind<Recover, MessageReader> KIND =
+        new Kind<>(
+            62, (m, out) -> MessageCodec.write(m.request, out.varint(m.id())), Recover::read);
+
+    @Override
+    public long id() {
+      return request.id();
+    }
+
+    private static Recover read(MessageReader in) {
+      long id = in.varint();
+      int number = in.integer();
+      Request request =
+          Stream.<Kind<? extends Request, MessageReader>>of(Hashes.KIND, Versions.KIND, Read.KIND)
+              .filter(type -> type.number() == number)
+              .findAny()
+              .orElseThrow(
+                  () -> new IllegalArgumentException("no request of a recovery: " + number))
+              .reader()
+              .apply(in);
+      if (request.id() != id) {
+        throw new IllegalArgumentException("a request with two ids");
+      }
+      return new Recover(request);
+    }
+  }
+}
