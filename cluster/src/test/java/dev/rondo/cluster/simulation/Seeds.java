@@ -1,5 +1,6 @@
 package dev.rondo.cluster.simulation;
 
+import dev.rondo.storage.Effort;
 import java.time.Instant;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -16,7 +17,7 @@ public final class Seeds {
   /** The one seed to run. */
   public static final String PROPERTY = "rondo.simulation.seed";
 
-  /** How many seeds to run, instead of what suits an ordinary build. */
+  /** How many seeds to run, instead of each scenario's own number. */
   public static final String COUNT_PROPERTY = "rondo.simulation.seeds";
 
   /** The first seed to run instead of 1, so that several machines can share a long run. */
@@ -33,9 +34,17 @@ public final class Seeds {
 
   private Seeds() {}
 
-  /** How many seeds to run: so many, unless the system property {@value #COUNT_PROPERTY} says. */
-  public static int count(int usual) {
-    return Integer.getInteger(COUNT_PROPERTY, usual);
+  /**
+   * How many seeds to run: so many in a full search, and an eighth in an ordinary build. The system
+   * property {@value #COUNT_PROPERTY} overrides both.
+   */
+  public static int count(int full) {
+    return count((full + 7) / 8, full);
+  }
+
+  /** The same for a scenario whose first seeds choose its variants. */
+  public static int count(int ordinary, int full) {
+    return Integer.getInteger(COUNT_PROPERTY, Effort.of(ordinary, full));
   }
 
   /**
