@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.rondo.compat.support.ReusedCluster;
 import dev.rondo.compat.support.ReusesCluster;
 import dev.rondo.compat.support.RondoCluster;
+import dev.rondo.storage.Effort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -82,7 +83,7 @@ class AnyKeysTest {
         6,
         number -> {
           try (Jedis own = connect(number)) {
-            for (int i = 0; i < 40; i++) {
+            for (int i = 0; i < Effort.of(15, 40); i++) {
               String from = KEYS.get((number + i) % 4);
               String to = KEYS.get((number + 3 * i + 1) % 5);
               if (number % 2 == 0) {

@@ -1,6 +1,8 @@
 package dev.rondo.compat;
 
 import dev.rondo.compat.support.AgainstEachServer;
+import dev.rondo.compat.support.OrdinaryPairings;
+import dev.rondo.compat.support.Pairing;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -16,6 +18,7 @@ import redis.clients.jedis.RedisProtocol;
 import redis.clients.jedis.UnifiedJedis;
 
 /** A client of Jedis for each server, in RESP2 unless a subclass says otherwise. */
+@OrdinaryPairings({Pairing.CLUSTER, Pairing.REDIS})
 abstract class JedisTestCase extends AgainstEachServer {
   static final String CLIENT_NAME = "compat";
 

@@ -1,6 +1,8 @@
 package dev.rondo.compat;
 
 import dev.rondo.compat.support.AgainstEachServer;
+import dev.rondo.compat.support.OrdinaryPairings;
+import dev.rondo.compat.support.Pairing;
 import io.lettuce.core.AbstractRedisClient;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisClient;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
 /** A connection of Lettuce to each server, in RESP2 unless a subclass says otherwise. */
+@OrdinaryPairings({Pairing.CLUSTER, Pairing.REDIS})
 abstract class LettuceTestCase extends AgainstEachServer {
   static final String CLIENT_NAME = "compat";
 

@@ -33,6 +33,7 @@ import dev.rondo.cluster.transport.RingMessages.TopologyUpdate;
 import dev.rondo.cluster.transport.WriteMessages.HintsDelivered;
 import dev.rondo.cluster.transport.WriteMessages.Write;
 import dev.rondo.cluster.transport.WriteMessages.WriteReply;
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.key.Key;
 import java.lang.reflect.RecordComponent;
 import java.nio.ByteBuffer;
@@ -215,7 +216,7 @@ final class MessageCodecTest {
   @Test
   void messagesAreReadBack() {
     Random random = new Random(20240607);
-    for (int i = 0; i < 20_000; i++) {
+    for (int i = 0; i < Effort.of(2_000, 20_000); i++) {
       Message message = randomMessage(random);
       Frame frame = MessageCodec.frame(message);
       assertSame(read(frame.head(), Frames.tailOf(frame)), message);

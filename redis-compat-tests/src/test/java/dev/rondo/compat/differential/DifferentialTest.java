@@ -8,6 +8,7 @@ import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.ServerKind;
 import dev.rondo.compat.support.SharedServers;
 import dev.rondo.compat.support.SharesServers;
+import dev.rondo.storage.Effort;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -18,9 +19,9 @@ import org.junit.jupiter.api.TestReporter;
  * expects the same answers: the installed Redis, and Redis 8 if there is one.
  *
  * <p>System properties: {@code rondo.differential.seed} (default: always the same in the ordinary
- * build, a new one with sequences), {@code rondo.differential.sequences} (default: 500, on a
- * cluster 300), {@code rondo.differential.kinds}, after how many kinds of difference to stop
- * (default 10).
+ * build, a new one with sequences), {@code rondo.differential.sequences} (default: 250, on a
+ * cluster 100; more with -Pslow), {@code rondo.differential.kinds}, after how many kinds of
+ * difference to stop (default 10).
  */
 @SharesServers
 class DifferentialTest {
@@ -28,8 +29,8 @@ class DifferentialTest {
   /** The ordinary build repeats these sequences; a longer hunt draws its own. */
   private static final long ORDINARY_SEED = 20_261_121L;
 
-  private static final int ORDINARY_SEQUENCES = 500;
-  private static final int ORDINARY_SEQUENCES_ON_CLUSTER = 300;
+  private static final int ORDINARY_SEQUENCES = Effort.of(250, 500);
+  private static final int ORDINARY_SEQUENCES_ON_CLUSTER = Effort.of(100, 300);
 
   @Test
   void rondoAnswersLikeRedis(TestReporter reporter) {

@@ -7,6 +7,7 @@ import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.storage.Effort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -32,11 +33,11 @@ final class CentresDrill implements AutoCloseable {
   private static final int EAST = 0;
   private static final int WEST = NODES / 2;
   private static final int PORT = 7001;
-  private static final int REQUESTS = 500;
-  private static final int FAR_REQUESTS = 50;
+  private static final int REQUESTS = Effort.of(30, 500);
+  private static final int FAR_REQUESTS = Effort.of(5, 50);
 
   /** After so many of a kind the compilers have done most of their work. */
-  private static final int WARM_UP_REQUESTS = 2_000;
+  private static final int WARM_UP_REQUESTS = Effort.of(50, 2_000);
 
   private static final Duration ONE_WAY = Duration.ofMillis(25);
   private static final Duration CUT =
@@ -131,7 +132,7 @@ final class CentresDrill implements AutoCloseable {
       LOCAL.values().forEach(kind -> sortedMillis(node, kind, WARM_UP_REQUESTS));
     }
     for (int node : new int[] {EAST, WEST}) {
-      LOCAL.forEach((name, kind) -> median("side by side", node, name, kind, REQUESTS));
+      LOCAL.forEach((name, kind) -> fastest("side by side", node, name, kind, REQUESTS));
     }
     IntStream.range(WEST, NODES).forEach(i -> namespaces.moveTo(DelayLine.BRIDGE, i));
     double roundTripMillis = roundTripMillis();
@@ -143,10 +144,10 @@ final class CentresDrill implements AutoCloseable {
           (name, kind) ->
               check(
                   name + " does not wait for the other centre",
-                  median("far apart", node, name, kind, REQUESTS) < ONE_WAY.toMillis()));
+                  fastest("far apart", node, name, kind, REQUESTS) < 2 * ONE_WAY.toMillis()));
       check(
           "EACH_QUORUM hears of the other centre",
-          median("far apart", node, "EACH_QUORUM SET", EACH_QUORUM_SET, FAR_REQUESTS)
+          fastest("far apart", node, "EACH_QUORUM SET", EACH_QUORUM_SET, FAR_REQUESTS)
               >= 2 * ONE_WAY.toMillis());
     }
   }
@@ -167,8 +168,11 @@ final class CentresDrill implements AutoCloseable {
     return millis;
   }
 
-  /** Prints how long such requests take; the median, in milliseconds. */
-  private static double median(String where, int node, String name, Kind kind, int requests) {
+  /**
+   * Prints how long such requests take; returns the shortest time in milliseconds, which a busy
+   * machine changes least.
+   */
+  private static double fastest(String where, int node, String name, Kind kind, int requests) {
     double[] millis = sortedMillis(node, kind, requests);
     double median = millis[requests / 2];
     System.out.printf(
@@ -179,7 +183,7 @@ final class CentresDrill implements AutoCloseable {
         name,
         median,
         millis[requests * 99 / 100]);
-    return median;
+    return millis[0];
   }
 
   /** The shortest time to connect to a far node from the near bridge, which this process is on. */
@@ -201,7 +205,7 @@ final class CentresDrill implements AutoCloseable {
 
   private void bothCentresServeWhileTheyAreCutOff() throws InterruptedException {
     SteadyLoad load = SteadyLoad.on(List.of(address(EAST), address(WEST)));
-    load.awaitMore(1_000);
+    load.awaitMore(Effort.of(200, 1_000));
     line.cut();
     awaitUp(EAST, NODES / 2);
     awaitUp(WEST, NODES / 2);
@@ -216,7 +220,7 @@ final class CentresDrill implements AutoCloseable {
     long mended = System.nanoTime();
     awaitAllUp();
     long upMillis = (System.nanoTime() - mended) / 1_000_000;
-    load.awaitMore(1_000);
+    load.awaitMore(Effort.of(200, 1_000));
     load.stop();
     System.out.printf(
         "cut for %d s: %d requests in both centres, %d failed; all up %d ms after%n%s",

@@ -4,11 +4,9 @@ import dev.rondo.compat.support.Program;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@link CentresDrill} where it may make network namespaces and can hold packets back. */
-@Tag("slow") // six nodes take a minute or more to start on two processors
 class CentresTest {
   @Test
   void twoDataCentresServeOnTheirOwn() {

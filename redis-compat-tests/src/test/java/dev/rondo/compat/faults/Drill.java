@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.compat.support.ThinkTime;
+import dev.rondo.storage.Effort;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,8 +37,10 @@ final class Drill {
                     "-XX:TieredStopAtLevel=1",
                     "-XX:+UseSerialGC",
                     "-Drondo.faults.thinking=" + ThinkTime.LONGEST.toMillis(),
+                    "-Drondo.slow=" + Effort.IS_FULL,
                     "-Drondo.lib=" + RondoProcess.libDirectory(),
-                    "-Drondo.faults.seconds=" + Integer.getInteger("rondo.faults.seconds", 4),
+                    "-Drondo.faults.seconds="
+                        + Integer.getInteger("rondo.faults.seconds", Effort.of(2, 4)),
                     "-cp",
                     System.getProperty("java.class.path"),
                     program.getName()),

@@ -6,6 +6,7 @@ import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.ReusedCluster;
 import dev.rondo.compat.support.ReusesCluster;
 import dev.rondo.compat.support.RondoCluster;
+import dev.rondo.storage.Effort;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
  */
 @ReusesCluster
 class LogoutBesideRenameTest {
-  private static final int RACES = 300;
+  private static final int RACES = Effort.of(100, 300);
   private static final String DELETED_FIRST = "RENAME -ERR no such key, DEL :1, old :0, new :0";
 
   @Test

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.storage.Effort;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,7 @@ class MovementTest {
       ChangingRing ring = new ChangingRing(cluster);
       ring.fill(KEYS);
       SteadyLoad load = SteadyLoad.whileSlotsMove(ring.addresses(3));
-      load.awaitMore(1_000);
+      load.awaitMore(Effort.of(200, 1_000));
       cluster.add();
       ring.awaitNodes(4, load);
       assertMoved(cluster.node(3), REPLICAS / 4.0);
@@ -44,7 +45,7 @@ class MovementTest {
       ring.leave(3, load);
       Reply refused = call(cluster.node(0), "CLUSTER", "LEAVE", id(cluster.node(2)));
       assertThat(refused.string()).contains("3 nodes are the minimum");
-      load.awaitMore(1_000);
+      load.awaitMore(Effort.of(200, 1_000));
       load.stop();
       load.report("3 -> 4 -> 5 -> 4 -> 3 nodes");
       assertThat(load.failures()).isEmpty();
@@ -71,7 +72,7 @@ class MovementTest {
       ChangingRing ring = new ChangingRing(cluster);
       ring.fill(KEYS);
       SteadyLoad load = SteadyLoad.whileSlotsMove(ring.addresses(2));
-      load.awaitMore(1_000);
+      load.awaitMore(Effort.of(200, 1_000));
       String lost = id(cluster.node(2));
       cluster.node(2).kill9();
       RondoProcess fresh = cluster.add();
@@ -82,7 +83,7 @@ class MovementTest {
       List<RondoProcess> present = List.of(cluster.node(0), cluster.node(1), fresh);
       await("it is replaced", () -> present.stream().allMatch(node -> isDone(node, 3)));
       assertMoved(fresh, 1.0);
-      load.awaitMore(1_000);
+      load.awaitMore(Effort.of(200, 1_000));
       load.stop();
       load.report("replaced");
       assertThat(load.failures()).isEmpty();

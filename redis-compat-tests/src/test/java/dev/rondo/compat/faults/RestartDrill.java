@@ -26,7 +26,8 @@ final class RestartDrill {
   private RestartDrill() {}
 
   public static void main(String[] args) throws IOException {
-    try (FailoverCluster cluster = new FailoverCluster("--handoff-address", "node")) {
+    try (FailoverCluster cluster =
+        new FailoverCluster("--handoff-address", "node", "--warm-up-time", "1")) {
       int first = cluster.awaitMaster();
       List<String> one = FailoverCluster.addresses(first, FailoverCluster.PORT).subList(0, 1);
       List<Application> applications = new ArrayList<>(behindHaproxy());

@@ -9,6 +9,7 @@ import dev.rondo.compat.support.Release;
 import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.storage.Effort;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clusters of earlier versions become clusters of this one. */
-@Tag("slow")
 class RollingUpgradeTest {
   private static final int NODES = 3;
   private static final int FIELDS = 1000;
@@ -40,7 +40,13 @@ class RollingUpgradeTest {
   void thePreviousReleaseIsUpgradedNodeByNodeUnderLoad() throws InterruptedException {
     RondoProcess.requirePackaged();
     try (RondoCluster cluster =
-        RondoCluster.startFrom(Release.PREVIOUS.lib(), NODES, "--backup-dir", backups.toString())) {
+        RondoCluster.startFrom(
+            Release.PREVIOUS.lib(),
+            NODES,
+            "--warm-up-time",
+            Integer.toString(Effort.of(0, 4)),
+            "--backup-dir",
+            backups.toString())) {
       createValues(cluster.node(0));
       run("backup", "--port", Integer.toString(cluster.node(0).port()), "--all-nodes");
       for (RondoProcess node : cluster.nodes()) {
@@ -50,7 +56,8 @@ class RollingUpgradeTest {
         }
         upgradeUnderLoad(cluster, node);
         cluster.nodes().forEach(this::useValues);
-        cluster.nodes().forEach(RollingUpgradeTest::moveLargeValues);
+        (Effort.IS_FULL ? cluster.nodes() : List.of(node))
+            .forEach(RollingUpgradeTest::moveLargeValues);
         cluster.nodes().forEach(each -> reachAllNodes(cluster, each));
       }
       cluster.nodes().forEach(this::awaitOwnCopies);
@@ -66,6 +73,7 @@ class RollingUpgradeTest {
   }
 
   @Test
+  @Tag("slow")
   void aClusterOfTheFirstReleaseIsStoppedAndStartedOnThisVersion() {
     RondoProcess.requirePackaged();
     try (RondoCluster cluster =
@@ -87,6 +95,7 @@ class RollingUpgradeTest {
   }
 
   @Test
+  @Tag("slow")
   void aNodeOfTheFirstReleaseIsRefusedUntilItRunsThePreviousOne() {
     RondoProcess.requirePackaged();
     Path previous = Release.PREVIOUS.lib();
@@ -184,7 +193,7 @@ class RollingUpgradeTest {
     SteadyLoad load = SteadyLoad.on(others);
     others.forEach(load::addMover);
     try {
-      load.awaitMore(500);
+      load.awaitMore(Effort.of(100, 500));
       node.upgrade();
       cluster.awaitAllUp();
       load.addMover(node.address());
@@ -193,7 +202,7 @@ class RollingUpgradeTest {
       } else {
         awaitVerdict(node, true);
       }
-      load.awaitMore(3000);
+      load.awaitMore(Effort.of(300, 3000));
       await().atMost(LIMIT).until(history::hasDoneEnough);
     } finally {
       load.stop();

@@ -2,6 +2,7 @@ package dev.rondo.compat.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.Effort;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.List;
  */
 final class Survival {
   private static final Duration FAULT =
-      Duration.ofSeconds(Integer.getInteger("rondo.faults.seconds", 4));
+      Duration.ofSeconds(Integer.getInteger("rondo.faults.seconds", Effort.of(2, 4)));
 
   /**
    * For measurements: the failure detector needs ten seconds to learn how regular heartbeats are.
@@ -20,7 +21,7 @@ final class Survival {
   private static final Duration WARM_UP =
       FAULT.toSeconds() >= 10 ? Duration.ofSeconds(10) : Duration.ZERO;
 
-  private static final int WARM_UP_REQUESTS = 4_000;
+  private static final int WARM_UP_REQUESTS = Effort.of(500, 4_000);
 
   private Survival() {}
 

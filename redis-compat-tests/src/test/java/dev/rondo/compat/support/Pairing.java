@@ -1,6 +1,6 @@
 package dev.rondo.compat.support;
 
-import java.util.Arrays;
+import dev.rondo.storage.Effort;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.params.provider.Arguments;
@@ -8,24 +8,38 @@ import org.junit.jupiter.params.provider.ArgumentsProvider;
 import org.junit.jupiter.params.support.ParameterDeclarations;
 
 /** What one run of a test class is about: a server, and a client to see it through. */
-record Pairing(ServerKind server, ClientKind client) {
+public enum Pairing {
+  NODE(ServerKind.RONDO),
+  CLUSTER(ServerKind.CLUSTER),
+  REDIS(ServerKind.REDIS),
+  CLUSTER_CLIENT(ServerKind.CLUSTER);
 
-  @Override
-  public String toString() {
-    return client == ClientKind.PLAIN ? server.name() : server + " through a cluster client";
+  private final ServerKind server;
+
+  Pairing(ServerKind server) {
+    this.server = server;
   }
 
-  /** Each server with a plain client; and the cluster with a cluster client, if the class wants. */
+  ServerKind server() {
+    return server;
+  }
+
+  ClientKind client() {
+    return this == CLUSTER_CLIENT ? ClientKind.CLUSTER : ClientKind.PLAIN;
+  }
+
+  /** The pairings that a class's annotations ask for. */
   static final class Provider implements ArgumentsProvider {
     @Override
     public Stream<? extends Arguments> provideArguments(
         ParameterDeclarations parameters, ExtensionContext context) {
-      Stream<Pairing> plain =
-          Arrays.stream(ServerKind.values()).map(server -> new Pairing(server, ClientKind.PLAIN));
-      boolean also = context.getRequiredTestClass().isAnnotationPresent(ClusterClientsToo.class);
-      Stream<Pairing> more =
-          also ? Stream.of(new Pairing(ServerKind.CLUSTER, ClientKind.CLUSTER)) : Stream.of();
-      return Stream.concat(plain, more).map(Arguments::of);
+      Class<?> tests = context.getRequiredTestClass();
+      OrdinaryPairings fewer = tests.getAnnotation(OrdinaryPairings.class);
+      return Stream.of(fewer == null || Effort.IS_FULL ? values() : fewer.value())
+          .filter(
+              pairing ->
+                  pairing != CLUSTER_CLIENT || tests.isAnnotationPresent(ClusterClientsToo.class))
+          .map(Arguments::of);
     }
   }
 }

@@ -227,6 +227,9 @@ public final class RondoProcess extends ServerProcess {
         .noneMatch(option -> option.equals("--config") || option.endsWith(".conf"))) {
       line.addAll(List.of("--io-threads", "2")); // races between loops show on two cores, too
     }
+    if (options.contains("--seeds") && lib.equals(libDirectory())) {
+      line.addAll(List.of("--warm-up-time", "0")); // it would take most of each restart's time
+    }
     line.addAll(options);
     return line;
   }

@@ -156,6 +156,7 @@ final class HostileScriptsTest {
         "for n = 200, 190, -1 do deep(n, function() while true do pcall(spin) end end) end",
       })
   void killCannotBeAvoided(String script) {
+    scripts.killAfter(50);
     assertThat(result(DEEP + "local function spin() while true do end end " + script))
         .isEqualTo("ERR killed");
   }

@@ -24,7 +24,7 @@ public final class LimitedScripts implements ScriptHost, AutoCloseable {
             return made;
           });
   private final long maxBytes;
-  private final int maxLooks;
+  private int maxLooks;
   private LuaState lua = new LuaState(DIALECT);
   private int looks;
   private long mostBytes;
@@ -35,6 +35,11 @@ public final class LimitedScripts implements ScriptHost, AutoCloseable {
   public LimitedScripts(long maxBytes, int maxLooks) {
     this.maxBytes = maxBytes;
     this.maxLooks = maxLooks;
+  }
+
+  /** Sets another limit for the next scripts. */
+  void killAfter(int looks) {
+    maxLooks = looks;
   }
 
   /** Runs a script, which must compile. */
