@@ -165,4 +165,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 50Gi}
-# Written by "scripts/chart generate" from deploy/chart: b9a821112384d97e
+# Written by "scripts/chart generate" from deploy/chart: fb09c13196b1b31d

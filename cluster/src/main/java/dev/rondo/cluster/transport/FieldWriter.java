@@ -136,6 +136,7 @@ public final class FieldWriter {
 
   /** A key that ends the head of a {@link Frame}, so it needs no length. */
   FieldWriter lastKey(Key key) {
+    out = Arrays.copyOf(out, size + 1 + key.bytes().length); // so that done() need not copy
     return u8(key.database()).raw(key.bytes());
   }
 

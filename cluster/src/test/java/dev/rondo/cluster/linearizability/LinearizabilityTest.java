@@ -263,20 +263,20 @@ final class LinearizabilityTest {
   @Test
   void contradictionIsShownByFewestCalls() {
     List<Call> history = new ArrayList<>();
-    for (int i = 0; i < 100; i++) {
+    for (int i = 0; i < 300; i++) {
       long start = 10L * i;
       history.add(call(start, start + 15, set("v" + i), "OK"));
-      history.add(call(start + 16, start + 17, get(), i == 70 ? "v68" : "v" + i));
+      history.add(call(start + 16, start + 17, get(), i == 200 ? "v198" : "v" + i));
       history.add(lost(start, set("lost" + i)));
     }
     assertThat(check.contradiction(history))
         .isEqualToNormalizingNewlines(
             """
             no order of these calls explains their replies:
-                   680.000 ms  client       |-|             SET v68 -> OK
-                   706.000 ms  client           |-|         GET -> v69
-                   716.000 ms  client               |-|     GET -> v68
-              (77 other calls of this time do not explain them either)""");
+                  1980.000 ms  client       |-|             SET v198 -> OK
+                  2006.000 ms  client           |-|         GET -> v199
+                  2016.000 ms  client               |-|     GET -> v198
+              (207 other calls of this time do not explain them either)""");
   }
 
   @Test

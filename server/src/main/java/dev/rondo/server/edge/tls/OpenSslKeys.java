@@ -55,12 +55,21 @@ final class OpenSslKeys {
   /** Decrypts a block with the label ENCRYPTED PRIVATE KEY. */
   static byte[] decryptPkcs8(byte[] der, String password)
       throws IOException, NoSuchAlgorithmException {
+    var encrypted = new PKCS8EncryptedPrivateKeyInfo(der);
+    // Bouncy Castle refuses an empty password. HMAC pads its key with zeros, so one zero is the
+    // same.
+    boolean needsZero =
+        password.isEmpty()
+            && encrypted
+                .getEncryptionAlgorithm()
+                .getAlgorithm()
+                .equals(PKCSObjectIdentifiers.id_PBES2);
     var decryptors =
         new JcePKCSPBEInputDecryptorProviderBuilder()
             .setProvider(new BouncyCastleProvider())
-            .build(password.toCharArray());
+            .build(needsZero ? new char[1] : password.toCharArray());
     try {
-      return new PKCS8EncryptedPrivateKeyInfo(der).decryptPrivateKeyInfo(decryptors).getEncoded();
+      return encrypted.decryptPrivateKeyInfo(decryptors).getEncoded();
     } catch (PKCSException e) {
       if (e.getCause() instanceof OperatorCreationException && !password.isEmpty()) {
         throw new NoSuchAlgorithmException(e);

@@ -2,6 +2,7 @@ package dev.rondo.server.support.json;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
+import com.google.gson.Strictness;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,6 +15,7 @@ import java.util.regex.Pattern;
 public final class Json {
   static final Gson GSON =
       new GsonBuilder()
+          .setStrictness(Strictness.STRICT)
           .setFieldNamingStrategy(field -> fieldName(field.getName()))
           .registerTypeAdapterFactory(new TextAdapters())
           .serializeSpecialFloatingPointValues()

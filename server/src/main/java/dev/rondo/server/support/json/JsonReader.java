@@ -3,7 +3,6 @@ package dev.rondo.server.support.json;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.reflect.TypeToken;
 import java.lang.reflect.ParameterizedType;
@@ -29,11 +28,12 @@ public final class JsonReader {
    */
   public static <T extends Record> T read(String text, Class<T> type) {
     try {
-      JsonElement tree = JsonParser.parseString(text);
-      requirePlain(tree, 0);
-      if (!Json.of(tree).equals(text)) {
-        throw new IllegalArgumentException("malformed JSON");
+      JsonElement tree = Json.GSON.fromJson(text, JsonElement.class);
+      if (tree == null) {
+        throw new IllegalArgumentException("no JSON");
       }
+      requirePlain(tree, 0);
+
       requireType(tree, type);
       return Json.GSON.fromJson(tree, type);
     } catch (IllegalArgumentException e) {

@@ -43,6 +43,15 @@ class PrivateKeysTest {
   }
 
   @Test
+  void readsAKeyWithAnEmptyPassword() throws IOException {
+    TestCertificates files = new TestCertificates(directory);
+    files.openssl("genpkey -algorithm ed25519 -out plain");
+    files.openssl("pkcs8 -topk8 -v2 aes256 -passout pass: -in plain -out key");
+    assertThat(PrivateKeys.read(files.read("key"), ""))
+        .isEqualTo(PrivateKeys.read(files.read("plain"), ""));
+  }
+
+  @Test
   void saysWhatIsMissing() {
     TestCertificates files = new TestCertificates(directory);
     files.make("some");

@@ -21,6 +21,12 @@ final class JsonTest {
   }
 
   @Test
+  void readsAnySpelling() {
+    assertThat(JsonReader.read("{ \"some-text\": \"\\u0041\\n\" }", Note.class))
+        .isEqualTo(new Note("A\n"));
+  }
+
+  @Test
   void writesOtherValuesAsStrings() {
     assertThat(Json.of(Map.of(1, List.of(Duration.ZERO, Thread.State.TIMED_WAITING, 1.5, 2L))))
         .isEqualTo("{\"1\":[\"PT0S\",\"timed-waiting\",1.5,2]}");
