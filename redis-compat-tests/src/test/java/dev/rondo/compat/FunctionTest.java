@@ -3,6 +3,8 @@ package dev.rondo.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.compat.support.OrdinaryPairings;
+import dev.rondo.compat.support.Pairing;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Transcript;
 import io.lettuce.core.FlushMode;
@@ -22,6 +24,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.resps.LibraryInfo;
 
 /** FUNCTION and FCALL on each server. */
+@OrdinaryPairings({Pairing.NODE, Pairing.CLUSTER, Pairing.REDIS, Pairing.CLUSTER_CLIENT})
 class FunctionTest extends JedisTestCase {
 
   private static final String LIBRARY =
