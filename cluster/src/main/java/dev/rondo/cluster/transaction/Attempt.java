@@ -2,6 +2,7 @@ package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.transaction.HolderRequest.Claimant;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt of a transaction towards the holders: it knows where it has keys, and renews and
@@ -57,6 +59,34 @@ final class Attempt implements AutoCloseable {
         request,
         client,
         HolderReply.required(Completions.map(done, isDone -> released(holder, keys))));
+  }
+
+  /**
+   * Sends the write of one key to its holder. A node of protocol version 8 keeps the lease of a
+   * claimed key, so it gets the write even if another node is to coordinate the slot.
+   */
+  void write(Key key, Level level, HolderRequest write, Completion<Boolean> done) {
+    List<Key> keys = List.of(key);
+    NodeId older = olderNodeWith(key);
+    if (older == null) {
+      holders.<Key>atEach(
+          keys,
+          same -> same,
+          level,
+          (holder, one, ended) -> finish(holder, one, write, ended),
+          done);
+    } else {
+      // it also releases the key if the write fails
+      finish(older, keys, write, Completions.after(() -> released(older, keys), done));
+    }
+  }
+
+  private synchronized @Nullable NodeId olderNodeWith(Key key) {
+    return holdings.entrySet().stream()
+        .filter(each -> each.getValue().contains(key) && !node.state().isUpgraded(each.getKey()))
+        .map(Map.Entry::getKey)
+        .findFirst()
+        .orElse(null);
   }
 
   synchronized boolean released(NodeId holder, List<Key> keys) {

@@ -108,11 +108,10 @@ final class DirectWrites {
   }
 
   private void send(Key key, HolderRequest write, long deadlineNanos, Completion<Boolean> done) {
-    holders.<Key>atEach(
-        List.of(key),
-        same -> same,
+    attempt.write(
+        key,
         claimant.level(),
-        (holder, one, ended) -> attempt.finish(holder, one, write, ended),
+        write,
         Completions.of(
             done::success,
             cause -> {
