@@ -3,6 +3,7 @@ package dev.rondo.server.support.json;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.Strictness;
+import com.google.gson.ToNumberPolicy;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,6 +21,7 @@ public final class Json {
           .registerTypeAdapterFactory(new TextAdapters())
           .serializeSpecialFloatingPointValues()
           .disableHtmlEscaping()
+          .setObjectToNumberStrategy(ToNumberPolicy.LONG_OR_DOUBLE)
           .create();
 
   private static final Pattern CAPITAL = Pattern.compile("[A-Z]");

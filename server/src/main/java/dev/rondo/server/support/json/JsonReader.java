@@ -83,7 +83,9 @@ public final class JsonReader {
   }
 
   private static boolean fits(JsonPrimitive value, Class<?> type) {
-    if (value.isString()) {
+    if (type == Object.class) {
+      return true;
+    } else if (value.isString()) {
       return type == String.class || type.isEnum();
     }
     return value.isNumber()

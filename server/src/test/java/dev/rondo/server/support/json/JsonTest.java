@@ -26,6 +26,14 @@ final class JsonTest {
         .isEqualTo(new Note("A\n"));
   }
 
+  record Fields(Map<String, Object> fields) {}
+
+  @Test
+  void readsValuesWithoutADeclaredType() {
+    Fields fields = new Fields(Map.of("state", "live", "bytes", Long.MAX_VALUE));
+    assertThat(JsonReader.read(Json.of(fields), Fields.class)).isEqualTo(fields);
+  }
+
   @Test
   void writesOtherValuesAsStrings() {
     assertThat(Json.of(Map.of(1, List.of(Duration.ZERO, Thread.State.TIMED_WAITING, 1.5, 2L))))
