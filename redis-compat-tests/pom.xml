@@ -131,6 +131,7 @@
             <configuration>
               <!-- first, because they wait most, and the checks of scripts/test use that time -->
               <groups>reused-cluster</groups>
+              <forkCount>2</forkCount>
             </configuration>
           </execution>
           <execution>

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.compat.support.AgainstEachServer;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.RedisUnderTest;
+import dev.rondo.storage.Effort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,7 +25,7 @@ class BlockingTest extends AgainstEachServer {
   private static final String FOR_EVER = "0";
   private static final String STOP = "stop";
   private static final int CONSUMERS = 20;
-  private static final int ITEMS = 2000;
+  private static final int ITEMS = Effort.of(300, 2000);
 
   @ParameterizedTest
   @CsvSource(

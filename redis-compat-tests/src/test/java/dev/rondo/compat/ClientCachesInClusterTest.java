@@ -7,6 +7,7 @@ import dev.rondo.compat.support.ReusedCluster;
 import dev.rondo.compat.support.ReusesCluster;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.storage.Effort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +47,7 @@ class ClientCachesInClusterTest {
         caches.add(CachingClient.jedis(node.address()));
         caches.add(CachingClient.lettuce(node.address()));
       }
-      for (int round = 0; round < 4; round++) {
+      for (int round = 0; round < Effort.of(2, 4); round++) {
         write(cluster.nodes(), "before" + round);
         awaitSeen(caches, "before" + round);
       }

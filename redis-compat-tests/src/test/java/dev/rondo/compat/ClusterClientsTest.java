@@ -12,6 +12,7 @@ import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.ServerKind;
 import dev.rondo.compat.support.SharedServers;
 import dev.rondo.compat.support.SharesServers;
+import dev.rondo.storage.Effort;
 import io.lettuce.core.KeyValue;
 import io.lettuce.core.LettuceFutures;
 import io.lettuce.core.RedisFuture;
@@ -49,7 +50,7 @@ import redis.clients.jedis.exceptions.JedisClusterOperationException;
 @SharesServers
 class ClusterClientsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final int MANY = 2_000;
+  private static final int MANY = Effort.of(600, 2_000);
   private static final long NODES = 3;
 
   private final RedisUnderTest cluster;

@@ -11,6 +11,7 @@ import dev.rondo.compat.support.ReusedCluster;
 import dev.rondo.compat.support.ReusesCluster;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.storage.Effort;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
@@ -44,7 +45,7 @@ import redis.clients.jedis.params.SetParams;
 class ClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int TIMEOUT_MILLIS = 10_000;
-  private static final int MANY = 300;
+  private static final int MANY = Effort.of(60, 300);
 
   private @Nullable RondoCluster started;
 
@@ -97,7 +98,7 @@ class ClusterTest {
   @Test
   void hotKeysCountExactlyAndHaveOneWinner() throws InterruptedException {
     int clients = Integer.getInteger("rondo.hot.clients", 12);
-    int each = Integer.getInteger("rondo.hot.rounds", 400);
+    int each = Integer.getInteger("rondo.hot.rounds", Effort.of(60, 400));
     AtomicInteger winners = new AtomicInteger();
     Set<String> failures = ConcurrentHashMap.newKeySet();
     List<Thread> threads = new ArrayList<>();

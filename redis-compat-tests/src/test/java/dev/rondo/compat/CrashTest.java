@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.ServerKind;
+import dev.rondo.storage.Effort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,7 @@ import redis.clients.jedis.Jedis;
  */
 class CrashTest {
 
-  private static final int ROUNDS = 3;
+  private static final int ROUNDS = Effort.of(2, 3);
   private static final int WRITERS = 4;
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.compat.support.AgainstEachServer;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
+import dev.rondo.storage.Effort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -24,7 +25,7 @@ class FlushTest extends AgainstEachServer {
 
   private static final int PIPELINED = 16;
   private static final int KEYS = 20_000;
-  private static final int ROUNDS = 3;
+  private static final int ROUNDS = Effort.of(1, 3);
   private static final int FLUSHES = 4;
   private static final String VALUE = "x".repeat(1_000);
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.compat.support.ClientKind;
 import dev.rondo.compat.support.ClusterClientsToo;
+import dev.rondo.storage.Effort;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -21,7 +22,7 @@ import redis.clients.jedis.params.ScanParams;
 @ClusterClientsToo
 class JedisSessionCompatTest extends JedisTestCase {
 
-  private static final int MANY_KEYS = 10_000;
+  private static final int MANY_KEYS = Effort.of(1_500, 10_000);
 
   @Test
   void scanReturnsEachOfManyKeys() {

@@ -6,6 +6,7 @@ import dev.rondo.compat.support.ReusedCluster;
 import dev.rondo.compat.support.ReusesCluster;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.storage.Effort;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -144,7 +145,7 @@ class LargeCollectionsTest {
 
   private static void change(
       Jedis jedis, Map<String, String> hash, Map<String, Double> scores, Random random) {
-    for (int i = 0; i < 300; i++) {
+    for (int i = 0; i < Effort.of(60, 300); i++) {
       int number = random.nextInt(2 * ELEMENTS);
       if (i % 3 == 0) {
         jedis.hdel("large:hash", "field" + number);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.ClientKind;
 import dev.rondo.compat.support.ClusterClientsToo;
+import dev.rondo.storage.Effort;
 import io.lettuce.core.BitFieldArgs;
 import io.lettuce.core.GetExArgs;
 import io.lettuce.core.KeyScanCursor;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Test;
 @ClusterClientsToo
 class LettuceCompatTest extends LettuceTestCase {
 
-  private static final int MANY = 10_000;
+  private static final int MANY = Effort.of(1_500, 10_000);
 
   @Test
   void strings() {

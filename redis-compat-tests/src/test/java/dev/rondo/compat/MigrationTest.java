@@ -10,6 +10,7 @@ import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.storage.Effort;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code rondo import} and {@code rondo export}, with a real Redis. */
 class MigrationTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final int KEYS = Effort.of(1_100, 3_000);
   private static final String PASSWORD = "p@ss:w/o#rd %41";
   private static final String NO_DIFFERENCE = "no difference in keys, types, values and expiries";
 
@@ -86,7 +88,7 @@ class MigrationTest {
         "SET flushed v",
         "SELECT 0");
     client.callAll(
-        IntStream.range(0, 3_000).mapToObj(i -> List.of("SET", "key:" + i, "value " + i)));
+        IntStream.range(0, KEYS).mapToObj(i -> List.of("SET", "key:" + i, "value " + i)));
   }
 
   /** All keys of the databases that are used, with values and expiries. */
@@ -249,7 +251,7 @@ class MigrationTest {
       Program.Result result = RondoProcess.command(LIMIT, words);
 
       assertThat(result.exitCode()).as(result.output()).isZero();
-      assertThat(contents(there)).isEqualTo(contents(here)).hasSizeGreaterThan(3_000);
+      assertThat(contents(there)).isEqualTo(contents(here)).hasSizeGreaterThan(KEYS);
       // the target is complete, and so belongs to the application
       Program.Result again = RondoProcess.command(LIMIT, words);
       assertThat(again.exitCode()).isEqualTo(1);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.compat.support.AgainstEachServer;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
+import dev.rondo.storage.Effort;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -113,6 +114,9 @@ class Redis8Test extends AgainstEachServer {
 
   @Test
   void infoShowsSizesAndExpiringFields() {
+    if (!Effort.IS_FULL) {
+      skipOnACluster("each node samples its keys as a single one does");
+    }
     try (RawClient client = server().connect()) {
       client.call("SET", "text", "x".repeat(3000));
       client.call("RPUSH", "list", "a", "b", "c");

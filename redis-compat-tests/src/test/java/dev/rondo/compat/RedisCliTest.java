@@ -8,6 +8,7 @@ import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.RedisProcess;
 import dev.rondo.compat.support.RedisUnderTest;
+import dev.rondo.storage.Effort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,13 +23,13 @@ import org.junit.jupiter.api.Timeout;
 class RedisCliTest extends AgainstEachServer {
 
   private static final Duration LIMIT = Duration.ofSeconds(90);
-  private static final int INSERTED = 100_000;
+  private static final int INSERTED = Effort.of(5_000, 100_000);
 
   /** Three nodes share the machine, and each key is written three times. */
-  private static final int INSERTED_IN_CLUSTER = 20_000;
+  private static final int INSERTED_IN_CLUSTER = Effort.of(2_000, 20_000);
 
-  private static final int MEASURED = 10_000;
-  private static final int MEASURED_IN_CLUSTER = 3_000;
+  private static final int MEASURED = Effort.of(1_000, 10_000);
+  private static final int MEASURED_IN_CLUSTER = Effort.of(320, 3_000);
 
   @Test
   void commandsFromStdin() {
@@ -108,9 +109,9 @@ class RedisCliTest extends AgainstEachServer {
     assertThat(result.exitCode()).isZero();
     assertThat(result.output()).contains("errors: 0, replies: " + inserted);
     awaitKeys(inserted);
-    assertThat(cli("", "GET", "key:19999").output()).isEqualTo("value 19999\n");
+    assertThat(cli("", "GET", "key:1999").output()).isEqualTo("value 1999\n");
     assertThat(cli("", "--scan").output().lines().distinct()).hasSize(inserted);
-    assertThat(cli("", "--scan", "--pattern", "key:1234?").output().lines()).hasSize(10);
+    assertThat(cli("", "--scan", "--pattern", "key:123?").output().lines()).hasSize(10);
   }
 
   @Test
@@ -201,7 +202,7 @@ class RedisCliTest extends AgainstEachServer {
         RedisProcess.find("redis-benchmark").isPresent(), "redis-benchmark is not installed");
     List<String> command = new ArrayList<>();
     command.addAll(List.of("redis-benchmark", "-p", Integer.toString(server().port())));
-    command.addAll(List.of("-t", "ping,set,get,incr,mset", "-d", "2048", "-P", "16"));
+    command.addAll(List.of("-t", "ping,set,get,incr,mset", "-d", "2048", "-P", "16", "-c", "10"));
     int requests = isCluster() ? MEASURED_IN_CLUSTER : MEASURED;
     command.addAll(List.of("-r", "100000", "-n", Integer.toString(requests), "-q"));
 

@@ -74,22 +74,20 @@ class DifferentialSelfTest {
     try (RedisUnderTest reference = ServerKind.REDIS.start();
         RedisUnderTest subject = ServerKind.REDIS.start();
         RawClient client = reference.connect()) {
-      Campaign.Report report =
+      Campaign campaign =
           new Campaign(
-                  new Terms(keepingStatistics, Normalization.OF_ONE_NODE, false),
-                  reference,
-                  subject)
-              .run(1, 3000, 1);
-      assertThat(report.sequences()).as("%s", report).isEqualTo(3000);
-      Set<String> succeeded =
-          CALLS
-              .matcher(client.call("INFO", "commandstats").string())
-              .results()
-              .filter(stat -> Long.parseLong(stat.group(2)) > Long.parseLong(stat.group(3)))
-              .map(stat -> stat.group(1))
-              .collect(Collectors.toSet());
+              new Terms(keepingStatistics, Normalization.OF_ONE_NODE, false), reference, subject);
+      for (int seed = 1; seed < 3000 && !names.isEmpty(); seed += 100) {
+        Campaign.Report report = campaign.run(seed, 100, 1);
+        assertThat(report.differences()).as("%s", report).isEmpty();
+        CALLS
+            .matcher(client.call("INFO", "commandstats").string())
+            .results()
+            .filter(stat -> Long.parseLong(stat.group(2)) > Long.parseLong(stat.group(3)))
+            .forEach(stat -> names.remove(stat.group(1)));
+      }
 
-      assertThat(succeeded).containsAll(names);
+      assertThat(names).as("commands that never succeeded").isEmpty();
     }
   }
 

@@ -7,6 +7,7 @@ import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.storage.Effort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ import org.awaitility.Awaitility;
 final class QueuesDrill implements AutoCloseable {
   private static final int NODES = 5;
   private static final int PORT = 7001;
-  private static final int JOBS_OF_A_PHASE = 20;
+  private static final int JOBS_OF_A_PHASE = Effort.of(8, 20);
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final List<String> LISTS = List.of("wait", "active");
   private static final List<String> STATES =

@@ -1,5 +1,6 @@
 package dev.rondo.compat.support;
 
+import dev.rondo.storage.Effort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
@@ -220,7 +221,7 @@ public final class RondoProcess extends ServerProcess {
     }
     line.add(java());
     line.addAll(jvmOptions);
-    line.add("-Dio.netty.leakDetection.level=advanced");
+    line.add("-Dio.netty.leakDetection.level=" + (Effort.IS_FULL ? "advanced" : "simple"));
     line.addAll(List.of("-cp", lib.resolve("*").toString(), MAIN, "server"));
     line.addAll(List.of("--port", "0", "--dir", dataDirectory().toString()));
     if (options.stream()

@@ -66,7 +66,7 @@ final class BatchSimulationTest {
   @ValueSource(ints = {3, 5})
   void writesShareBatchesAndReachAllReplicas(int nodes) {
     Seeds.run(
-        Seeds.count(2),
+        Seeds.count(2, 2),
         simulation -> {
           SimCluster cluster = formed(simulation, nodes);
           IntSummaryStatistics records = new IntSummaryStatistics();
@@ -94,7 +94,7 @@ final class BatchSimulationTest {
   @ValueSource(booleans = {false, true})
   void forwardedCommandsAndTheirRepliesShareBatches(boolean isRelayed) {
     Seeds.run(
-        Seeds.count(2),
+        Seeds.count(2, 2),
         simulation -> {
           SimCluster cluster = formed(simulation, 3);
           if (isRelayed) {
@@ -133,7 +133,7 @@ final class BatchSimulationTest {
   @Test
   void fieldThatChangesWithEachRequestSurvivesACrashOfAllNodes() {
     Seeds.run(
-        Seeds.count(2),
+        Seeds.count(2, 2),
         simulation -> {
           SimCluster cluster = formed(simulation, 3);
           assertThat(run(cluster, "HSET %s user ada data " + "x".repeat(1000))).containsOnly("2");
@@ -157,7 +157,7 @@ final class BatchSimulationTest {
   @Test
   void commandsOfAClientKeepTheirOrder() {
     Seeds.run(
-        Seeds.count(2),
+        Seeds.count(2, 2),
         simulation -> {
           SimCluster cluster = formed(simulation, 3);
           List<String> pipeline = new ArrayList<>();
@@ -176,7 +176,7 @@ final class BatchSimulationTest {
   @ValueSource(booleans = {false, true})
   void oneFailureFailsNoRepeatableCommandOfManyPipelines(boolean crashes) {
     Seeds.run(
-        Seeds.count(3),
+        Seeds.count(2, 3),
         simulation -> {
           SimCluster cluster = formed(simulation, 3);
           assertThat(run(cluster, "SET %s old")).containsOnly("OK");
@@ -199,7 +199,7 @@ final class BatchSimulationTest {
   @Test
   void shortPauseOfANodeFailsNoWriteOfABulkLoad() {
     Seeds.run(
-        Seeds.count(3),
+        Seeds.count(2, 3),
         simulation -> {
           SimCluster cluster = formed(simulation, 3);
           SimConnection loader = cluster.member(0).connect(Witness.NONE, Level.Named.QUORUM);
@@ -221,7 +221,7 @@ final class BatchSimulationTest {
   @Test
   void writeIsRepeatedIfItsHolderPausesBeforeSendingIt() {
     Seeds.run(
-        Seeds.count(3),
+        Seeds.count(2, 3),
         simulation -> {
           SimCluster cluster = formed(simulation, 3);
           SimMember holder = cluster.member(1);
@@ -257,7 +257,7 @@ final class BatchSimulationTest {
   @Test
   void acknowledgedWritesSurviveACoordinatorWithDeferredRecords() {
     Seeds.run(
-        Seeds.count(2),
+        Seeds.count(2, 2),
         simulation -> {
           SimCluster cluster = formed(simulation, 3);
           ReplicaQueues streams = cluster.member(1).node().keyspace().streams();
@@ -291,7 +291,7 @@ final class BatchSimulationTest {
   @Test
   void brokenConnectionsDoubleNoIncrement() {
     Seeds.run(
-        Seeds.count(3),
+        Seeds.count(2, 3),
         simulation -> {
           SimCluster cluster = formed(simulation, 3);
 

@@ -149,7 +149,7 @@ final class RangeSimulationTest {
   }
 
   private static void scenes(Consumer<Scene> test) {
-    Seeds.run(Seeds.count(2), simulation -> test.accept(new Scene(simulation)));
+    Seeds.run(Seeds.count(2, 2), simulation -> test.accept(new Scene(simulation)));
   }
 
   @Test
@@ -310,7 +310,7 @@ final class RangeSimulationTest {
   @Tag("slow")
   void collectionsSurviveFaultsWhileANodeJoins() {
     Seeds.run(
-        Seeds.count(2),
+        Seeds.count(2, 2),
         simulation -> {
           Duration storm = Duration.ofSeconds(10);
           SimCluster cluster =

@@ -124,7 +124,7 @@ final class StorySimulationTest {
   }
 
   private static void actAsOneNode(int seeds, Shape shape, List<Plot> plots) {
-    Seeds.run(Seeds.count(seeds), simulation -> actAsOneNode(simulation, shape, plots));
+    Seeds.run(Seeds.count(seeds, seeds), simulation -> actAsOneNode(simulation, shape, plots));
   }
 
   private static void areMerged(int seeds, Shape shape, List<Plot> plots) {

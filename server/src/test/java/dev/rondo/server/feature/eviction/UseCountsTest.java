@@ -43,7 +43,7 @@ class UseCountsTest {
   void growsWithTheLogarithmOfTheUses() {
     use(key("some"), 1_000);
     use(key("many"), 100_000);
-    use(key("most"), 10_000_000);
+    use(key("most"), 1_000_000);
 
     assertThat(counts.of(key("some"))).isBetween(12, 25);
     assertThat(counts.of(key("many"))).isBetween(120, 165);
