@@ -53,7 +53,6 @@ public final class AntiEntropy {
   private final ClusterState state;
   private final HintStore hints;
   private final Requests requests;
-  private final Timers timers;
   private final Scheduler scheduler;
   private final LongSupplier nanoClock;
   private final RepairSettings settings;
@@ -134,7 +133,6 @@ public final class AntiEntropy {
     this.state = state;
     this.hints = hints;
     this.requests = requests;
-    this.timers = timers;
     this.scheduler = scheduler;
     this.nanoClock = nanoClock;
     this.settings = settings;

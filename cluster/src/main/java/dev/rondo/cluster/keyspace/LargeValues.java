@@ -1,6 +1,5 @@
 package dev.rondo.cluster.keyspace;
 
-
 /**
  * From which sizes a command builds a collection in steps, because doing it under the locks of its
  * keys would delay other clients.

@@ -22,7 +22,6 @@ import java.util.Optional;
 public final class PeerCopies implements OtherCopies {
   private final ClusterState state;
   private final ReplicaClient client;
-  private final Requests requests;
   private final Timers timers;
   private final long timeoutMillis;
 
@@ -30,7 +29,6 @@ public final class PeerCopies implements OtherCopies {
       ClusterState state, Replica local, Requests requests, Timers timers, long timeoutMillis) {
     this.state = state;
     this.client = new ReplicaClient(state, local, requests, timers);
-    this.requests = requests;
     this.timers = timers;
     this.timeoutMillis = timeoutMillis;
   }

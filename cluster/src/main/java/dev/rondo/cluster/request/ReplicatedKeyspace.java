@@ -70,7 +70,6 @@ public final class ReplicatedKeyspace implements Keyspace {
   private final ClusterState state;
   private final Replica local;
 
-  private final Requests requests;
   private final Timers timers;
   private final ReplicaClient client;
   private final int replicas;
@@ -102,7 +101,6 @@ public final class ReplicatedKeyspace implements Keyspace {
       UnconfirmedKeys unconfirmed) {
     this.state = state;
     this.local = local;
-    this.requests = requests;
     this.timers = timers;
 
     this.client = new ReplicaClient(state, local, requests, timers);

@@ -85,7 +85,7 @@ final class RecoverySimulationTest {
   @Test
   void powerFailureBesideALaggingNodeLosesNothing() {
     Seeds.run(
-        Seeds.count(3),
+        Seeds.count(3, 3),
         simulation -> {
           SimCluster cluster = formed(simulation, 3);
           List<String> keys = keys(cluster);

@@ -1,6 +1,5 @@
 package dev.rondo.storage.memory;
 
-
 /** Keeps the rows in memory within their limits, and reports their size. Thread-safe. */
 public final class MemoryLimiter {
 
