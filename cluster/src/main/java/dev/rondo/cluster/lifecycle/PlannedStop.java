@@ -34,6 +34,8 @@ public final class PlannedStop {
   }
 
   /**
+   * Begins the stop.
+   *
    * @param heardByAllMillis how long it takes until all members have the announcement
    * @param limitMillis how long accepted requests may take after that
    */

@@ -5,6 +5,9 @@
  * dev.rondo.cluster.quorum.ReplicaAvailability} checks that enough are live, and {@link
  * dev.rondo.cluster.quorum.WaitPolicy} decides whether to wait for more.
  *
+ * <p>In a sloppy quorum, fallback nodes count for unreachable replicas. The coordinator's {@code
+ * WriteProgress} chooses them.
+ *
  * <p>In this module it may use {@code keyspace} and {@code peer}.
  */
 @NullMarked

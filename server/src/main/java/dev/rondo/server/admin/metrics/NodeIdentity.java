@@ -14,6 +14,8 @@ public final class NodeIdentity {
   private NodeIdentity() {}
 
   /**
+   * The properties of this process.
+   *
    * @param actor the node's id in vector clocks
    */
   public static NodeFigures.Node of(
