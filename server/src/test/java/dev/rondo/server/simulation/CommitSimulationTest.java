@@ -204,6 +204,22 @@ final class CommitSimulationTest {
         });
   }
 
+  /** No mark is left that would lead to the entry. */
+  @Test
+  void finishedTransactionLeavesItsLedgerAfterARestart() {
+    scenes(
+        s -> {
+          String x = s.keyOf(s.a);
+          String y = s.keyOf(s.b);
+          s.untilCommitted(s.a, "MSET %s 1 %s 1".formatted(x, y));
+          s.pass(10 * CommitScene.HOP_MILLIS);
+          assertThat(s.cluster.members)
+              .noneMatch(member -> s.isMarked(member, x) || s.isMarked(member, y));
+          s.restartAll();
+          s.awaitEmptyLedgers();
+        });
+  }
+
   @Test
   void transactionThatNobodyMeetsIsFinished() {
     scenes(
