@@ -218,42 +218,52 @@ queue_round() { # seconds clients prefix port process...
   echo "$figures $((($(counted_ticks "$4") - ticks) * 1000000 / hz / (jobs ? jobs : 1)))"
 }
 
-queue_figures() { # clients
-  local names=(Redis "one node" "three nodes with a hash tag" "five nodes without one") of=$work/queues-$1 i
-  echo "# 20 workers as $1 clients"
-  for i in 0 1 2 3; do
-    cut -d' ' -f1 "$of-$i" | summary "${names[i]}: jobs a second"
-    ((i == 0)) || paste -d' ' "$of-$i" "$of-$((i > 1))" | awk '{ print $5 ? 100 * $1 / $5 : 0 }' |
-      summary "  in percent of ${names[i > 1]}"
-    cut -d' ' -f4 "$of-$i" | summary "  microseconds of processor time for a job"
-    (($1 == 1)) || cut -d' ' -f3 "$of-$i" | summary "  the least jobs of a client, in percent of the mean"
-    awk '{ sum += $2 } END { printf "%-64s %7d\n", "  errors, with those of the warm-up", sum }' "$of"-{,warm-}"$i"
+queue_figures() { # name file
+  cut -d' ' -f1 "$2" | summary "$1: jobs a second"
+  cut -d' ' -f4 "$2" | summary "  microseconds of processor time for a job"
+  cut -d' ' -f3 "$2" | summary "  the least jobs of a client, in percent of the mean"
+  awk '{ sum += $2 } END { printf "%-64s %7d\n", "  errors", sum }' "$2"
+}
+
+# Warms the second server up, and measures both in turns. A server is the last arguments of queue_round.
+# shellcheck disable=SC2086
+compare_queues() { # name server name server
+  local clients round of=$work/queues warm_up=$((first_seconds ? first_seconds : 150))
+  # several rounds, because the start and the end of one take other branches
+  for clients in 20 1 20 1 20 20; do queue_round $(((warm_up + 5) / 6)) $clients $4; done >"$of"
+  awk -v name="$3" '{ rates = rates " " $1; errors += $2 }
+    END { print "# " name " warms up:" rates " jobs a second, " errors " errors" }' "$of"
+  settle "$rondo_port"
+  for clients in 20 1; do
+    rm -f "$of"-[ab]
+    for ((round = 1; round <= rounds; round++)); do
+      queue_round "$seconds" $clients $2 >>"$of-a"
+      queue_round "$seconds" $clients $4 >>"$of-b"
+    done
+    echo "# 20 workers as $clients clients"
+    queue_figures "$1" "$of-a"
+    queue_figures "$3" "$of-b"
+    paste -d' ' "$of"-[ab] | awk '{ print $1 ? 100 * $5 / $1 : 0 }' | summary "  in percent of $1"
   done
 }
 
+# One cluster runs at a time, with the little inlining of scripts/cluster: the compilers of its nodes
+# would otherwise take the processors during the rounds of all servers.
+compare_queues_of_cluster() { # name nodes prefix
+  local port dir=$work/cluster-of-$2
+  port=$(free_port)
+  "$here/scripts/cluster" start "$2" --port "$port" --dir "$dir" -- "${cluster_options[@]}" >&2
+  compare_queues "one node" "bull $rondo_port ${rondo_pids[*]}" "$1" "$3 $port $(cat "$dir"/*/pid)"
+  "$here/scripts/cluster" stop --dir "$dir" >&2
+}
+
 scenario_queues() {
-  local three five round clients i servers warm_up=$((first_seconds ? first_seconds : 60))
-  three=$(free_port) && start_cluster cluster-of-three 3 "$three"
-  five=$(free_port) && start_cluster cluster-of-five 5 "$five"
-  servers=("bull $redis_port ${redis_pids[*]}" "bull $rondo_port ${rondo_pids[*]}"
-    "{bull} $three $(cat "$work"/cluster-of-three/*/pid)" "bull $five $(cat "$work"/cluster-of-five/*/pid)")
   # one process for all rounds, because Node.js compiles, too
   coproc queue_load { exec node "$bullmq/queue-load.js"; }
   pids+=("$queue_load_PID")
-  # shellcheck disable=SC2086  # a server is several arguments
-  for ((round = 0; round <= rounds; round++)); do
-    for clients in 20 1; do
-      for i in 0 1 2 3; do
-        if ((round > 0)); then
-          queue_round "$seconds" $clients ${servers[i]} >>"$work/queues-$clients-$i"
-        else
-          queue_round $((i == 0 ? 3 : (i == 1 ? 1 : 3) * (warm_up + 1) / 2)) $clients ${servers[i]} >"$work/queues-$clients-warm-$i"
-        fi
-      done
-    done
-  done
-  for clients in 20 1; do queue_figures $clients; done
-  for i in three five; do "$here/scripts/cluster" stop --dir "$work/cluster-of-$i" >&2; done
+  compare_queues Redis "bull $redis_port ${redis_pids[*]}" "one node" "bull $rondo_port ${rondo_pids[*]}"
+  compare_queues_of_cluster "three nodes with a hash tag" 3 "{bull}"
+  compare_queues_of_cluster "five nodes without one" 5 bull
 }
 
 scenario_soak() {

@@ -13,10 +13,14 @@ const WORKERS = 20;
 // Producers pause at so many open jobs. So a round adds as many jobs as it completes, and no worker is idle.
 const BACKLOG = 100;
 
+// At first the connections send their scripts, and the backlog fills. That time does not count for the rate.
+const START_MILLIS = 1000;
+
 async function round(seconds, clients, prefix, port, nodes) {
   const options = (i) => ({ prefix, connection: { host: "127.0.0.1", port: port + (i % nodes) } });
   const completed = Array(clients).fill(0);
   const paused = [];
+  let allJobs = 0;
   let open = 0;
   let errors = 0;
   let isOver = false;
@@ -29,13 +33,13 @@ async function round(seconds, clients, prefix, port, nodes) {
       .on("failed", (job, error) => report(error))
       .on("completed", () => {
         completed[i]++;
+        allJobs++;
         open--;
         paused.shift()?.();
       }),
   );
   await Promise.all([...queues, ...workers].map((each) => each.waitUntilReady()));
 
-  const begun = performance.now();
   const producers = Array.from({ length: WORKERS }, async (_, i) => {
     const queue = queues[i % clients];
     for (let number = 0; !isOver; number++) {
@@ -44,6 +48,9 @@ async function round(seconds, clients, prefix, port, nodes) {
       if (open >= BACKLOG && !isOver) await new Promise((resume) => paused.push(resume));
     }
   });
+  await sleep(START_MILLIS);
+  completed.fill(0);
+  const begun = performance.now();
   await sleep(seconds * 1000);
   isOver = true;
   const jobs = completed.reduce((sum, each) => sum + each);
@@ -53,7 +60,7 @@ async function round(seconds, clients, prefix, port, nodes) {
   paused.forEach((resume) => resume());
   await Promise.all(producers);
   await Promise.all([...queues, ...workers].map((each) => each.close()));
-  return [jobs, rate, errors, least].map(Math.round).join(" ");
+  return [allJobs, rate, errors, least].map(Math.round).join(" ");
 }
 
 for await (const line of createInterface({ input: process.stdin })) {
