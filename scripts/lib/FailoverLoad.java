@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -16,9 +17,12 @@ import java.util.concurrent.locks.LockSupport;
  *
  * <p>Arguments: first port, nodes, clients, sessions, bytes of a session. For each line of its input
  * it prints that line and what has happened since the one before: requests a second, errors and
- * missing sessions, broken connections, and the longest wait in milliseconds.
+ * missing sessions, broken connections, and the longest wait in milliseconds. The first failures go to
+ * standard error.
  */
 final class FailoverLoad {
+  private static final int MAX_SHOWN = 100;
+  private static final AtomicLong shown = new AtomicLong();
   private static final AtomicLong answered = new AtomicLong();
   private static final AtomicLong failed = new AtomicLong();
   private static final AtomicLong broken = new AtomicLong();
@@ -87,6 +91,9 @@ final class FailoverLoad {
         throw new EOFException();
       }
       line.append((char) next);
+    }
+    if ((line.charAt(0) == '-' || line.charAt(1) == '-') && shown.incrementAndGet() <= MAX_SHOWN) {
+      System.err.println(Instant.now() + " " + line.toString().strip());
     }
     if (line.charAt(0) != '$') {
       return line.charAt(0) == '+';
