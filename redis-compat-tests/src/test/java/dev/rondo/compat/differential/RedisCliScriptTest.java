@@ -11,7 +11,6 @@ import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.ServerKind;
 import dev.rondo.compat.support.SharedServers;
 import dev.rondo.compat.support.SharesServers;
-import dev.rondo.storage.Effort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +43,7 @@ class RedisCliScriptTest {
   private static final Pattern SCORE = Pattern.compile("(?<![\\d.])-?\\d\\.\\d{16,17}(?!\\d)");
 
   private static final long SEED = 20_261_121L;
-  private static final int ROUNDS = Effort.of(1, 2);
+  private static final int ROUNDS = 2;
   private static final String END = "<end-of-part>";
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
