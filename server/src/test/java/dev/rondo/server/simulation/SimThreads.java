@@ -54,6 +54,11 @@ final class SimThreads implements StoreThreads {
   }
 
   @Override
+  public void executeLong(Task task) {
+    execute(task);
+  }
+
+  @Override
   public void execute(Task task) {
     if (isNextAtOnce) {
       isNextAtOnce = false;

@@ -171,6 +171,11 @@ public final class MerkleLeaves {
     watched = 0;
   }
 
+  /** Whether none of some slots has to be counted. */
+  public synchronized boolean areKnown(int firstSlot, int lastSlot) {
+    return isKnown.nextClearBit(firstSlot) > lastSlot;
+  }
+
   /** The leaves of a slot; null when they are unknown. */
   public synchronized @Nullable SlotLeaves known(int slot) {
     addLater();

@@ -308,7 +308,12 @@ public final class DiskStore implements Store {
   @Override
   public void leaves(int firstSlot, int lastSlot, Completion<List<SlotLeaves>> done) {
     if (!failsClosed(done)) {
-      threads.execute(onThread(done, () -> parts.leafCounter.leaves(firstSlot, lastSlot)));
+      StoreThreads.Task task = onThread(done, () -> parts.leafCounter.leaves(firstSlot, lastSlot));
+      if (parts.leaves.areKnown(firstSlot, lastSlot)) {
+        threads.execute(task);
+      } else {
+        threads.executeLong(task); // after a crash, a new holder asks for all its slots at once
+      }
     }
   }
 

@@ -32,32 +32,50 @@ public final class PlatformThreads implements StoreThreads {
   private static final int TIMER_THREADS = 5;
 
   private final ThreadPoolExecutor workers;
+  private final ThreadPoolExecutor longWorker;
   private final ScheduledThreadPoolExecutor scheduler;
 
   public PlatformThreads(int workerCount) {
     AtomicInteger number = new AtomicInteger();
     ThreadFactory named = task -> new Thread(task, "rondo-store-" + number.incrementAndGet());
-    workers =
-        new ThreadPoolExecutor(
-            workerCount,
-            workerCount,
-            0,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(MAX_WAITING),
-            named);
+    workers = pool(workerCount, named);
+    longWorker = pool(1, task -> new Thread(task, "rondo-store-long"));
     scheduler =
         new ScheduledThreadPoolExecutor(
             TIMER_THREADS, task -> new Thread(task, "rondo-store-timer"));
     scheduler.setRemoveOnCancelPolicy(true);
   }
 
+  private static ThreadPoolExecutor pool(int threads, ThreadFactory factory) {
+    return new ThreadPoolExecutor(
+        threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_WAITING), factory);
+  }
+
   @Override
   public void execute(Task task) {
+    submit(workers, task, task::run);
+  }
+
+  @Override
+  public void executeLong(Task task) {
+    submit(
+        longWorker,
+        task,
+        () -> {
+          if (longWorker.isShutdown()) {
+            task.fail(StoreException.closed()); // a stop does not wait for the whole queue
+          } else {
+            task.run();
+          }
+        });
+  }
+
+  private static void submit(ExecutorService pool, Task task, Runnable work) {
     try {
-      workers.execute(() -> runLogged("operation", task::run));
+      pool.execute(() -> runLogged("operation", work));
     } catch (RejectedExecutionException e) {
       task.fail(
-          workers.isShutdown()
+          pool.isShutdown()
               ? StoreException.closed()
               : StoreException.overloaded("too many operations wait for the disk"));
     }
@@ -127,10 +145,12 @@ public final class PlatformThreads implements StoreThreads {
   public void close() {
     scheduler.shutdown(); // an interrupt would close a file that a task is writing
     workers.shutdown();
+    longWorker.shutdown();
     boolean interrupted = Thread.interrupted();
     try {
       if (!scheduler.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)
-          || !workers.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
+          || !workers.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)
+          || !longWorker.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
         LOG.error("operations are still under way after {} seconds", CLOSE_SECONDS);
       }
     } catch (InterruptedException e) {

@@ -4,6 +4,7 @@ import static dev.rondo.storage.engine.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
@@ -11,8 +12,12 @@ import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.StoreSettings;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Leaves are what counting the rows anew gives, whatever happens. */
 class MerkleLeavesTest {
+  private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final String[] TAGS = {"a", "b", "c"};
 
   @TempDir Path directory;
@@ -99,6 +105,26 @@ class MerkleLeavesTest {
       }
       checkAll();
     }
+  }
+
+  @Test
+  void countingDelaysNoReadFromTheDisk() {
+    Key key = tagged(0, "a", 1);
+    store.set(key, "v");
+    store.store.unload(key);
+    List<CompletableFuture<List<SlotLeaves>>> counts = new ArrayList<>();
+    CompletableFuture<Entry> read = new CompletableFuture<>();
+
+    synchronized (store.store.parts().leafCounter) { // stands for a long count
+      for (int slot = 0; slot < 64; slot++) {
+        counts.add(new CompletableFuture<>());
+        store.store.leaves(slot, slot, TestStore.completing(counts.get(slot)));
+      }
+      store.store.read(key, true, TestStore.completing(read));
+      assertThat(read).succeedsWithin(LIMIT).isNotNull();
+    }
+
+    assertThat(counts).allSatisfy(count -> assertThat(count).succeedsWithin(LIMIT));
   }
 
   @Test
