@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 class PlannedStopTest {
   private static final int CLIENTS_A_NODE = 4;
   private static final int STOPPED = 0;
+  private static final int UNREAD_BYTES = 32_000;
   private static final Duration RECONNECT_PAUSE = Duration.ofMillis(5);
 
   private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -100,8 +101,10 @@ class PlannedStopTest {
       client.send("MIGRATE", "127.0.0.1", "" + target.getLocalPort(), "k", "0", "60000");
       target.setSoTimeout((int) LIMIT.toMillis());
       try (Socket migration = target.accept()) {
+        client.send("PING"); // it waits, so the node reads no further
         CompletableFuture<Void> stop = CompletableFuture.runAsync(node::terminate);
         assertThat(stop).failsWithin(USUAL_STOP).withThrowableOfType(TimeoutException.class);
+        client.send("GET", "x".repeat(UNREAD_BYTES)); // unread input must not reset the connection
         migration.getOutputStream().write("+OK\r\n+OK\r\n".getBytes(US_ASCII));
 
         assertThat(client.readToEnd()).isEqualTo("+OK\r\n");

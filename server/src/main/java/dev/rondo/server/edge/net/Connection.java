@@ -63,6 +63,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
     return input;
   }
 
+  /** Ends the connection for a planned stop, after the replies to its running requests. */
+  void finish() {
+    output.finish();
+  }
+
   // The channel's events.
 
   @Override

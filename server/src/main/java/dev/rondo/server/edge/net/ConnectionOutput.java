@@ -61,6 +61,7 @@ final class ConnectionOutput {
   private @Nullable ScheduledFuture<?> softLimitEnd;
 
   private boolean closeWhenSent;
+  private ChannelFutureListener closing = ChannelFutureListener.CLOSE;
 
   /** Whether closing does not wait for open requests. */
   private boolean unanswered;
@@ -234,7 +235,7 @@ final class ConnectionOutput {
     if ((unanswered || replies.pending() == 0)
         && replies.readableBytes() == 0
         && sender.isEmpty()) {
-      channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+      channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(closing);
     }
   }
 
@@ -243,6 +244,12 @@ final class ConnectionOutput {
     session.closing(true);
     closeWhenSent = true;
     enterGate();
+  }
+
+  /** The same for a client that does not expect it, and may go on sending. */
+  void finish() {
+    closing = sent -> LingeringClose.begin(channel);
+    closeAfterReplies();
   }
 
   /** Closes the connection when the replies written so far are sent. */

@@ -155,7 +155,7 @@ public final class Listener implements AutoCloseable {
             finishing.add(channel);
             connection.execute(
                 () -> {
-                  connection.closeAfterReplies();
+                  connection.finish();
                   endWait.accept(session);
                 });
           }
