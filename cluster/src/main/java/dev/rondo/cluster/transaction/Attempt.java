@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt of a transaction towards the holders: it knows where it has keys, and renews and
@@ -61,13 +60,13 @@ final class Attempt implements AutoCloseable {
         HolderReply.required(Completions.map(done, isDone -> released(holder, keys))));
   }
 
-  /**
-   * Sends the write of one key to its holder. A node of protocol version 8 keeps the lease of a
-   * claimed key, so it gets the write even if another node is to coordinate the slot.
-   */
+  /** Sends the write of one key to its holder. */
   void write(Key key, Level level, HolderRequest write, Completion<Boolean> done) {
     List<Key> keys = List.of(key);
-    NodeId older = olderNodeWith(key);
+    NodeId older;
+    synchronized (this) {
+      older = OlderNodes.holderOf(node.state(), holdings, key);
+    }
     if (older == null) {
       holders.<Key>atEach(
           keys,
@@ -79,14 +78,6 @@ final class Attempt implements AutoCloseable {
       // it also releases the key if the write fails
       finish(older, keys, write, Completions.after(() -> released(older, keys), done));
     }
-  }
-
-  private synchronized @Nullable NodeId olderNodeWith(Key key) {
-    return holdings.entrySet().stream()
-        .filter(each -> each.getValue().contains(key) && !node.state().isUpgraded(each.getKey()))
-        .map(Map.Entry::getKey)
-        .findFirst()
-        .orElse(null);
   }
 
   synchronized boolean released(NodeId holder, List<Key> keys) {

@@ -2,6 +2,7 @@ package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
+import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.WriteAdmission;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.UsedKey;
@@ -17,9 +18,11 @@ import dev.rondo.storage.store.StoreTransaction.Held;
 import dev.rondo.storage.version.VectorClock;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Transactions with nodes of protocol version 8, which know only claims and direct writes. This
@@ -115,5 +118,17 @@ final class OlderNodes {
     }
     ByteCursor version = ByteCursor.wrap(reply.bytes());
     return Held.of(version.hasRemaining() ? EntryCodec.decodeVersion(version).entry() : null);
+  }
+
+  /**
+   * The first of them that holds a key; null if none does. It keeps the lease of a claimed key, so
+   * it gets the write even if another node is to coordinate the slot.
+   */
+  static @Nullable NodeId holderOf(ClusterState state, Map<NodeId, Set<Key>> holdings, Key key) {
+    return holdings.entrySet().stream()
+        .filter(each -> each.getValue().contains(key) && !state.isUpgraded(each.getKey()))
+        .map(Map.Entry::getKey)
+        .findFirst()
+        .orElse(null);
   }
 }
