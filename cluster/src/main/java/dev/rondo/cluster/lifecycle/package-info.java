@@ -1,9 +1,10 @@
 /**
  * The states of a member from its start to its stop. {@code MemberLifecycle} lists them, and what
- * changes them.
+ * changes them. {@code RingMember} applies them, and follows the ring.
  *
- * <p>In this module it may use {@code forward}, {@code gossip}, {@code ring} and {@code
- * ringchange}.
+ * <p>In this module it may use {@code forward}, {@code gossip}, {@code hintedhandoff}, {@code
+ * lease}, {@code movement}, {@code recovery}, {@code request}, {@code ring}, {@code ringchange} and
+ * {@code transport}.
  */
 @NullMarked
 package dev.rondo.cluster.lifecycle;

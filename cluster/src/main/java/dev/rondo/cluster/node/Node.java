@@ -44,7 +44,6 @@ import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.Transport;
 import dev.rondo.cluster.transport.WriteMessages;
-import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.store.Store;
 import java.util.List;
@@ -52,7 +51,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -259,7 +257,7 @@ public final class Node implements Inbox {
             world.nanoClock(),
             settings.repair(),
             rings::members,
-            ringPart::isMoving,
+            ringPart.member::isMoving,
             data.keyspace.transactions()::resolve);
     this.handlers = handlers();
   }
@@ -301,7 +299,7 @@ public final class Node implements Inbox {
 
   private void begin() {
     hasBegun = true;
-    ringPart.start();
+    ringPart.member.start();
     recovery.start(membership.view().self().busAddress());
     membership.addListener(this::viewChanged);
     membership.addListener(new StatusLog());
@@ -311,37 +309,22 @@ public final class Node implements Inbox {
         SHORT_TICK_MILLIS,
         () -> {
           tickRequests();
-          ringPart.drivePlan();
+          ringPart.driver.tick(world.nanoClock().getAsLong());
         });
     every(TICK_MILLIS, this::tick);
     every(Detours.TICK_MILLIS, () -> detours.tick(membership.view()));
   }
 
-  /**
-   * Whether this node can serve every key: it has the ring and the time, and a majority of each
-   * slot's replicas is live.
-   */
-  public boolean canServe() {
-    return state.isReady()
-        && IntStream.range(0, Slots.COUNT).mapToObj(state::replicas).allMatch(this::hasMajority);
-  }
-
-  private boolean hasMajority(List<NodeId> replicas) {
-    return state.isRecovering()
-        ? 2 * state.readers(replicas).size() > replicas.size()
-        : state.hasMajority(replicas);
-  }
-
   /** Notifies the members that this node should get no more clients and slots. It serves on. */
   public void announceStop() {
-    ringPart.announceStop();
+    ringPart.member.announceStop();
   }
 
   /**
    * Whether this node refuses new data because of their limit; to be called several times a second.
    */
   public void refusesData(boolean refuses) {
-    ringPart.refusesData(refuses);
+    ringPart.member.refusesData(refuses);
   }
 
   /** Sets this node's {@link Member#sentinelPort}. */
@@ -405,7 +388,7 @@ public final class Node implements Inbox {
     }
     clocks.tick();
     recovery.tick();
-    ringPart.tick();
+    ringPart.member.tick();
     local.recoverLostRows();
     repair.tick();
     data.expire();
@@ -415,7 +398,7 @@ public final class Node implements Inbox {
     data.leases.membersChanged();
     quickTimer.keepRunning(); // for the next round of leases
     if (after.self().incarnation() != before.self().incarnation()) {
-      ringPart.wasSuspected();
+      ringPart.member.wasSuspected();
     }
     for (Member member : before.live()) {
       Member now = after.member(member.id());

@@ -3,7 +3,9 @@ package dev.rondo.cluster.quorum;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.storage.key.Slots;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Whether a slot has enough live replicas for a level, as one node sees it. */
 public final class Availability {
@@ -21,5 +23,22 @@ public final class Availability {
       }
     }
     return true;
+  }
+
+  /**
+   * Whether this node can serve every key: it has the ring and the time, and a majority of each
+   * slot's replicas is live.
+   */
+  public static boolean servesAllKeys(ClusterState state) {
+    return state.isReady()
+        && IntStream.range(0, Slots.COUNT)
+            .mapToObj(state::replicas)
+            .allMatch(replicas -> hasMajority(state, replicas));
+  }
+
+  private static boolean hasMajority(ClusterState state, List<NodeId> replicas) {
+    return state.isRecovering()
+        ? 2 * state.readers(replicas).size() > replicas.size()
+        : state.hasMajority(replicas);
   }
 }

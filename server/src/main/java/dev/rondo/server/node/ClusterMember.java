@@ -14,6 +14,7 @@ import dev.rondo.cluster.netty.Identity;
 import dev.rondo.cluster.netty.PeerAdmission;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.quorum.Availability;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.ring.Plan;
@@ -415,7 +416,7 @@ final class ClusterMember implements OtherNodes {
   }
 
   private void admitCommands(long leftMillis) {
-    if (leftMillis <= 0 || node.canServe()) {
+    if (leftMillis <= 0 || Availability.servesAllKeys(node.state())) {
       clients.pause().awaitStart(false);
     } else {
       var unused =

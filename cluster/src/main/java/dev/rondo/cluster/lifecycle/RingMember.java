@@ -1,0 +1,251 @@
+package dev.rondo.cluster.lifecycle;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.gossip.Member;
+import dev.rondo.cluster.gossip.MemberState;
+import dev.rondo.cluster.gossip.Membership;
+import dev.rondo.cluster.gossip.MembershipView;
+import dev.rondo.cluster.hintedhandoff.HintDelivery;
+import dev.rondo.cluster.lease.Leases;
+import dev.rondo.cluster.movement.SlotReceiver;
+import dev.rondo.cluster.recovery.Recovery;
+import dev.rondo.cluster.request.ReplicatedKeyspace;
+import dev.rondo.cluster.ring.Plan;
+import dev.rondo.cluster.ring.Topology;
+import dev.rondo.cluster.ringchange.NewSlots;
+import dev.rondo.cluster.ringchange.NodeRemoval;
+import dev.rondo.cluster.ringchange.RingHolder;
+import dev.rondo.cluster.ringchange.RingKeeper;
+import dev.rondo.cluster.ringchange.Transfer;
+import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.Handlers;
+import dev.rondo.cluster.transport.Inbox.ReplyTo;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.Transport;
+import dev.rondo.cluster.transport.WriteMessages;
+import dev.rondo.storage.store.HintStore;
+import dev.rondo.storage.store.Store;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This node as a member of the ring. It follows each new ring, passes on its hints, and enters the
+ * states that the {@link MemberLifecycle} returns. Thread-safe.
+ */
+public final class RingMember {
+
+  private static final Logger LOG = LoggerFactory.getLogger(RingMember.class);
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  /** The parts and settings of the node. */
+  public record Dependencies(
+      RingHolder rings,
+      Membership membership,
+      RingKeeper keeper,
+      NodeRemoval removal,
+      NewSlots newSlots,
+      SlotReceiver receiver,
+      Transfer transfer,
+      Leases leases,
+      ReplicatedKeyspace keyspace,
+      HintDelivery hintDelivery,
+      Recovery recovery,
+      Store store,
+      HintStore hints,
+      Transport transport,
+      LongSupplier nanoClock,
+      long catchUpMillis,
+      long requestTimeoutMillis) {}
+
+  private final NodeId self;
+  private final Dependencies node;
+  private final RingHolder rings;
+  private final Membership membership;
+  private final MemberLifecycle lifecycle;
+  private final long startedNanos;
+
+  public RingMember(NodeId self, Dependencies node, MemberLifecycle lifecycle, long startedNanos) {
+    this.self = self;
+    this.node = node;
+    this.rings = node.rings();
+    this.membership = node.membership();
+    this.lifecycle = lifecycle;
+    this.startedNanos = startedNanos;
+  }
+
+  private long now() {
+    return node.nanoClock().getAsLong();
+  }
+
+  public void start() {
+    Topology saved = rings.topology();
+    if (saved != null) {
+      node.receiver().follow(null, saved);
+    }
+    rings.addListener(this::topologyChanged);
+  }
+
+  public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
+    table.on(
+        WriteMessages.HintsDelivered.class,
+        (from, notice, replyTo) -> hintsDelivered(from, notice));
+  }
+
+  /** Called several times a second. */
+  public void tick() {
+    long ageNanos = now() - startedNanos;
+    MembershipView view = membership.view();
+    node.keeper().tick(view, ageNanos);
+    updateState();
+    node.removal().tick();
+    // a node that was unreachable first learns whether it is still in the ring, and its hints valid
+    if (!rings.isDeclaredLost()
+        && !node.recovery().isChecking()
+        && ageNanos >= node.catchUpMillis() * NANOS_PER_MILLI) {
+      node.hintDelivery().tick();
+    }
+    dropLeftovers();
+    notifyCaughtUp(view);
+  }
+
+  /** This node is about to stop. */
+  public void announceStop() {
+    lifecycle.stop();
+    updateState();
+  }
+
+  public void refusesData(boolean refuses) {
+    boolean isFull = lifecycle.refusesData(refuses, now());
+    if (isFull != membership.view().self().isFull()) {
+      membership.setFull(isFull);
+    }
+  }
+
+  /** Other members had suspected this node, so it may have missed writes. */
+  public void wasSuspected() {
+    enter(lifecycle.refuted(membership.view().self().state(), now()));
+  }
+
+  private void updateState() {
+    MembershipView view = membership.view();
+    Topology topology = rings.topology(); // before the flags, which may only be newer
+    enter(
+        lifecycle.next(
+            new MemberLifecycle.Situation(
+                view,
+                topology,
+                rings.isDeclaredLost(),
+                rings.isDismissed(),
+                topology != null && node.receiver().isComplete(topology),
+                node.leases().isStoreStuck(),
+                !node.store().isWritable(),
+                node.recovery().isMerging()),
+            now()));
+  }
+
+  private void enter(MemberState state) {
+    MemberState before = membership.view().self().state();
+    if (state != before) {
+      LOG.info("this node was {} and is {} now", before, state);
+      membership.setState(state);
+    }
+  }
+
+  private void dropLeftovers() {
+    Topology topology = rings.topology();
+    if (topology != null
+        && node.keyspace().isDeliveredBefore(topology.epoch())
+        && node.hints().targets().stream()
+            .map(NodeId::new)
+            .noneMatch(target -> awaitsHints(topology, target))
+        && !node.transfer().isUnderWay()) {
+      node.receiver().hintsAreDelivered(topology);
+    }
+  }
+
+  /**
+   * A lost node takes none, and the plan that replaces it waits until the leftovers are dropped.
+   */
+  private static boolean awaitsHints(Topology topology, NodeId node) {
+    Plan plan = topology.plan();
+    return topology.contains(node) && (plan == null || !plan.gone().contains(node));
+  }
+
+  /** Whether slots move: replicas differ for that reason then. */
+  public boolean isMoving() {
+    Topology topology = rings.topology();
+    return node.transfer().isUnderWay() || (topology != null && topology.plan() != null);
+  }
+
+  private void topologyChanged(@Nullable Topology before, Topology after) {
+    node.leases()
+        .ringChanged(
+            slot ->
+                before == null
+                    || !before
+                        .ring()
+                        .preferenceList(slot)
+                        .equals(after.ring().preferenceList(slot)));
+    if (!rings.isDeclaredLost()) {
+      if (before != null && !after.follows(before)) {
+        changedWithoutPlan(before, after); // first: no row is dropped while it transfers them
+      }
+      node.receiver().follow(before, after);
+    }
+    if (before != null && after.follows(before)) {
+      planWentOn(before, after);
+    }
+  }
+
+  private void changedWithoutPlan(Topology before, Topology after) {
+    node.transfer().ringChanged(before.ring(), after.ring());
+    if (before.ring().contains(self)
+        && after.ring().contains(self)
+        && !before.ring().nodes().stream().allMatch(node -> after.ring().contains(node.id()))) {
+      enter(lifecycle.nodeWasRemoved(membership.view().self().state(), now()));
+    }
+  }
+
+  private void planWentOn(Topology before, Topology after) {
+    if (!before.ring().hasSameSlotsAs(after.ring()) || before.isSwitching()) {
+      node.newSlots().changed(before.origin(), before.target(), self);
+    }
+    if (before.contains(self) && !after.contains(self)) {
+      LOG.info("this node is not in ring {} any more and can be stopped", after.epoch());
+      // a node that was never in the ring gets no requests, and would be added again while it waits
+      long answeredWithinMillis = before.origin().contains(self) ? node.requestTimeoutMillis() : 0;
+      lifecycle.leave(now(), answeredWithinMillis * NANOS_PER_MILLI);
+    }
+  }
+
+  /**
+   * Notifies recovering members that this node has no hints for them. Only those that are in this
+   * node's ring: before, it cannot know what it has to transfer to them.
+   */
+  private void notifyCaughtUp(MembershipView view) {
+    Topology topology = rings.topology();
+    if (topology == null || node.transfer().isUnderWay()) {
+      return;
+    }
+    for (Member member : view.live()) {
+      if (member.state() == MemberState.CATCHING_UP
+          && topology.contains(member.id())
+          && !member.id().equals(self)
+          && !node.hintDelivery().keepsAnyFor(member.id())) {
+        node.transport()
+            .send(
+                member.busAddress(),
+                ConnectionClass.GOSSIP,
+                new WriteMessages.HintsDelivered(member.incarnation()));
+      }
+    }
+  }
+
+  private void hintsDelivered(NodeId from, WriteMessages.HintsDelivered notice) {
+    if (notice.incarnation() == membership.view().self().incarnation()) {
+      lifecycle.delivered(from, now());
+    }
+  }
+}
