@@ -14,16 +14,11 @@ import dev.rondo.server.config.FailoverSettings;
 import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.support.process.Threads;
 import java.io.IOException;
-import java.security.SecureRandom;
-import java.util.HashSet;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -111,22 +106,10 @@ final class NodeAutopilot {
             () -> admin.leave(self.id()),
             pods,
             config.get(ClusterSettings.REPLICAS));
-    RandomGenerator random = new SecureRandom();
-    Set<String> reported = new HashSet<>();
-    long begunNanos = System.nanoTime();
-    long limitNanos = TimeUnit.SECONDS.toNanos(config.get(FailoverSettings.SHUTDOWN_WAIT_TIME));
-    for (long waited = 0; waited < limitNanos; waited = System.nanoTime() - begunNanos) {
-      Optional<String> obstacle = request.obstacle(waited > limitNanos / 2);
-      obstacle
-          .filter(reported::add)
-          .ifPresent(reason -> report(self.label() + " waits to stop. " + reason));
-      // a random time, so that two nodes do not keep giving way to each other
-      if (obstacle.isEmpty()
-          || thread.awaitTermination(
-              TICK_MILLIS / 2 + random.nextLong(TICK_MILLIS), TimeUnit.MILLISECONDS)) {
-        return;
-      }
-    }
+    request.await(
+        TimeUnit.SECONDS.toNanos(config.get(FailoverSettings.SHUTDOWN_WAIT_TIME)),
+        thread,
+        reason -> report(self.label() + " waits to stop. " + reason));
   }
 
   /** The first round may share questions that were open before. */

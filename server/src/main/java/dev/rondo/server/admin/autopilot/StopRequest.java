@@ -7,10 +7,17 @@ import dev.rondo.server.admin.doctor.Layout.State;
 import dev.rondo.server.admin.doctor.Survey;
 import dev.rondo.server.admin.doctor.Verdict;
 import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StopRequest {
   private static final Logger LOG = LoggerFactory.getLogger(StopRequest.class);
+  private static final int STEP_MILLIS = 1000;
 
   private final Supplier<Survey> surveys;
   private final AtomicBoolean isAboutToStop;
@@ -49,6 +57,29 @@ public final class StopRequest {
     this.leave = leave;
     this.pods = pods;
     this.replicas = replicas;
+  }
+
+  /**
+   * Takes steps until the node may stop, or the time is over.
+   *
+   * @param autopilot its termination ends the wait, because the node is stopping anyway
+   * @param report notified once of each obstacle
+   */
+  public void await(long limitNanos, ExecutorService autopilot, Consumer<String> report)
+      throws InterruptedException {
+    RandomGenerator random = new SecureRandom();
+    Set<String> reported = new HashSet<>();
+    long begunNanos = System.nanoTime();
+    for (long waited = 0; waited < limitNanos; waited = System.nanoTime() - begunNanos) {
+      Optional<String> obstacle = obstacle(waited > limitNanos / 2);
+      obstacle.filter(reported::add).ifPresent(report);
+      // a random time, so that two nodes do not keep giving way to each other
+      if (obstacle.isEmpty()
+          || autopilot.awaitTermination(
+              STEP_MILLIS / 2 + random.nextLong(STEP_MILLIS), TimeUnit.MILLISECONDS)) {
+        return;
+      }
+    }
   }
 
   /**
