@@ -8,7 +8,9 @@ import static dev.rondo.server.config.ValueTypes.text;
 import static dev.rondo.server.config.ValueTypes.words;
 import static dev.rondo.server.config.ValueTypes.yesNo;
 
+import java.net.InetSocketAddress;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The settings for moving clients to another node. */
 public final class FailoverSettings {
@@ -84,4 +86,33 @@ public final class FailoverSettings {
           SHUTDOWN_WAIT_TIME);
 
   private FailoverSettings() {}
+
+  /** Throws a {@link ConfigException} unless the Sentinel port can use the names of the master. */
+  public static void checkMasterNames(Config config) {
+    List<String> names = config.get(SENTINEL_MASTER_NAMES);
+    if (names.isEmpty() || names.stream().anyMatch(name -> !name.matches("\\S+"))) {
+      throw ConfigException.unusable(
+          SENTINEL_MASTER_NAMES, "it needs at least one name, without blanks");
+    }
+  }
+
+  /**
+   * The port that the Sentinel port names to clients.
+   *
+   * @param address where the node accepts clients; null if only on a Unix socket
+   * @throws ConfigException when the node has no such port
+   */
+  public static int masterPort(Config config, @Nullable InetSocketAddress address) {
+    if (address == null) {
+      throw ConfigException.unusable(SENTINEL_PORT, "it needs port or tls-port");
+    }
+    if (!config.get(SENTINEL_TLS)) {
+      return ClusterSettings.announced(config, ClusterSettings.ANNOUNCE_PORT, address.getPort());
+    }
+    if (config.get(TlsSettings.PORT) == 0) {
+      throw ConfigException.unusable(SENTINEL_TLS, "it needs tls-port");
+    }
+    return ClusterSettings.announced(
+        config, ClusterSettings.ANNOUNCE_TLS_PORT, config.get(TlsSettings.PORT));
+  }
 }

@@ -2,10 +2,8 @@ package dev.rondo.server.node;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.forward.Forwarder;
-import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.lifecycle.WarmUp;
 import dev.rondo.cluster.netty.ClusterSecret;
@@ -17,7 +15,6 @@ import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.quorum.Availability;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ringchange.RingAdmin;
@@ -48,10 +45,12 @@ import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.edge.acl.PasswordAdmission;
 import dev.rondo.server.edge.acl.SharedUsers;
 import dev.rondo.server.edge.acl.Sharing;
+import dev.rondo.server.edge.drain.MemberStop;
 import dev.rondo.server.edge.net.ClusterBus;
 import dev.rondo.server.edge.net.NodeAddresses;
 import dev.rondo.server.edge.sentinel.Candidacy;
 import dev.rondo.server.edge.sentinel.Candidate;
+import dev.rondo.server.edge.sentinel.MemberCandidacy;
 import dev.rondo.server.edge.tls.Tls;
 import dev.rondo.server.feature.blocking.AwaitedKeys;
 import dev.rondo.server.feature.blocking.BlockedClients;
@@ -81,10 +80,7 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** This node as a member of a cluster: its bus, its timers, and the {@link Node} on them. */
@@ -95,9 +91,6 @@ final class ClusterMember implements OtherNodes {
   private static final long MAX_START_MILLIS = 5000;
 
   private static final long START_CHECK_MILLIS = 20;
-
-  /** A stop continues after this time even if the timers hang. */
-  private static final long MAX_HANDOVER_SECONDS = 15;
 
   private final NodeBase base;
   private final Config config;
@@ -410,7 +403,7 @@ final class ClusterMember implements OtherNodes {
     libraries.start();
     users.start();
     logbook.start();
-    new ClusterWarnings(config, clients.users().users(), this::report, this::isReplacing, scheduler)
+    new ClusterWarnings(config, clients.users().users(), this::report, node::topology, scheduler)
         .start();
     admitCommands(MAX_START_MILLIS);
   }
@@ -428,13 +421,13 @@ final class ClusterMember implements OtherNodes {
   @Override
   public Candidacy candidacy(int port) {
     return new MemberCandidacy(
-        node, this::service, config, config.get(FailoverSettings.SENTINEL_TLS));
+        node, () -> service().writes(), config, config.get(FailoverSettings.SENTINEL_TLS));
   }
 
   @Override
   public @Nullable NodeAddress successorFor(String clientHost, boolean isEncrypted) {
     Candidate next =
-        new MemberCandidacy(node, this::service, config, isEncrypted)
+        new MemberCandidacy(node, () -> service().writes(), config, isEncrypted)
             .masters()
             .masterFor(clientHost);
     return next.id().equals(node.state().self()) ? null : new NodeAddress(next.host(), next.port());
@@ -442,36 +435,12 @@ final class ClusterMember implements OtherNodes {
 
   @Override
   public boolean announceStop(long noticeMillis) {
-    var unused = scheduler.schedule(0, node::announceStop);
-    boolean hasSuccessor =
-        node.members().live().stream()
-            .anyMatch(
-                each -> each.state() == MemberState.UP && !each.id().equals(node.state().self()));
-    if (hasSuccessor) {
-      awaitTimers(done -> scheduler.schedule(noticeMillis, done));
-    }
-    return hasSuccessor;
+    return new MemberStop(node, scheduler).announce(noticeMillis);
   }
 
   @Override
   public void handOver() {
-    awaitTimers(done -> scheduler.schedule(0, () -> node.handOver(done)));
-  }
-
-  /** Blocks the stopping thread until a timer has run the task that it is given. */
-  private static void awaitTimers(Function<Runnable, Scheduler.Timer> start) {
-    CompletableFuture<Boolean> done = new CompletableFuture<>();
-    var unused = start.apply(() -> done.complete(true));
-    done.completeOnTimeout(false, MAX_HANDOVER_SECONDS, TimeUnit.SECONDS).join();
-  }
-
-  /** Whether this node is already taking the place of a lost one. */
-  private boolean isReplacing() {
-    Topology topology = node.topology();
-    Plan plan = topology == null ? null : topology.plan();
-    return plan != null
-        && plan.kind() == Plan.Kind.REPLACE
-        && plan.other().contains(node.state().self());
+    new MemberStop(node, scheduler).handOver();
   }
 
   private ClusterReport report() {

@@ -3,10 +3,8 @@ package dev.rondo.server.node;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
-import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.FailoverSettings;
 import dev.rondo.server.config.NetworkSettings;
-import dev.rondo.server.config.TlsSettings;
 import dev.rondo.server.edge.net.BindAddress;
 import dev.rondo.server.edge.net.SentinelListener;
 import dev.rondo.server.edge.sentinel.Candidacy;
@@ -15,7 +13,6 @@ import dev.rondo.server.edge.sentinel.SentinelDuty;
 import dev.rondo.server.support.process.ThreadScheduler;
 import java.net.BindException;
 import java.net.InetSocketAddress;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,32 +73,12 @@ final class SentinelPort implements SentinelDuty.Ports {
     if (config.get(FailoverSettings.SENTINEL_PORT) == 0) {
       return;
     }
-    checkNames(config.get(FailoverSettings.SENTINEL_MASTER_NAMES));
-    SentinelPort port = new SentinelPort(parts, clients, dataPort(config, address));
+    FailoverSettings.checkMasterNames(config);
+    SentinelPort port =
+        new SentinelPort(parts, clients, FailoverSettings.masterPort(config, address));
     parts.base().resources().add(port, SentinelPort::stop);
     port.listen(); // fails the start if the port is taken; the first tick may close it again
     port.tick();
-  }
-
-  private static void checkNames(List<String> names) {
-    if (names.isEmpty() || names.stream().anyMatch(name -> !name.matches("\\S+"))) {
-      throw ConfigException.unusable(
-          FailoverSettings.SENTINEL_MASTER_NAMES, "it needs at least one name, without blanks");
-    }
-  }
-
-  private static int dataPort(Config config, @Nullable InetSocketAddress address) {
-    if (address == null) {
-      throw ConfigException.unusable(FailoverSettings.SENTINEL_PORT, "it needs port or tls-port");
-    }
-    if (!config.get(FailoverSettings.SENTINEL_TLS)) {
-      return ClusterSettings.announced(config, ClusterSettings.ANNOUNCE_PORT, address.getPort());
-    }
-    if (config.get(TlsSettings.PORT) == 0) {
-      throw ConfigException.unusable(FailoverSettings.SENTINEL_TLS, "it needs tls-port");
-    }
-    return ClusterSettings.announced(
-        config, ClusterSettings.ANNOUNCE_TLS_PORT, config.get(TlsSettings.PORT));
   }
 
   private synchronized void tick() {

@@ -19,6 +19,7 @@ import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.edge.acl.Sharing;
 import dev.rondo.server.edge.sentinel.Candidacy;
 import dev.rondo.server.edge.sentinel.Candidate;
+import dev.rondo.server.edge.sentinel.SoleCandidacy;
 import dev.rondo.server.feature.events.ExpiryPublisher;
 import dev.rondo.server.feature.events.KeyspaceNotifications;
 import dev.rondo.server.feature.events.RemoteSubscribers;

@@ -1,6 +1,9 @@
 package dev.rondo.server.admin.status;
 
+import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.ring.Plan;
+import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.server.command.cluster.ClusterReport;
 import dev.rondo.server.config.ClusterSettings;
@@ -12,10 +15,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +38,7 @@ public final class ClusterWarnings {
   private final Config config;
   private final Users users;
   private final Supplier<ClusterReport> report;
-  private final BooleanSupplier isReplacing;
+  private final Supplier<@Nullable Topology> topologies;
   private final Scheduler scheduler;
 
   /** For each present warning, how many checks in a row have found it. */
@@ -45,9 +48,9 @@ public final class ClusterWarnings {
       Config config,
       Users users,
       Supplier<ClusterReport> report,
-      BooleanSupplier isReplacing,
+      Supplier<@Nullable Topology> topologies,
       Scheduler scheduler) {
-    this.isReplacing = isReplacing;
+    this.topologies = topologies;
     this.config = config;
     this.users = users;
     this.report = report;
@@ -119,10 +122,17 @@ public final class ClusterWarnings {
   private Optional<String> missingReplacement() {
     ClusterReport now = report.get();
     return now.mayReplace(now.self())
-        .filter(lost -> !isReplacing.getAsBoolean())
+        .filter(lost -> !isReplacing(now.self()))
         .map(
             lost ->
                 "this node holds no data, and cannot join while node %s is down. If that node is lost, run: rondo replace %s %s"
                     .formatted(lost, lost, now.self()));
+  }
+
+  /** Whether this node is already taking the place of a lost one. */
+  private boolean isReplacing(NodeId self) {
+    Topology topology = topologies.get();
+    Plan plan = topology == null ? null : topology.plan();
+    return plan != null && plan.kind() == Plan.Kind.REPLACE && plan.other().contains(self);
   }
 }

@@ -1,4 +1,4 @@
-package dev.rondo.server.node;
+package dev.rondo.server.edge.sentinel;
 
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
@@ -6,26 +6,24 @@ import dev.rondo.cluster.gossip.MembershipView;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
-import dev.rondo.server.admin.status.Service;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.FailoverSettings;
-import dev.rondo.server.edge.sentinel.Candidacy;
-import dev.rondo.server.edge.sentinel.Masters;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
 
 /**
  * A member of a cluster among the nodes of its data centre.
  *
+ * @param canWrite whether this node can write any keys
  * @param isEncrypted whether the clients use TLS
  */
-record MemberCandidacy(Node node, Supplier<Service> service, Config config, boolean isEncrypted)
-    implements Candidacy {
+public record MemberCandidacy(
+    Node node, BooleanSupplier canWrite, Config config, boolean isEncrypted) implements Candidacy {
   @Override
   public Fitness fitness() {
     MembershipView view = node.members();
     Ring ring = node.ring();
-    if (ring == null || isInMinority(view, ring) || !service.get().writes()) {
+    if (ring == null || isInMinority(view, ring) || !canWrite.getAsBoolean()) {
       return Fitness.CUT_OFF;
     }
     return view.self().state() == MemberState.UP ? Fitness.READY : Fitness.SERVING;

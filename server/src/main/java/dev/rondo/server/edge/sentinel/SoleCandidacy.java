@@ -1,12 +1,9 @@
-package dev.rondo.server.node;
+package dev.rondo.server.edge.sentinel;
 
-import dev.rondo.server.edge.sentinel.Candidacy;
-import dev.rondo.server.edge.sentinel.Candidate;
-import dev.rondo.server.edge.sentinel.Masters;
 import java.util.List;
 
 /** A node without a cluster: the master of all clients. */
-record SoleCandidacy(Candidate self) implements Candidacy {
+public record SoleCandidacy(Candidate self) implements Candidacy {
   @Override
   public Fitness fitness() {
     return Fitness.READY;
