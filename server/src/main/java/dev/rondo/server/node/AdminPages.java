@@ -12,6 +12,7 @@ import dev.rondo.server.admin.metrics.TlsMeters;
 import dev.rondo.server.admin.status.CommandMetrics;
 import dev.rondo.server.admin.status.Probes;
 import dev.rondo.server.admin.status.Service;
+import dev.rondo.server.command.access.UsersConfig;
 import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MonitoringSettings;
@@ -74,7 +75,11 @@ final class AdminPages {
         new Console(
             access,
             new Pages(
-                doctor.doctor(), doctor, doctor.histories(), parts.logbook().events(), access));
+                doctor.doctor(),
+                doctor.inquiry(),
+                doctor.histories(),
+                parts.logbook().events(),
+                access));
     String host = config.get(MonitoringSettings.ADMIN_BIND);
     for (Port port : ports) {
       AdminServer pages =

@@ -1,6 +1,7 @@
 package dev.rondo.server.node;
 
 import dev.rondo.server.admin.metrics.NodeFigures;
+import dev.rondo.server.command.access.UsersConfig;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.NetworkSettings;
@@ -62,7 +63,8 @@ record Clients(
         NetworkSettings.TRACKING_TABLE_MAX_KEYS,
         most -> base.background().execute(tracked::makeRoom));
     Housekeeping housekeeping =
-        new Housekeeping(sessions, pause, clock, () -> config.get(NetworkSettings.TIMEOUT));
+        new Housekeeping(
+            pause::tick, () -> sessions.disconnectIdle(config.get(NetworkSettings.TIMEOUT), clock));
     return new Clients(
         sessions,
         new UsersConfig(config, clock),

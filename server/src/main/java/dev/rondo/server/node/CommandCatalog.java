@@ -5,6 +5,7 @@ import dev.rondo.server.admin.metrics.InfoReport;
 import dev.rondo.server.admin.metrics.NodeFigures;
 import dev.rondo.server.admin.status.CommandMetrics;
 import dev.rondo.server.command.Background;
+import dev.rondo.server.command.access.UsersConfig;
 import dev.rondo.server.command.admin.AclCommands;
 import dev.rondo.server.command.admin.BackupCommands;
 import dev.rondo.server.command.admin.CommandCommands;
@@ -226,7 +227,7 @@ final class CommandCatalog {
                 clients.housekeeping()::after,
                 store::pauseExpiry)
             .rows(),
-        new DoctorCommands(doctor::verdict, doctor::answer).rows(),
+        new DoctorCommands(doctor::verdict, doctor.inquiry()::answer).rows(),
         new InfoCommand(sections -> InfoReport.render(figures.get(), sections)).rows(),
         new LatencyCommands(
                 metrics.latency(),

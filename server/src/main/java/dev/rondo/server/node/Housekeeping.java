@@ -1,15 +1,10 @@
 package dev.rondo.server.node;
 
-import dev.rondo.server.edge.session.ClientPause;
-import dev.rondo.server.edge.session.Session;
-import dev.rondo.server.edge.session.Sessions;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,25 +18,15 @@ final class Housekeeping implements AutoCloseable {
 
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "rondo-housekeeping"));
-  private final Sessions sessions;
-  private final ClientPause pause;
-  private final InstantSource clock;
-  private final IntSupplier idleTimeoutSeconds;
+  private final List<Runnable> firstTasks;
 
-  /**
-   * @param idleTimeoutSeconds the setting {@code timeout}; 0 for none
-   */
-  Housekeeping(
-      Sessions sessions, ClientPause pause, InstantSource clock, IntSupplier idleTimeoutSeconds) {
-    this.sessions = sessions;
-    this.pause = pause;
-    this.clock = clock;
-    this.idleTimeoutSeconds = idleTimeoutSeconds;
+  Housekeeping(Runnable... firstTasks) {
+    this.firstTasks = List.of(firstTasks);
   }
 
   /** Starts, with further tasks to repeat. */
   void start(Runnable... tasks) {
-    List<Runnable> all = new ArrayList<>(List.of(pause::tick, this::disconnectIdle));
+    List<Runnable> all = new ArrayList<>(firstTasks);
     all.addAll(List.of(tasks));
     var unused =
         thread.scheduleAtFixedRate(
@@ -61,22 +46,6 @@ final class Housekeeping implements AutoCloseable {
       task.run();
     } catch (RuntimeException e) {
       LOG.error("housekeeping failed", e);
-    }
-  }
-
-  private void disconnectIdle() {
-    long timeoutMillis = idleTimeoutSeconds.getAsInt() * 1000L;
-    if (timeoutMillis == 0) {
-      return;
-    }
-    long nowMillis = clock.millis();
-    for (Session session : sessions.all()) {
-      if (!session.monitor()
-          && !session.blocked()
-          && !session.subscriptions().any()
-          && nowMillis - session.activity().lastInteractionMillis() > timeoutMillis) {
-        session.connection().closeIdle();
-      }
     }
   }
 

@@ -8,6 +8,7 @@ import dev.rondo.server.admin.autopilot.StatefulSet;
 import dev.rondo.server.admin.autopilot.StopRequest;
 import dev.rondo.server.admin.doctor.Layout;
 import dev.rondo.server.admin.doctor.Survey;
+import dev.rondo.server.admin.logbook.NodeLogbook;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.FailoverSettings;

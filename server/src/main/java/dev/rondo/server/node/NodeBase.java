@@ -2,6 +2,7 @@ package dev.rondo.server.node;
 
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.time.ClusterClock;
+import dev.rondo.server.admin.limits.MaxMemoryConfig;
 import dev.rondo.server.admin.metrics.ProcessProbe;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;

@@ -1,11 +1,15 @@
 package dev.rondo.server.node;
 
+import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.lifecycle.WarmUp;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.server.admin.capacity.BigKeys;
+import dev.rondo.server.admin.limits.MaxMemoryConfig;
 import dev.rondo.server.admin.logbook.Logbook;
+import dev.rondo.server.admin.logbook.NodeLogbook;
 import dev.rondo.server.admin.metrics.CountedEvents;
+import dev.rondo.server.admin.metrics.ServerStatistics;
 import dev.rondo.server.admin.status.CommandMetrics;
 import dev.rondo.server.admin.status.NodeCapacity;
 import dev.rondo.server.command.access.AccessControl;
@@ -15,16 +19,21 @@ import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.dispatch.MinReplicas;
 import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.config.EvictionSettings;
 import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.StorageSettings;
+import dev.rondo.server.edge.session.ClientPause;
 import dev.rondo.server.feature.events.KeyspaceNotifications;
+import dev.rondo.server.feature.eviction.MaxMemory;
 import dev.rondo.server.feature.expiry.ExpiredFields;
 import dev.rondo.server.routing.ScriptLines;
+import dev.rondo.server.support.process.WholeFile;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.expiry.ExpiryRules.ExpiryListener;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -47,11 +56,18 @@ record NodeParts(
   /** Creates the parts and connects them. None serves a request yet. */
   static NodeParts open(NodeBase base, WarmUp warmUp) throws IOException {
     Clients clients = Clients.open(base);
-    Logbook logbook = NodeLogbook.read(base);
+    Logbook logbook =
+        NodeLogbook.read(
+            base.directory(), base.replica()::nextHybridTime, new NodeId(base.store().actor()));
     OtherNodes others = OtherNodes.open(base, clients, logbook, warmUp);
     CommandMetrics metrics = CommandMetrics.of(base.config(), base.clock(), System::nanoTime);
     MaxMemoryConfig dataLimits =
-        new MaxMemoryConfig(base, others, clients.pause(), metrics.server());
+        new MaxMemoryConfig(
+            base.config(),
+            base.store(),
+            maxMemory(base, others, clients.pause(), metrics.server()),
+            WholeFile.maxmemory(base.directory()),
+            others::refusesData);
     NodeParts parts =
         new NodeParts(
             base,
@@ -61,10 +77,42 @@ record NodeParts(
             new BigKeys(),
             dataLimits,
             Snapshots.open(base, others),
-            new NodeLogbook(base, logbook, clients.users().users(), others, dataLimits),
+            new NodeLogbook(
+                base.config(),
+                base.background(),
+                logbook,
+                clients.users().users(),
+                others,
+                dataLimits),
             new NodeCapacity(base.config(), base.store(), metrics.load()));
     parts.listenToKeys();
     return parts;
+  }
+
+  private static MaxMemory maxMemory(
+      NodeBase base, OtherNodes others, ClientPause pause, ServerStatistics statistics) {
+    Config config = base.config();
+    return new MaxMemory(
+        base.store(),
+        others.keyspace(),
+        others::coordinates,
+        new MaxMemory.Tuning(
+            () -> config.get(EvictionSettings.MAXMEMORY_SAMPLES),
+            () -> config.get(EvictionSettings.LFU_LOG_FACTOR),
+            () -> config.get(EvictionSettings.LFU_DECAY_TIME)),
+        new MaxMemory.Effects() {
+          @Override
+          public void evicted() {
+            statistics.evicted();
+          }
+
+          @Override
+          public void holdsBack(boolean anything) {
+            pause.awaitEviction(anything);
+          }
+        },
+        base.clock(),
+        new SecureRandom());
   }
 
   private void listenToKeys() {

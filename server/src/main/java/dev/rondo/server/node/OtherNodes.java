@@ -3,20 +3,19 @@ package dev.rondo.server.node;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.lifecycle.WarmUp;
 import dev.rondo.cluster.replica.PutListener;
-import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ringchange.RingAdmin;
 import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.cluster.time.ClusterClock;
 import dev.rondo.server.admin.backup.Manifest;
 import dev.rondo.server.admin.logbook.Logbook;
+import dev.rondo.server.admin.logbook.NodeLogbook;
 import dev.rondo.server.admin.status.ClusterView;
 import dev.rondo.server.admin.status.Service;
-import dev.rondo.server.command.admin.SharedSettings;
+import dev.rondo.server.command.access.UsersConfig;
 import dev.rondo.server.command.cluster.ClusterControl;
 import dev.rondo.server.command.dispatch.CommandRouting;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.pubsub.Broadcast;
-import dev.rondo.server.edge.acl.Sharing;
 import dev.rondo.server.edge.drain.Drain;
 import dev.rondo.server.edge.sentinel.Candidacy;
 import dev.rondo.server.feature.events.KeyspaceNotifications;
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Everything in which a member of a cluster ({@link ClusterMember}) differs from a node without one
  * ({@link SingleNode}). Thread-safe.
  */
-interface OtherNodes extends Drain.Successors {
+interface OtherNodes extends Drain.Successors, UsersConfig.Others, NodeLogbook.Others {
   /**
    * Returns the implementation that the settings ask for.
    *
@@ -67,9 +66,6 @@ interface OtherNodes extends Drain.Successors {
   /** Opens the transactions of scripts. */
   OpenTransaction.Factory transactions();
 
-  /** The current ring; null if there is none. */
-  @Nullable Ring ring();
-
   /** What the CLUSTER commands use; null if they are refused. */
   @Nullable ClusterControl control();
 
@@ -100,7 +96,7 @@ interface OtherNodes extends Drain.Successors {
   /** Shares libraries of functions. */
   Exchange libraries();
 
-  /** Shares the logbook. */
+  @Override
   default Exchange logbook() {
     return Exchange.ALONE;
   }
@@ -109,15 +105,6 @@ interface OtherNodes extends Drain.Successors {
   default @Nullable RingAdmin admin() {
     return null;
   }
-
-  /** Shares changes of users. */
-  Sharing users();
-
-  /** Applies the shared changes of users on top of the users from files. */
-  void restoreUsers();
-
-  /** Shares the settings that belong to the whole cluster. */
-  SharedSettings settings();
 
   /** How a backup describes this node and its cluster. */
   Manifest.Origin backupOrigin();

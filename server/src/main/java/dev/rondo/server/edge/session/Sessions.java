@@ -1,5 +1,6 @@
 package dev.rondo.server.edge.session;
 
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -55,5 +56,22 @@ public final class Sessions {
 
   public int count() {
     return connected.get();
+  }
+
+  /** Disconnects the clients that were idle for longer than a timeout, unless that is 0. */
+  public void disconnectIdle(int timeoutSeconds, InstantSource clock) {
+    long timeoutMillis = timeoutSeconds * 1000L;
+    if (timeoutMillis == 0) {
+      return;
+    }
+    long nowMillis = clock.millis();
+    for (Session session : all()) {
+      if (!session.monitor()
+          && !session.blocked()
+          && !session.subscriptions().any()
+          && nowMillis - session.activity().lastInteractionMillis() > timeoutMillis) {
+        session.connection().closeIdle();
+      }
+    }
   }
 }

@@ -1,28 +1,33 @@
-package dev.rondo.server.node;
+package dev.rondo.server.admin.logbook;
 
 import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.ring.Ring;
 import dev.rondo.server.admin.doctor.Layout;
-import dev.rondo.server.admin.logbook.CommonSettings;
-import dev.rondo.server.admin.logbook.EventList;
-import dev.rondo.server.admin.logbook.Logbook;
+import dev.rondo.server.admin.limits.MaxMemoryConfig;
 import dev.rondo.server.command.admin.ConfigSharing;
 import dev.rondo.server.command.admin.SharedSettings;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.Setting;
+import dev.rondo.server.edge.acl.Sharing;
 import dev.rondo.server.edge.acl.Users;
+import dev.rondo.server.support.catalog.Exchange;
 import dev.rondo.server.support.process.WholeFile;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * Connects the {@link Logbook} with this node's settings, its disk and the other nodes.
  * Thread-safe.
  */
-final class NodeLogbook implements ConfigSharing.Cluster {
+public final class NodeLogbook implements ConfigSharing.Cluster {
   private static final Logger LOG = LoggerFactory.getLogger(NodeLogbook.class);
 
   /** The ring and the users carry these to the other nodes. */
@@ -40,10 +45,26 @@ final class NodeLogbook implements ConfigSharing.Cluster {
   /** Before that, gossip may not have named all live nodes. */
   private static final int FIRST_OBSERVED_TICK = 5;
 
-  private final NodeBase base;
+  /** The other nodes, which have the same logbook. */
+  public interface Others {
+    /** The current ring; null if there is none. */
+    @Nullable Ring ring();
+
+    /** Shares the logbook. */
+    Exchange logbook();
+
+    /** Shares changes of users. */
+    Sharing users();
+
+    /** Shares the settings that belong to the whole cluster. */
+    SharedSettings settings();
+  }
+
+  private final Config config;
+  private final Executor background;
   private final Logbook logbook;
   private final Users users;
-  private final OtherNodes others;
+  private final Others others;
   private final SharedSettings afterSet;
   private final CommonSettings settings;
   private final EventList events;
@@ -52,45 +73,49 @@ final class NodeLogbook implements ConfigSharing.Cluster {
   private long ticks;
   private boolean isFailing;
 
-  NodeLogbook(
-      NodeBase base, Logbook logbook, Users users, OtherNodes others, MaxMemoryConfig limits) {
-    this.base = base;
+  public NodeLogbook(
+      Config config,
+      Executor background,
+      Logbook logbook,
+      Users users,
+      Others others,
+      MaxMemoryConfig limits) {
+    this.config = config;
+    this.background = background;
     this.logbook = logbook;
     this.users = users;
     this.others = others;
-    this.afterSet = limits.confirmedBy(others.settings(), base.background());
-    SharedSettings onlyHere = limits.confirmedBy(SharedSettings.NONE, base.background());
+    this.afterSet = limits.confirmedBy(others.settings(), background);
+    SharedSettings onlyHere = limits.confirmedBy(SharedSettings.NONE, background);
     this.settings =
-        new CommonSettings(logbook, base.config(), changes -> onlyHere.changed(changes, () -> {}));
+        new CommonSettings(logbook, config, changes -> onlyHere.changed(changes, () -> {}));
     this.events = new EventList(logbook);
   }
 
   /** Reads the logbook of a data directory. */
-  static Logbook read(NodeBase base) throws IOException {
+  public static Logbook read(Path directory, LongSupplier hybridTime, NodeId self)
+      throws IOException {
     try {
-      return new Logbook(
-          WholeFile.logbook(base.directory()),
-          base.replica()::nextHybridTime,
-          new NodeId(base.store().actor()));
+      return new Logbook(WholeFile.logbook(directory), hybridTime, self);
     } catch (IllegalArgumentException e) {
       throw new IOException(
           "the file LOGBOOK in %s is damaged: %s. Delete it and inventory/LOGBOOK; other nodes send theirs"
-              .formatted(base.directory(), e.getMessage()),
+              .formatted(directory, e.getMessage()),
           e);
     }
   }
 
-  CommonSettings settings() {
+  public CommonSettings settings() {
     return settings;
   }
 
-  EventList events() {
+  public EventList events() {
     return events;
   }
 
   /** To be called once a second, on a thread that may wait for the disk. */
-  void tick(Layout layout) {
-    String name = base.config().get(ClusterSettings.NODE_NAME);
+  public void tick(Layout layout) {
+    String name = config.get(ClusterSettings.NODE_NAME);
     if (!name.equals(events.nameOf(layout.self()))) {
       logbook.put(Logbook.Section.NAMES, layout.self().toString(), name);
     }
@@ -103,7 +128,7 @@ final class NodeLogbook implements ConfigSharing.Cluster {
   }
 
   /** Writes the latest events; false if the disk refuses them. */
-  boolean save() {
+  public boolean save() {
     try {
       logbook.save();
       isFailing = false;
@@ -146,7 +171,7 @@ final class NodeLogbook implements ConfigSharing.Cluster {
 
   private void publish(Completion<Boolean> done) {
     var unused =
-        CompletableFuture.runAsync(logbook::save, base.background())
+        CompletableFuture.runAsync(logbook::save, background)
             .whenComplete(
                 (saved, failure) -> {
                   if (failure == null) {

@@ -1,8 +1,7 @@
-package dev.rondo.server.node;
+package dev.rondo.server.admin.limits;
 
 import dev.rondo.cluster.StateFile;
 import dev.rondo.server.admin.metrics.NodeFigures;
-import dev.rondo.server.admin.metrics.ServerStatistics;
 import dev.rondo.server.command.admin.SharedSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
@@ -10,16 +9,14 @@ import dev.rondo.server.config.EvictionSettings;
 import dev.rondo.server.config.MemorySize;
 import dev.rondo.server.config.Setting;
 import dev.rondo.server.config.StorageSettings;
-import dev.rondo.server.edge.session.ClientPause;
 import dev.rondo.server.feature.eviction.EvictionRule;
 import dev.rondo.server.feature.eviction.Limits;
 import dev.rondo.server.feature.eviction.MaxMemory;
-import dev.rondo.server.support.process.WholeFile;
 import dev.rondo.storage.store.Store;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * {@code MAXMEMORY} in the data directory records that; every other store gets it at its first
  * start. Only its existence matters.
  */
-final class MaxMemoryConfig {
+public final class MaxMemoryConfig {
   private static final Logger LOG = LoggerFactory.getLogger(MaxMemoryConfig.class);
 
   private static final byte[] IN_FORCE =
@@ -51,39 +48,25 @@ final class MaxMemoryConfig {
 
   private final Config config;
   private final Store store;
-  private final OtherNodes others;
+  private final Consumer<Boolean> refusesData;
   private final MaxMemory maxMemory;
   private final StateFile confirmation;
   private volatile boolean isActive;
 
-  MaxMemoryConfig(
-      NodeBase base, OtherNodes others, ClientPause pause, ServerStatistics statistics) {
-    this.config = base.config();
-    this.store = base.store();
-    this.others = others;
-    this.confirmation = WholeFile.maxmemory(base.directory());
-    this.maxMemory =
-        new MaxMemory(
-            store,
-            others.keyspace(),
-            others::coordinates,
-            new MaxMemory.Tuning(
-                () -> config.get(EvictionSettings.MAXMEMORY_SAMPLES),
-                () -> config.get(EvictionSettings.LFU_LOG_FACTOR),
-                () -> config.get(EvictionSettings.LFU_DECAY_TIME)),
-            new MaxMemory.Effects() {
-              @Override
-              public void evicted() {
-                statistics.evicted();
-              }
-
-              @Override
-              public void holdsBack(boolean anything) {
-                pause.awaitEviction(anything);
-              }
-            },
-            base.clock(),
-            new SecureRandom());
+  /**
+   * @param refusesData notified at each tick whether any database refuses new data
+   */
+  public MaxMemoryConfig(
+      Config config,
+      Store store,
+      MaxMemory maxMemory,
+      StateFile confirmation,
+      Consumer<Boolean> refusesData) {
+    this.config = config;
+    this.store = store;
+    this.maxMemory = maxMemory;
+    this.confirmation = confirmation;
+    this.refusesData = refusesData;
     Limits limits = limits(config);
     if (confirmation.load() != null) {
       isActive = true;
@@ -107,7 +90,7 @@ final class MaxMemoryConfig {
    *
    * @throws ConfigException when they name a database that is not there
    */
-  static Limits limits(Config config) {
+  public static Limits limits(Config config) {
     int databases = config.get(StorageSettings.DATABASES);
     List<EvictionRule> ofDatabases = config.get(EvictionSettings.MAXMEMORY_DATABASE);
     for (EvictionRule rule : ofDatabases) {
@@ -143,7 +126,7 @@ final class MaxMemoryConfig {
    * @param shared notified of the changes afterwards
    * @param background writes the file
    */
-  SharedSettings confirmedBy(SharedSettings shared, Executor background) {
+  public SharedSettings confirmedBy(SharedSettings shared, Executor background) {
     return (changes, done) -> {
       boolean confirms =
           !isActive
@@ -177,24 +160,24 @@ final class MaxMemoryConfig {
   }
 
   /** To be called ten times a second, on one thread. */
-  void tick() {
+  public void tick() {
     maxMemory.tick();
-    others.refusesData(maxMemory.isSet() && fullDatabases() > 0);
+    refusesData.accept(maxMemory.isSet() && fullDatabases() > 0);
   }
 
   /** How many databases refuse new data. */
-  long fullDatabases() {
+  public long fullDatabases() {
     return IntStream.range(0, config.get(StorageSettings.DATABASES))
         .filter(maxMemory::refuses)
         .count();
   }
 
-  MaxMemory maxMemory() {
+  public MaxMemory maxMemory() {
     return maxMemory;
   }
 
   /** The stored data and their limits, for INFO and metrics. */
-  NodeFigures.StoredData figures() {
+  public NodeFigures.StoredData figures() {
     return new NodeFigures.StoredData(
         storedBytes(),
         config.get(EvictionSettings.MAXMEMORY),

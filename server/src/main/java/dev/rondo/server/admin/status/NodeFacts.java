@@ -1,12 +1,14 @@
-package dev.rondo.server.node;
+package dev.rondo.server.admin.status;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.server.admin.backup.LastBackup;
 import dev.rondo.server.admin.doctor.Facts;
 import dev.rondo.server.admin.doctor.History;
+import dev.rondo.server.admin.limits.MaxMemoryConfig;
+import dev.rondo.server.admin.logbook.CommonSettings;
 import dev.rondo.server.admin.metrics.NodeFigures;
-import dev.rondo.server.admin.status.ClusterView;
-import dev.rondo.server.admin.status.LoadHistory;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MemoryPlan;
@@ -14,6 +16,8 @@ import dev.rondo.server.config.Settings;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.config.TlsSettings;
 import dev.rondo.server.config.Version;
+import dev.rondo.server.edge.acl.Users;
+import dev.rondo.server.edge.session.Sessions;
 import dev.rondo.server.edge.tls.Tls;
 import dev.rondo.server.edge.tls.TlsReport;
 import dev.rondo.server.feature.eviction.MaxMemory;
@@ -32,7 +36,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Gathers this node's {@link Facts}. Thread-safe; it asks the disk, so not for event loops. */
-final class NodeFacts implements Supplier<Facts> {
+public final class NodeFacts implements Supplier<Facts> {
   /** Clients would notice a difference in these. Capacities, such as memory, may differ. */
   private static final List<String> SAME_EVERYWHERE =
       List.of(
@@ -56,39 +60,54 @@ final class NodeFacts implements Supplier<Facts> {
 
   private static final int SECRETS_DIGITS = 6;
 
-  private final NodeParts parts;
+  /** The parts of the node that the facts describe; the keyspace has only this node's copies. */
+  public record Sources(
+      Config config,
+      MemoryPlan memory,
+      DiskStore store,
+      Keyspace keyspace,
+      @Nullable Tls tls,
+      ClusterView clusterView,
+      Sessions sessions,
+      Users users,
+      CommandMetrics metrics,
+      MaxMemoryConfig dataLimits,
+      LastBackup lastBackup,
+      CommonSettings settings) {}
+
+  private final Sources parts;
   private final Config config;
   private final DiskStore store;
   private final LoadHistory history;
   private final BooleanSupplier isStopping;
   private final long startedNanos = System.nanoTime();
 
-  NodeFacts(NodeParts parts, LoadHistory history, BooleanSupplier isStopping) {
+  public NodeFacts(Sources parts, LoadHistory history, BooleanSupplier isStopping) {
     this.parts = parts;
-    this.config = parts.base().config();
-    this.store = parts.base().store();
+    this.config = parts.config();
+    this.store = parts.store();
     this.history = history;
     this.isStopping = isStopping;
   }
 
   @Override
   public Facts get() {
-    ClusterView clusterView = parts.others().clusterView();
+    ClusterView clusterView = parts.clusterView();
     return new Facts(
         Version.TEXT,
         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos),
         clusterView.isCaughtUp() && !isStopping.getAsBoolean(),
         IntStream.range(0, config.get(StorageSettings.DATABASES))
-            .mapToLong(parts.base().replica().keyspace()::size)
+            .mapToLong(parts.keyspace()::size)
             .sum(),
-        parts.clients().sessions().count(),
+        parts.sessions().count(),
         disk(),
         memory(),
         clusterView.hints(),
         clusterView.repair(),
         clusterView.move(),
         certificateExpiresMillis(),
-        parts.snapshots().lastBackup().millis(),
+        parts.lastBackup().millis(),
         ClusterSettings.isCluster(config)
             && config.get(ClusterSettings.SECRET).isEmpty()
             && config.get(TlsSettings.CLUSTER) != TlsSettings.BetweenNodes.YES,
@@ -109,7 +128,7 @@ final class NodeFacts implements Supplier<Facts> {
     StoreStatistics statistics = store.statistics();
     return new Facts.Disk(
         statistics.diskBytes(),
-        parts.base().directory().toFile().getUsableSpace(),
+        config.get(StorageSettings.DIR).toAbsolutePath().toFile().getUsableSpace(),
         config.get(StorageSettings.MIN_FREE_DISK),
         store.isDiskFull(),
         statistics.writable());
@@ -117,7 +136,7 @@ final class NodeFacts implements Supplier<Facts> {
 
   private Facts.Memory memory() {
     NodeFigures.StoredData data = parts.dataLimits().figures();
-    MemoryPlan plan = parts.base().memory();
+    MemoryPlan plan = parts.memory();
     MaxMemory limits = parts.dataLimits().maxMemory();
     boolean refuses = data.isLimitInForce() && !limits.mayEvictAny();
     return new Facts.Memory(
@@ -134,7 +153,7 @@ final class NodeFacts implements Supplier<Facts> {
   }
 
   private @Nullable Long certificateExpiresMillis() {
-    Tls tls = parts.base().tls();
+    Tls tls = parts.tls();
     if (tls == null) {
       return null;
     }
@@ -151,27 +170,21 @@ final class NodeFacts implements Supplier<Facts> {
     for (String name : SAME_EVERYWHERE) {
       settings.put(name, config.format(name).orElseThrow());
     }
-    for (String name : parts.logbook().settings().values().keySet()) {
+    for (String name : parts.settings().values().keySet()) {
       Settings.find(name)
           .filter(setting -> !setting.isSecret())
           .flatMap(setting -> config.format(name))
           .ifPresent(value -> settings.put(name, value));
     }
     settings.put(
-        "requirepass",
-        parts.clients().users().users().defaultAccount().needsNoPassword() ? "not set" : "set");
+        "requirepass", parts.users().defaultAccount().needsNoPassword() ? "not set" : "set");
     return settings;
   }
 
   /** Too short to confirm a guess of a good password. */
   private String secrets() {
     List<String> all = new ArrayList<>(List.of(config.get(ClusterSettings.SECRET)));
-    parts
-        .clients()
-        .users()
-        .users()
-        .all()
-        .forEach(user -> all.add(user.name() + " " + user.rules()));
+    parts.users().all().forEach(user -> all.add(user.name() + " " + user.rules()));
     return UUID.nameUUIDFromBytes(all.toString().getBytes(UTF_8))
         .toString()
         .substring(0, SECRETS_DIGITS);

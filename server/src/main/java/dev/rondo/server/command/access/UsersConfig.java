@@ -1,6 +1,5 @@
-package dev.rondo.server.node;
+package dev.rondo.server.command.access;
 
-import dev.rondo.server.command.access.LostAccess;
 import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
@@ -21,16 +20,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Loads the ACL users from the settings or from the ACL file. */
-final class UsersConfig {
+public final class UsersConfig {
   /** Settings are Unicode text, but user names and rules have one character per byte. */
   private static final Charset BYTES = StandardCharsets.ISO_8859_1;
+
+  /** The other nodes, which have the same users. */
+  public interface Others {
+    /** Shares changes of users. */
+    Sharing users();
+
+    /** Applies the shared changes of users on top of the users from files. */
+    void restoreUsers();
+  }
 
   private final Config config;
   private final Users users;
   private final @Nullable UserFile file;
   private final AccessLog log;
 
-  UsersConfig(Config config, InstantSource clock) {
+  public UsersConfig(Config config, InstantSource clock) {
     this.config = config;
     this.users =
         new Users(
@@ -41,16 +49,16 @@ final class UsersConfig {
     this.log = new AccessLog(clock, () -> config.get(NetworkSettings.ACLLOG_MAX_LEN));
   }
 
-  Users users() {
+  public Users users() {
     return users;
   }
 
   /** The file that {@code aclfile} names; null for none. */
-  @Nullable UserFile file() {
+  public @Nullable UserFile file() {
     return file;
   }
 
-  AccessLog log() {
+  public AccessLog log() {
     return log;
   }
 
@@ -59,7 +67,7 @@ final class UsersConfig {
    *
    * @throws ConfigException when the users cannot be read
    */
-  void start(CommandTable table, Sessions sessions, OtherNodes others) {
+  public void start(CommandTable table, Sessions sessions, Others others) {
     load(table.namesForRules());
     others.restoreUsers();
     users.listener(new LostAccess(sessions, table));
