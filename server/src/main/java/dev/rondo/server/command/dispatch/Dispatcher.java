@@ -192,10 +192,7 @@ public final class Dispatcher {
     scriptLines = lines;
   }
 
-  /** Whether a client's scripts with the same first key keep their order although they overlap. */
-  public boolean ordersScripts() {
-    return routing != null || scriptLines != null;
-  }
+  
 
   /** The state of CLIENT PAUSE. */
   public ClientPause pause() {

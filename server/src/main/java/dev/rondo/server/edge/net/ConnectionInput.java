@@ -83,7 +83,7 @@ final class ConnectionInput implements RequestSink {
     this.decoder = new RequestDecoder(context.requestLimits(), context.payloadBudget());
     this.order =
         new PipelineOrder(
-            session, context.dispatcher().routes(), context.dispatcher().ordersScripts());
+            session, context.dispatcher().routes());
   }
 
   /** Takes bytes from the socket, and runs the requests that they complete. */
