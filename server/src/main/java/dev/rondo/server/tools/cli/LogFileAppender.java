@@ -54,7 +54,7 @@ final class LogFileAppender extends OutputStream {
     }
   }
 
-  /** Takes the place of the appender in logback.xml, with its pattern. */
+  /** Takes the place of the appender of {@link LogFormat}, with its pattern. */
   private void replaceStandardError(ch.qos.logback.classic.Logger root) {
     Appender<ILoggingEvent> before = root.getAppender(STDERR);
     if (!(before instanceof OutputStreamAppender<ILoggingEvent> console)

@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /** Makes the log follow the setting {@code loglevel}. */
 final class LogLevels {
-  /** The parent of all Rondo loggers; libraries keep the levels of logback.xml. */
+  /** The parent of all Rondo loggers; libraries keep the levels of {@link LogFormat}. */
   private static final String OURS = "dev.rondo";
 
   private LogLevels() {}

@@ -1,0 +1,49 @@
+package dev.rondo.server.tools.cli;
+
+import ch.qos.logback.classic.ClassicConstants;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.spi.Configurator;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.spi.ContextAwareBase;
+
+/**
+ * Sets up logging: one line for each record on standard error, in the form key=value. Logback finds
+ * this class in {@code META-INF/services}. A file in XML would take a tenth of each start.
+ */
+public final class LogFormat extends ContextAwareBase implements Configurator {
+  private static final String PATTERN =
+      "time=%d{\"yyyy-MM-dd'T'HH:mm:ss.SSSXXX\"} level=%level thread=%thread logger=%logger{0}"
+          + " %replace(%msg){'[\\r\\n]+', ' | '}%n";
+
+  @Override
+  public ExecutionStatus configure(LoggerContext loggers) {
+    if (System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY) != null) {
+      return ExecutionStatus.INVOKE_NEXT_IF_ANY;
+    }
+    Logger root = loggers.getLogger(Logger.ROOT_LOGGER_NAME);
+    root.addAppender(standardError(loggers));
+    root.setLevel(Level.WARN);
+    loggers.getLogger("dev.rondo").setLevel(Level.INFO); // until the setting loglevel is read
+    loggers.getLogger("io.netty").setLevel(Level.WARN);
+    loggers.getLogger("com.moilioncircle").setLevel(Level.OFF); // rondo import reports its failures
+    return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+  }
+
+  private static ConsoleAppender<ILoggingEvent> standardError(LoggerContext loggers) {
+    PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+    encoder.setContext(loggers);
+    encoder.setPattern(PATTERN);
+    encoder.start();
+    ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
+    appender.setContext(loggers);
+    appender.setName("stderr");
+    appender.setTarget("System.err");
+    appender.setEncoder(encoder);
+    appender.start();
+    return appender;
+  }
+}
