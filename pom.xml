@@ -45,7 +45,7 @@
     <!-- test processes: one for each core of a small machine -->
     <forkCount>2</forkCount>
     <!-- tests are too short for the optimizing compiler and a concurrent collector to pay off -->
-    <rondo.test.jvm>-XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=12 -XX:C1MaxInlineLevel=3 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -Xmn256m</rondo.test.jvm>
+    <rondo.test.jvm>-XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=12 -XX:C1MaxInlineLevel=3 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -Xmn256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</rondo.test.jvm>
     <!-- simulations run long enough for the optimizing compiler, if it inlines little -->
     <rondo.simulation.jvm>-XX:+UseParallelGC -Xmn512m -XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:LoopOptsCount=5 -XX:TypeProfileLevel=0</rondo.simulation.jvm>
 

@@ -56,5 +56,5 @@ for (let i = 0; ; i++) {
   } catch (error) {
     console.log(`failed ${error.message}`);
   }
-  await new Promise((resolve) => setTimeout(resolve, 20));
+  await new Promise((resolve) => setTimeout(resolve, 100));
 }

@@ -9,7 +9,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
 /**
@@ -52,27 +51,24 @@ final class AddressDrill implements AutoCloseable {
   }
 
   private void start(String... options) {
-    String seeds =
-        String.join(
-            ",",
-            IntStream.range(0, NODES).mapToObj(i -> Namespaces.busHost(i) + ":" + PORT).toList());
-    for (int i = 0; i < NODES; i++) {
-      List<String> all =
-          new ArrayList<>(
-              List.of(
-                  "--port",
-                  Integer.toString(PORT),
-                  "--bind",
-                  "0.0.0.0",
-                  "--protected-mode",
-                  "no",
-                  "--seeds",
-                  seeds));
-      all.addAll(List.of(options));
-      nodes.add(
-          RondoProcess.startIn(
-              namespaces.prefix(i), RondoProcess.jvmOptions("256m"), all.toArray(String[]::new)));
-    }
+    nodes.addAll(RondoProcess.startAll(NODES, i -> startNode(i, options)));
+  }
+
+  private RondoProcess startNode(int i, String... options) {
+    List<String> all =
+        new ArrayList<>(
+            List.of(
+                "--port",
+                Integer.toString(PORT),
+                "--bind",
+                "0.0.0.0",
+                "--protected-mode",
+                "no",
+                "--seeds",
+                Namespaces.seeds(NODES, PORT)));
+    all.addAll(List.of(options));
+    return RondoProcess.startIn(
+        namespaces.prefix(i), RondoProcess.jvmOptions("256m"), all.toArray(String[]::new));
   }
 
   /** The first one may have founded a ring before the others answered. */

@@ -60,28 +60,28 @@ final class CentresDrill implements AutoCloseable {
 
   private void start() {
     Namespaces.run("ip", "addr", "add", "10.84.0.254/24", "dev", "bus");
-    String seeds =
-        Namespaces.busHost(EAST) + ":" + PORT + "," + Namespaces.busHost(WEST) + ":" + PORT;
-    for (int i = 0; i < NODES; i++) {
-      nodes.add(
-          RondoProcess.startIn(
-              namespaces.prefix(i),
-              RondoProcess.jvmOptions("192m"),
-              "--port",
-              Integer.toString(PORT),
-              "--bind",
-              Namespaces.busHost(i) + " " + Namespaces.clientHost(i),
-              "--protected-mode",
-              "no",
-              "--data-centre",
-              i < WEST ? "east" : "west",
-              "--consistency-read",
-              "local_quorum",
-              "--consistency-write",
-              "local_quorum",
-              "--seeds",
-              seeds));
-    }
+    String seeds = Namespaces.seeds(NODES, PORT);
+    nodes.addAll(
+        RondoProcess.startAll(
+            NODES,
+            i ->
+                RondoProcess.startIn(
+                    namespaces.prefix(i),
+                    RondoProcess.jvmOptions("192m"),
+                    "--port",
+                    Integer.toString(PORT),
+                    "--bind",
+                    Namespaces.busHost(i) + " " + Namespaces.clientHost(i),
+                    "--protected-mode",
+                    "no",
+                    "--data-centre",
+                    i < WEST ? "east" : "west",
+                    "--consistency-read",
+                    "local_quorum",
+                    "--consistency-write",
+                    "local_quorum",
+                    "--seeds",
+                    seeds)));
     awaitAllUp();
   }
 

@@ -125,7 +125,7 @@ final class ChangingRing {
   }
 
   static void await(String what, Supplier<Boolean> condition) {
-    Awaitility.await(what).atMost(LIMIT).pollInterval(Duration.ofMillis(50)).until(condition::get);
+    Awaitility.await(what).atMost(LIMIT).pollInterval(Duration.ofMillis(150)).until(condition::get);
   }
 
   /** How many rows a node itself has in all databases. */

@@ -38,22 +38,18 @@ final class CutDrill implements AutoCloseable {
 
   private CutDrill() {}
 
-  private static String seeds() {
-    return String.join(
-        ",", IntStream.range(0, NODES).mapToObj(i -> Namespaces.busHost(i) + ":" + PORT).toList());
-  }
-
   private void start() {
-    for (int i = 0; i < NODES; i++) {
-      nodes.add(
-          namespaces.startNode(
-              i,
-              PORT,
-              "--cluster-request-timeout",
-              RondoCluster.PATIENCE_MILLIS,
-              "--seeds",
-              seeds()));
-    }
+    nodes.addAll(
+        RondoProcess.startAll(
+            NODES,
+            i ->
+                namespaces.startNode(
+                    i,
+                    PORT,
+                    "--cluster-request-timeout",
+                    RondoCluster.PATIENCE_MILLIS,
+                    "--seeds",
+                    Namespaces.seeds(NODES, PORT))));
     awaitAllUp();
   }
 

@@ -3,6 +3,7 @@ package dev.rondo.compat.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.Program;
+import dev.rondo.compat.support.QuickStart;
 import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.compat.support.ThinkTime;
 import dev.rondo.storage.Effort;
@@ -32,9 +33,9 @@ final class Drill {
             "",
             concat(
                 UNSHARE,
+                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()),
+                QuickStart.ANY_PROGRAM,
                 List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-XX:TieredStopAtLevel=1",
                     "-XX:+UseSerialGC",
                     "-Drondo.faults.thinking=" + ThinkTime.LONGEST.toMillis(),
                     "-Drondo.slow=" + Effort.IS_FULL,

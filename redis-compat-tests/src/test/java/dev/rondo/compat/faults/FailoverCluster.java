@@ -3,6 +3,7 @@ package dev.rondo.compat.faults;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.storage.Effort;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -21,23 +22,24 @@ final class FailoverCluster implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
   /** More than can have been under way when a fault began. */
-  private static final int SESSIONS_OF_PROGRESS = 10;
+  private static final int SESSIONS_OF_PROGRESS = Effort.of(5, 10);
 
   private final Namespaces namespaces = new Namespaces(NODES);
-  private final List<RondoProcess> nodes = new ArrayList<>();
+  private final List<RondoProcess> nodes;
 
   FailoverCluster(String... options) {
     Namespaces.run("ip", "addr", "add", "10.84.0.254/24", "dev", "bus");
-    for (int i = 0; i < NODES; i++) {
-      List<String> all = new ArrayList<>(List.of(options));
-      all.addAll(List.of("--port", "" + PORT, "--sentinel-port", "" + SENTINEL_PORT));
-      all.addAll(List.of("--bind", Namespaces.busHost(i), "--protected-mode", "no"));
-      all.addAll(List.of("--admin-port", "9121", "--admin-bind", Namespaces.busHost(i)));
-      all.addAll(List.of("--seeds", String.join(",", addresses(0, PORT))));
-      nodes.add(
-          RondoProcess.startIn(
-              namespaces.prefix(i), RondoProcess.jvmOptions("256m"), all.toArray(String[]::new)));
-    }
+    nodes = RondoProcess.startAll(NODES, i -> start(i, options));
+  }
+
+  private RondoProcess start(int i, String... options) {
+    List<String> all = new ArrayList<>(List.of(options));
+    all.addAll(List.of("--port", "" + PORT, "--sentinel-port", "" + SENTINEL_PORT));
+    all.addAll(List.of("--bind", Namespaces.busHost(i), "--protected-mode", "no"));
+    all.addAll(List.of("--admin-port", "9121", "--admin-bind", Namespaces.busHost(i)));
+    all.addAll(List.of("--seeds", String.join(",", addresses(0, PORT))));
+    return RondoProcess.startIn(
+        namespaces.prefix(i), RondoProcess.jvmOptions("256m"), all.toArray(String[]::new));
   }
 
   RondoProcess node(int i) {

@@ -3,7 +3,6 @@ package dev.rondo.compat.faults;
 import dev.rondo.compat.apps.ExpressApplication;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Applications survive the loss of the node that they talk to. */
@@ -20,7 +19,6 @@ class FailoverTest {
   }
 
   @Test
-  @Tag("slow") // on a busy machine, Lettuce may see a reset when its node stops
   void rollingRestartFailsNoRequest() {
     Drill.run(RestartDrill.class);
   }

@@ -111,6 +111,7 @@ record Libraries(List<String> sentinels, Duration timeout) {
         .setMasterName(MASTER)
         .setReadMode(ReadMode.MASTER)
         .setScanInterval(500)
+        .setMasterConnectionMinimumIdleSize(2) // one thread uses them
         .setConnectTimeout((int) timeout.toMillis())
         .setRetryDelay(new ConstantDelay(Duration.ofMillis(200)))
         .setTimeout((int) timeout.toMillis())

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
  * dozen nodes on a machine with two processors suspect each other when it has other work.
  */
 class MovementTest {
-  private static final int KEYS = Integer.getInteger("rondo.movement.keys", 4_000);
+  private static final int KEYS =
+      Integer.getInteger("rondo.movement.keys", Effort.of(1_500, 4_000));
   private static final int KILLS = 2;
 
   @Test

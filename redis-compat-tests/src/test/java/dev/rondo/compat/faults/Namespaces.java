@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Network namespaces, one a node, with two bridges in the namespace of this process: nodes reach
@@ -62,6 +63,12 @@ final class Namespaces implements AutoCloseable {
   /** The address under which other nodes reach a node. */
   static String busHost(int i) {
     return "10.84.0." + (i + 1);
+  }
+
+  /** The setting {@code seeds} that names all nodes. */
+  static String seeds(int nodes, int port) {
+    return String.join(
+        ",", IntStream.range(0, nodes).mapToObj(i -> busHost(i) + ":" + port).toList());
   }
 
   /** The address under which clients in this process's namespace reach a node. */

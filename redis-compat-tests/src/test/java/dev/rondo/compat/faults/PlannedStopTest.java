@@ -9,6 +9,7 @@ import dev.rondo.compat.support.ReusedCluster;
 import dev.rondo.compat.support.ReusesCluster;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.compat.support.ThinkTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -33,13 +34,16 @@ class PlannedStopTest {
   private static final int CLIENTS_A_NODE = 4;
   private static final int STOPPED = 0;
   private static final int UNREAD_BYTES = 32_000;
-  private static final Duration RECONNECT_PAUSE = Duration.ofMillis(5);
+  private static final Duration RECONNECT_PAUSE = Duration.ofMillis(20);
 
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration USUAL_STOP = Duration.ofSeconds(4);
 
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
   private volatile boolean isOver;
+
+  /** Without pauses, the clients would take the processors from the node that starts. */
+  private volatile boolean thinks;
 
   @Test
   void everyIncrementIsAnsweredAndCountsOnce() throws InterruptedException {
@@ -56,6 +60,7 @@ class PlannedStopTest {
     try {
       awaitProgress(counters);
       cluster.node(STOPPED).terminate();
+      thinks = true;
       cluster.node(STOPPED).restart();
       cluster.awaitAllUp();
       awaitProgress(counters);
@@ -123,7 +128,7 @@ class PlannedStopTest {
     }
   }
 
-  /** Increments some keys in turn, without pauses, and connects again if its node stops. */
+  /** Increments some keys in turn, and connects again if its node stops. */
   private final class Counter implements Runnable {
     private final InetSocketAddress node;
     private final boolean mayBeDisconnected;
@@ -155,6 +160,9 @@ class PlannedStopTest {
     /** A request without a reply was not run, so it must not count either. */
     private void count(RawClient client) {
       for (long i = acknowledged; !isOver && failures.isEmpty(); acknowledged = ++i) {
+        if (thinks) {
+          ThinkTime.pass();
+        }
         int key = (int) (i % values.length);
         Reply reply = client.call("INCR", prefix + ":" + key);
         if (!reply.equals(Reply.line(":" + ++values[key]))) {

@@ -2,6 +2,7 @@ package dev.rondo.compat.faults;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.storage.Effort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -16,6 +17,9 @@ import java.util.concurrent.ConcurrentHashMap;
 final class QueueApplication implements AutoCloseable {
   static final List<String> QUEUES = List.of("bullmq", "bull");
 
+  /** With short jobs, the workers take all processors. */
+  private static final int WORK_MILLIS = Effort.of(500, 50);
+
   private final Process process;
 
   /** The ids by the first two words of their lines. */
@@ -25,7 +29,8 @@ final class QueueApplication implements AutoCloseable {
   private volatile boolean hasStopped;
 
   QueueApplication(Path home, List<InetSocketAddress> nodes) throws IOException {
-    List<String> line = new ArrayList<>(List.of("node", "queues.js"));
+    List<String> line =
+        new ArrayList<>(List.of("node", "queues.js", Integer.toString(WORK_MILLIS)));
     nodes.forEach(node -> line.add(node.getHostString() + ":" + node.getPort()));
     process =
         new ProcessBuilder(line)

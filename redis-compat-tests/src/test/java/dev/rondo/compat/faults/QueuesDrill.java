@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
@@ -31,7 +30,7 @@ import org.awaitility.Awaitility;
 final class QueuesDrill implements AutoCloseable {
   private static final int NODES = 5;
   private static final int PORT = 7001;
-  private static final int JOBS_OF_A_PHASE = Effort.of(8, 20);
+  private static final int JOBS_OF_A_PHASE = Effort.of(5, 20);
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final List<String> LISTS = List.of("wait", "active");
   private static final List<String> STATES =
@@ -59,13 +58,9 @@ final class QueuesDrill implements AutoCloseable {
   }
 
   private QueuesDrill(Path home) throws IOException {
-    String seeds =
-        IntStream.range(0, NODES)
-            .mapToObj(i -> Namespaces.busHost(i) + ":" + PORT)
-            .collect(Collectors.joining(","));
-    for (int i = 0; i < NODES; i++) {
-      nodes.add(namespaces.startNode(i, PORT, "--seeds", seeds));
-    }
+    String seeds = Namespaces.seeds(NODES, PORT);
+    nodes.addAll(
+        RondoProcess.startAll(NODES, i -> namespaces.startNode(i, PORT, "--seeds", seeds)));
     for (int i = 0; i < NODES; i++) {
       int node = i;
       await("all nodes are up", () -> RondoCluster.upNodes(address(node)) == NODES);

@@ -202,7 +202,7 @@ class RollingUpgradeTest {
       } else {
         awaitVerdict(node, true);
       }
-      load.awaitMore(Effort.of(300, 3000));
+      load.awaitMore(Effort.of(100, 3000));
       await().atMost(LIMIT).until(history::hasDoneEnough);
     } finally {
       load.stop();

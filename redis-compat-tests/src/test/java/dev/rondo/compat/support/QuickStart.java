@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
 
@@ -20,12 +21,35 @@ import org.awaitility.Awaitility;
  * classes are mapped from an archive, RocksDB's library is unpacked already, and only the quick
  * compiler runs, and early. The first test process after a build makes the files.
  */
-final class QuickStart {
+public final class QuickStart {
 
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
+  private static final List<String> COMMANDS =
+      List.of(
+          "MSET # v l# w",
+          "SET # v EX 100",
+          "GET #",
+          "HSET h# f v",
+          "RENAME h# l#",
+          "EVAL return(redis.call('DEL',KEYS[1])) 1 #",
+          "PUBLISH # m");
   private static final Path DIRECTORY = Path.of("target", "quick-start").toAbsolutePath();
   private static final Path ARCHIVE = DIRECTORY.resolve("server-" + Runtime.version() + ".jsa");
+
+  /** The options that also suit other programs than Rondo. */
+  public static final List<String> ANY_PROGRAM =
+      List.of(
+          QUICK_COMPILER,
+          "-XX:CompileThresholdScaling=0.5",
+          // otherwise compiling takes a quarter of a short life
+          "-XX:C1MaxInlineSize=12",
+          "-XX:C1MaxInlineLevel=2",
+          "-XX:-RangeCheckElimination",
+          "-XX:+UnlockDiagnosticVMOptions",
+          "-XX:-BytecodeVerificationRemote",
+          "-Dio.netty.jfr.enabled=false",
+          "-XX:-UsePerfData");
 
   private static boolean isPrepared;
 
@@ -37,17 +61,9 @@ final class QuickStart {
       prepare();
       isPrepared = true;
     }
-    return List.of(
-        QUICK_COMPILER,
-        "-XX:CompileThresholdScaling=0.3",
-        // otherwise compiling takes a quarter of a short life
-        "-XX:C1MaxInlineSize=12",
-        "-XX:C1MaxInlineLevel=2",
-        "-XX:-RangeCheckElimination",
-        "-Dio.netty.jfr.enabled=false",
-        "-XX:-UsePerfData",
-        "-XX:SharedArchiveFile=" + ARCHIVE,
-        "-Djava.library.path=" + DIRECTORY);
+    List<String> options = new ArrayList<>(ANY_PROGRAM);
+    options.addAll(List.of("-XX:SharedArchiveFile=" + ARCHIVE, "-Djava.library.path=" + DIRECTORY));
+    return options;
   }
 
   private static void prepare() {
@@ -76,30 +92,45 @@ final class QuickStart {
     }
   }
 
-  /** The node is a cluster of one, so that it loads the classes of clusters, too. */
+  /** The classes that a member of a cluster loads while it serves, and while it stops. */
   private static Path loadedClasses() {
     Path list = DIRECTORY.resolve("classes.txt");
-    String port = RondoCluster.freePorts(1).get(0).toString();
-    try (RondoProcess node =
-        RondoProcess.start(
-            List.of("-Xmx256m", QUICK_COMPILER, "-XX:DumpLoadedClassList=" + list),
-            "--port",
-            port,
-            "--bind",
-            "127.0.0.1",
-            "--seeds",
-            "127.0.0.1:" + port)) {
-      Awaitility.await().atMost(LIMIT).until(() -> RondoCluster.upNodes(node) == 1);
-      try (RawClient client = node.connect()) {
-        client.call("MSET", "k", "v", "l", "w");
-        client.call("SET", "k", "v");
-        client.call("HSET", "h", "f", "v");
-        client.call("INFO");
-        client.call("EVAL", "return redis.call('GET', KEYS[1])", "1", "k");
-      }
+    List<Integer> ports = RondoCluster.freePorts(2);
+    List<RondoProcess> nodes = RondoProcess.startAll(2, i -> startMember(ports, i, list));
+    try (RondoProcess node = nodes.get(0);
+        RondoProcess other = nodes.get(1)) {
+      Awaitility.await().atMost(LIMIT).until(() -> RondoCluster.upNodes(node) == 2);
+      use(node);
+      use(other);
+      other.kill9();
       node.terminate();
     }
     return list;
+  }
+
+  private static RondoProcess startMember(List<Integer> ports, int i, Path list) {
+    List<String> jvm = new ArrayList<>(ANY_PROGRAM);
+    jvm.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC"));
+    if (i == 0) {
+      jvm.add("-XX:DumpLoadedClassList=" + list);
+    }
+    String seeds = "127.0.0.1:" + ports.get(0) + ",127.0.0.1:" + ports.get(1);
+    return RondoProcess.start(
+        jvm, "--port", ports.get(i).toString(), "--bind", "127.0.0.1", "--seeds", seeds);
+  }
+
+  /** Several keys, so that each node coordinates some. */
+  private static void use(RondoProcess node) {
+    try (RawClient client = RawClient.connect(node.address(), LIMIT)) {
+      for (char key = 'a'; key < 'i'; key++) {
+        for (String command : COMMANDS) {
+          client.call(command.replace('#', key).split(" "));
+        }
+      }
+      for (String command : List.of("INFO", "DOCTOR", "DBSIZE", "FLUSHALL")) {
+        client.call(command);
+      }
+    }
   }
 
   private static void archive(Path classes) {

@@ -74,7 +74,8 @@ public final class RondoCluster implements AutoCloseable {
     String seeds = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
     RondoCluster cluster = new RondoCluster(seeds, List.of(options));
     try {
-      ports.forEach(port -> cluster.startNode(lib, port, own.apply(ports.indexOf(port))));
+      cluster.nodes.addAll(
+          RondoProcess.startAll(nodes, i -> cluster.startNode(lib, ports.get(i), own.apply(i))));
       cluster.awaitAllUp();
     } catch (RuntimeException e) {
       cluster.close();
@@ -89,10 +90,7 @@ public final class RondoCluster implements AutoCloseable {
             List.of("--port", Integer.toString(port), "--bind", "127.0.0.1", "--seeds", seeds));
     all.addAll(options);
     all.addAll(own);
-    RondoProcess node =
-        RondoProcess.startFrom(lib, List.of(), RondoProcess.jvmOptions("256m"), all);
-    nodes.add(node);
-    return node;
+    return RondoProcess.startFrom(lib, List.of(), RondoProcess.jvmOptions("256m"), all);
   }
 
   /** Starts one more node, which joins by itself; it is not waited for. */
@@ -102,7 +100,9 @@ public final class RondoCluster implements AutoCloseable {
 
   /** The same with the version whose jars are in {@code lib}. */
   public RondoProcess add(Path lib) {
-    return startNode(lib, freePorts(1).get(0), List.of());
+    RondoProcess node = startNode(lib, freePorts(1).get(0), List.of());
+    nodes.add(node);
+    return node;
   }
 
   /** Ports that are free, and whose bus ports are. */

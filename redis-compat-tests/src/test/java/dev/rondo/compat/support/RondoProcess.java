@@ -11,10 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -100,6 +104,30 @@ public final class RondoProcess extends ServerProcess {
     RondoProcess rondo = new RondoProcess(lib, prefix, jvmOptions, options);
     rondo.start();
     return rondo;
+  }
+
+  /**
+   * Starts the nodes of a cluster at the same time. Otherwise the first ones may found a ring,
+   * which the others have to join.
+   *
+   * @param start starts a node, which is counted from 0
+   */
+  public static List<RondoProcess> startAll(int count, IntFunction<RondoProcess> start) {
+    List<CompletableFuture<RondoProcess>> nodes =
+        IntStream.range(0, count)
+            .mapToObj(
+                i ->
+                    CompletableFuture.supplyAsync(
+                        () -> start.apply(i), task -> new Thread(task).start()))
+            .toList();
+    try {
+      return nodes.stream().map(CompletableFuture::join).toList();
+    } catch (CompletionException e) {
+      for (CompletableFuture<RondoProcess> node : nodes) {
+        var unused = node.thenAccept(RondoProcess::close);
+      }
+      throw e;
+    }
   }
 
   /** Stops the node as an operator does, and starts the current version on its data. */

@@ -87,6 +87,8 @@ abstract class ServerProcess implements RedisUnderTest {
     Process started = launch();
     try {
       Awaitility.await()
+          .dontCatchUncaughtExceptions()
+          .pollInSameThread()
           .atMost(START_LIMIT)
           .pollDelay(Duration.ZERO)
           .pollInterval(Duration.ofMillis(50))

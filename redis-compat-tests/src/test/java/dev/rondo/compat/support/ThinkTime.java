@@ -1,5 +1,6 @@
 package dev.rondo.compat.support;
 
+import dev.rondo.storage.Effort;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
@@ -11,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 public final class ThinkTime {
 
   public static final Duration LONGEST =
-      Duration.ofMillis(Integer.getInteger("rondo.faults.thinking", 30));
+      Duration.ofMillis(Integer.getInteger("rondo.faults.thinking", Effort.of(200, 30)));
 
   private ThinkTime() {}
 
