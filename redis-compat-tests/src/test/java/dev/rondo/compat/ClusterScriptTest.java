@@ -2,15 +2,16 @@ package dev.rondo.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.compat.support.Launcher;
 import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.storage.Effort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -27,16 +28,8 @@ final class ClusterScriptTest {
     RondoProcess.requirePackaged();
   }
 
-  private Program.Result script(String... words) {
-    List<String> line =
-        new ArrayList<>(
-            List.of(
-                "env",
-                "RONDO_JAVA_OPTS=-XX:TieredStopAtLevel=1",
-                "RONDO_LIB=" + RondoProcess.libDirectory(),
-                Path.of("..", "scripts", "cluster").toString()));
-    line.addAll(List.of(words));
-    return Program.run(LIMIT, "", line);
+  private static Program.Result script(String... words) {
+    return Launcher.run(LIMIT, "cluster", words);
   }
 
   @Test
@@ -69,7 +62,18 @@ final class ClusterScriptTest {
     String port = RondoCluster.freePorts(1).get(0).toString();
     String dir = directory.toString();
     try {
-      Program.Result started = script("start", "1", "--tls", "--port", port, "--dir", dir);
+      Program.Result started =
+          script(
+              "start",
+              "1",
+              "--tls",
+              "--port",
+              port,
+              "--dir",
+              dir,
+              "--",
+              "--warm-up-time",
+              "" + Effort.of(0, 4));
       assertThat(started.exitCode()).as(started.output()).isZero();
       assertThat(script("status", "--dir", dir).exitCode()).isZero();
       assertThat(Program.run(LIMIT, "", List.of("redis-cli", "-p", port, "PING")).output())

@@ -3,6 +3,7 @@ package dev.rondo.compat;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.compat.support.Launcher;
 import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.RondoProcess;
@@ -39,7 +40,7 @@ class ExistingConfigTest {
   private Program.Result launch(String... lines) throws IOException {
     Path file = directory.resolve("redis.conf");
     Files.write(file, List.of(lines));
-    return Program.run(LIMIT, "", List.of("../scripts/rondo", "server", file.toString()));
+    return Launcher.run(LIMIT, "rondo", "server", file.toString());
   }
 
   private void stop(long pid) {

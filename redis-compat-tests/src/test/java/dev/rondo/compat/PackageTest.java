@@ -4,6 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.storage.Effort;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,10 +29,30 @@ class PackageTest {
   @TempDir static Path directory;
 
   @BeforeAll
-  static void makePackages() {
+  static void makePackages() throws IOException {
     RondoProcess.requirePackaged();
-    String jars = "RONDO_LIB=" + RondoProcess.libDirectory();
+    String jars =
+        "RONDO_LIB=" + (Effort.IS_FULL ? RondoProcess.libDirectory() : jarsForThisMachine());
     run("env", jars, "../scripts/package", directory.toString());
+  }
+
+  /** RocksDB's libraries for other systems are most of what would be compressed. */
+  private static Path jarsForThisMachine() throws IOException {
+    Path jars = directory.resolve("jars");
+    run("cp", "-RL", RondoProcess.libDirectory().toString(), jars.toString());
+    try (DirectoryStream<Path> found = Files.newDirectoryStream(jars, "rocksdbjni-*.jar");
+        FileSystem jar = FileSystems.newFileSystem(found.iterator().next());
+        DirectoryStream<Path> libraries =
+            Files.newDirectoryStream(jar.getPath("/"), "librocksdbjni-*")) {
+      String processor = System.getProperty("os.arch");
+      String needed = processor.equals("amd64") ? "linux64.so" : "linux-" + processor + ".so";
+      for (Path library : libraries) {
+        if (!library.toString().endsWith(needed)) {
+          Files.delete(library);
+        }
+      }
+    }
+    return jars;
   }
 
   private static String run(String... command) {
@@ -47,7 +73,8 @@ class PackageTest {
 
     String started =
         shell(
-            "rondo/bin/rondo server rondo/rondo.conf --port 0 --node-memory 512mb --daemonize yes");
+            "JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1"
+                + " rondo/bin/rondo server rondo/rondo.conf --port 0 --node-memory 512mb --daemonize yes");
 
     assertThat(started).containsPattern(READY);
     MatchResult ready = READY.matcher(started).results().findFirst().orElseThrow();

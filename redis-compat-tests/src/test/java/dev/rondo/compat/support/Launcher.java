@@ -1,0 +1,28 @@
+package dev.rondo.compat.support;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Runs the scripts that start Rondo. */
+public final class Launcher {
+  private Launcher() {}
+
+  /**
+   * Runs a script of the directory {@code scripts} on the jars under test. Each of its Java virtual
+   * machines starts quickly, and prints a line about its options.
+   */
+  public static Program.Result run(Duration limit, String script, String... words) {
+    String options = QuickStart.options().stream().collect(Collectors.joining("' '", "'", "'"));
+    List<String> line =
+        new ArrayList<>(
+            List.of(
+                "env",
+                "JDK_JAVA_OPTIONS=" + options,
+                "RONDO_LIB=" + RondoProcess.libDirectory(),
+                "../scripts/" + script));
+    line.addAll(List.of(words));
+    return Program.run(limit, "", line);
+  }
+}
