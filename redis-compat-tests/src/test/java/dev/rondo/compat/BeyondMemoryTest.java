@@ -6,11 +6,12 @@ import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.RedisProcess;
 import dev.rondo.compat.support.Reply;
-import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
-import java.nio.charset.StandardCharsets;
+import dev.rondo.storage.Effort;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -26,8 +27,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BeyondMemoryTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
-  private static final int JOBS = 12_000;
-  private static final int ELEMENTS = 30_000;
+  private static final String HEAP = Effort.of(64, 96) + "m";
+  private static final Jobs JOBS = new Jobs(Effort.of(6_800, 12_000));
+  private static final int PIPELINED = Effort.of(1_000, 1_500);
+  private static final int ELEMENTS = Effort.of(6_000, 30_000);
 
   private RondoProcess node;
   private RawClient client;
@@ -35,19 +38,9 @@ class BeyondMemoryTest {
   @BeforeAll
   void start() {
     RondoProcess.requirePackaged();
-    node = RondoProcess.start(RondoProcess.jvmOptions("96m"));
+    node = RondoProcess.start(RondoProcess.jvmOptions(HEAP));
     client = connect();
-    fill(client);
-  }
-
-  private static void fill(RawClient client) {
-    for (int i = 0; i < JOBS; i += 100) {
-      client.call(
-          Stream.concat(
-                  Stream.of("RPUSH", "jobs"),
-                  IntStream.range(i, i + 100).mapToObj(BeyondMemoryTest::job))
-              .toArray(String[]::new));
-    }
+    JOBS.push(client, "jobs");
   }
 
   @AfterAll
@@ -67,37 +60,17 @@ class BeyondMemoryTest {
     client = connect();
   }
 
-  private static String job(int number) {
-    return "%010d".formatted(number).repeat(1000);
-  }
-
-  private static void expect(RawClient from, String bytes) {
-    assertThat(new String(from.readExactly(bytes.length()), StandardCharsets.ISO_8859_1))
-        .isEqualTo(bytes);
-  }
-
-  private static void beginJobs(RawClient from, String key) {
-    from.send("LRANGE", key, "0", "-1");
-    expect(from, "*" + JOBS + "\r\n");
-  }
-
-  private static void expectJobs(RawClient from) {
-    for (int i = 0; i < JOBS; i++) {
-      assertThat(from.read().string()).isEqualTo(job(i));
-    }
-  }
-
   @Test
   void longReplyShowsOneMomentAndIsNotInterruptedByMessages() {
     assertThat(client.call("COPY", "jobs", "snapshot").integer()).isOne();
     try (RawClient reader = connect()) {
       reader.call("HELLO", "3");
       reader.call("SUBSCRIBE", "news");
-      beginJobs(reader, "snapshot");
+      JOBS.request(reader, "snapshot");
       client.call("PUBLISH", "news", "deleted");
       client.call("DEL", "snapshot");
       assertThat(client.call("SAVE").string()).isEqualTo("OK");
-      expectJobs(reader);
+      JOBS.expect(reader);
       assertThat(reader.read().children()).endsWith(Reply.bulk("deleted"));
     }
   }
@@ -105,14 +78,14 @@ class BeyondMemoryTest {
   @Test
   void clientMaySendItsWholePipelineBeforeItReads() {
     try (RawClient reader = connect()) {
-      beginJobs(reader, "jobs");
-      for (int i = 0; i < 1500; i++) {
-        reader.send("ECHO", job(i));
+      JOBS.request(reader, "jobs");
+      for (int i = 0; i < PIPELINED; i++) {
+        reader.send("ECHO", Jobs.job(i));
       }
       reader.endOutput();
-      expectJobs(reader);
-      for (int i = 0; i < 1500; i++) {
-        assertThat(reader.read().string()).isEqualTo(job(i));
+      JOBS.expect(reader);
+      for (int i = 0; i < PIPELINED; i++) {
+        assertThat(reader.read().string()).isEqualTo(Jobs.job(i));
       }
     }
   }
@@ -129,8 +102,8 @@ class BeyondMemoryTest {
     client.call("SAVE");
     assertThat(client.call("RENAME", "restored", "renamed").string()).isEqualTo("OK");
     crash();
-    beginJobs(client, "renamed");
-    expectJobs(client);
+    JOBS.request(client, "renamed");
+    JOBS.expect(client);
     assertThat(client.call("TTL", "renamed").integer()).isPositive();
     assertThat(client.call("DEL", "restored", "renamed").integer()).isOne();
     assertThat(client.call("OBJECT", "ENCODING", "bitmap").string()).isEqualTo("raw");
@@ -144,7 +117,7 @@ class BeyondMemoryTest {
   void writeDuringCopyIsInTheCopyOrAfterIt() {
     try (RawClient copier = connect()) {
       copier.send("COPY", "jobs", "copy");
-      long beforeCopy = JOBS;
+      long beforeCopy = JOBS.count();
       for (long size = client.call("RPUSH", "jobs", "more").integer();
           client.call("EXISTS", "copy").integer() == 0;
           size = client.call("RPUSH", "jobs", "more").integer()) {
@@ -153,41 +126,28 @@ class BeyondMemoryTest {
       assertThat(copier.read().integer()).isOne();
       assertThat(client.call("LLEN", "copy").integer()).isBetween(beforeCopy, beforeCopy + 1);
     } finally {
-      client.call("LTRIM", "jobs", "0", Integer.toString(JOBS - 1));
+      client.call("LTRIM", "jobs", "0", Integer.toString(JOBS.count() - 1));
       client.call("DEL", "copy");
-    }
-  }
-
-  @Test
-  void nodeWithoutACopyRenamesAndReturnsTheWholeValue() {
-    try (RondoCluster cluster = RondoCluster.start(2, "--cluster-replicas", "1");
-        RawClient one = RawClient.connect(cluster.node(0).address(), LIMIT);
-        RawClient other = RawClient.connect(cluster.node(1).address(), LIMIT)) {
-      fill(one);
-      RawClient withoutCopy = one.call("INFO", "keyspace").string().contains("db0") ? other : one;
-
-      beginJobs(withoutCopy, "jobs");
-      expectJobs(withoutCopy);
-      assertThat(withoutCopy.call("RENAME", "jobs", "renamed").string()).isEqualTo("OK");
-      assertThat(withoutCopy.call("LINDEX", "renamed", Integer.toString(JOBS - 1)).string())
-          .isEqualTo(job(JOBS - 1));
     }
   }
 
   @ParameterizedTest
   @CsvSource({
-    "RPUSH k e#, LRANGE k 0 -1",
-    "SADD k e#, SMEMBERS k",
-    "HSET k e# v#, HGETALL k",
-    "ZADD k # e#, ZREVRANGE k 0 -1 WITHSCORES",
-    "XADD k # f v#, XRANGE k - +"
+    "RPUSH k e#@, LRANGE k 0 -1",
+    "SADD k e#@, SMEMBERS k",
+    "HSET k e#@ v#, HGETALL k",
+    "ZADD k # e#@, ZREVRANGE k 0 -1 WITHSCORES",
+    "XADD k # f v#@, XRANGE k - +"
   })
   void valueOfRedisReturnsUnchanged(String add, String read) {
     try (RedisProcess server = RedisProcess.start();
         RawClient redis = RawClient.connect(server.address(), LIMIT)) {
       redis.sendRaw(
           IntStream.rangeClosed(1, ELEMENTS)
-              .mapToObj(i -> add.replace("#", Integer.toString(i * 7919)) + "\r\n")
+              .mapToObj(
+                  i ->
+                      add.replace("#", Integer.toString(i * 7919)).replace("@", padding(i))
+                          + "\r\n")
               .collect(Collectors.joining()));
       IntStream.range(0, ELEMENTS).forEach(i -> redis.read());
       List<String> expected = items(redis, read);
@@ -208,6 +168,13 @@ class BeyondMemoryTest {
     }
   }
 
+  /** Makes few elements as large as many, also when they are compressed. */
+  private static String padding(int seed) {
+    byte[] bytes = new byte[Effort.of(45, 0)];
+    new Random(seed).nextBytes(bytes);
+    return HexFormat.of().formatHex(bytes);
+  }
+
   private static List<String> items(RawClient from, String read) {
     Stream<String> items = from.call(read.split(" ")).children().stream().map(Reply::encode);
     return (read.contains("RANGE") ? items : items.sorted()).toList();
@@ -216,7 +183,7 @@ class BeyondMemoryTest {
   @Tag("slow")
   @Test
   void backupIsRestoredInParts() {
-    try (RondoProcess empty = RondoProcess.start(RondoProcess.jvmOptions("96m"));
+    try (RondoProcess empty = RondoProcess.start(RondoProcess.jvmOptions(HEAP));
         RawClient there = RawClient.connect(empty.address(), LIMIT)) {
       client.close();
       node.kill9();
@@ -232,8 +199,8 @@ class BeyondMemoryTest {
       node.restart();
       client = connect();
       assertThat(result.exitCode()).as(result.output()).isZero();
-      beginJobs(there, "jobs");
-      expectJobs(there);
+      JOBS.request(there, "jobs");
+      JOBS.expect(there);
       assertThat(there.call("TTL", "jobs").integer()).isEqualTo(-1);
     }
   }

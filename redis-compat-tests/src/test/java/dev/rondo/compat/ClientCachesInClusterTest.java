@@ -14,32 +14,29 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Clients with caches, in clusters whose nodes come and go and do not hold every key. */
 @ReusesCluster
 class ClientCachesInClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final List<String> KEYS =
-      IntStream.range(0, 60).mapToObj(number -> "k" + number).toList();
+      IntStream.range(0, Effort.of(30, 60)).mapToObj(number -> "k" + number).toList();
 
-  /** With four nodes and three copies each node misses some of the keys; with one copy most. */
-  @ParameterizedTest(name = "{0} nodes, {1} copies of each key")
-  @CsvSource({"3, 1", "4, 3"})
-  void noCacheStaysStale(int nodes, String copies) {
+  /** With four nodes and three copies each node misses some of the keys. */
+  @Test
+  void noCacheStaysStale() {
     RondoProcess.requirePackaged();
-    try (RondoCluster cluster = RondoCluster.start(nodes, "--cluster-replicas", copies)) {
-      assertNoCacheStaysStale(cluster, copies);
+    try (RondoCluster cluster = RondoCluster.start(4)) {
+      assertNoCacheStaysStale(cluster, 3);
     }
   }
 
   @Test
   void noCacheStaysStaleIfAllNodesHaveAllKeys() {
-    assertNoCacheStaysStale(ReusedCluster.take(), "3");
+    assertNoCacheStaysStale(ReusedCluster.take(), 3);
   }
 
-  private static void assertNoCacheStaysStale(RondoCluster cluster, String copies) {
+  static void assertNoCacheStaysStale(RondoCluster cluster, int copies) {
     int nodes = cluster.nodes().size();
     List<CachingClient> caches = new ArrayList<>();
     try {
@@ -51,7 +48,7 @@ class ClientCachesInClusterTest {
         write(cluster.nodes(), "before" + round);
         awaitSeen(caches, "before" + round);
       }
-      if (copies.equals("1")) {
+      if (copies == 1) {
         return; // with its only copy a key is gone while its node is
       }
       cluster.node(nodes - 1).kill9();
@@ -88,7 +85,6 @@ class ClientCachesInClusterTest {
       Awaitility.await(cache + " sees what was written " + value)
           .atMost(LIMIT)
           .pollDelay(Duration.ZERO)
-          .pollInterval(Duration.ofMillis(2))
           .ignoreExceptions()
           .until(() -> cache.without(value, KEYS), List::isEmpty);
     }

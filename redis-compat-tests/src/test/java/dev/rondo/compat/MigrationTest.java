@@ -26,6 +26,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +35,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code rondo import} and {@code rondo export}, with a real Redis. */
 class MigrationTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final int KEYS = Effort.of(1_100, 3_000);
+  private static final int FEW_KEYS = Effort.of(50, 3_000);
+
+  /** More than one page of a scan. */
+  private static final int MANY_KEYS = Effort.of(1_100, 3_000);
+
   private static final String PASSWORD = "p@ss:w/o#rd %41";
   private static final String NO_DIFFERENCE = "no difference in keys, types, values and expiries";
 
@@ -55,11 +61,38 @@ class MigrationTest {
               StringBuilder::new, (text, each) -> text.append((char) each), StringBuilder::append)
           .toString();
 
+  private static RondoProcess rondo;
+
+  private final List<Process> following = new ArrayList<>();
+
   @TempDir Path directory;
 
   @BeforeAll
-  static void needsRondo() {
+  static void start() {
     RondoProcess.requirePackaged();
+    rondo = RondoProcess.start();
+  }
+
+  @AfterAll
+  static void stop() {
+    if (rondo != null) {
+      rondo.close();
+    }
+  }
+
+  @AfterEach
+  void reset() {
+    following.forEach(command -> command.destroyForcibly().onExit().join());
+    try (RawClient client = RawClient.connect(rondo.address(), LIMIT)) {
+      run(client, "FLUSHALL", "FUNCTION FLUSH", "CONFIG SET proto-max-bulk-len 512mb");
+    }
+  }
+
+  /** By default, Redis lets a new replica wait for five seconds. */
+  private static RedisProcess startRedis(String... options) {
+    List<String> all = new ArrayList<>(List.of("--repl-diskless-sync-delay", "" + Effort.of(0, 5)));
+    all.addAll(List.of(options));
+    return RedisProcess.start(all.toArray(String[]::new));
   }
 
   private static void run(RawClient client, String... commands) {
@@ -69,7 +102,7 @@ class MigrationTest {
     }
   }
 
-  private static void fill(RawClient client) {
+  private static void fill(RawClient client, int keys) {
     run(
         client,
         "SET string v",
@@ -88,7 +121,7 @@ class MigrationTest {
         "SET flushed v",
         "SELECT 0");
     client.callAll(
-        IntStream.range(0, KEYS).mapToObj(i -> List.of("SET", "key:" + i, "value " + i)));
+        IntStream.range(0, keys).mapToObj(i -> List.of("SET", "key:" + i, "value " + i)));
   }
 
   /** All keys of the databases that are used, with values and expiries. */
@@ -130,6 +163,7 @@ class MigrationTest {
   /** Begins a copy, and returns when it follows changes. */
   private Process follow(Path output, String... words) {
     Process command = RondoProcess.begin(output, words);
+    following.add(command);
     Awaitility.await()
         .atMost(LIMIT)
         .until(() -> !command.isAlive() || Files.readString(output).contains("press Enter"));
@@ -155,12 +189,11 @@ class MigrationTest {
 
   @Test
   void changesAreFollowedUntilTheUserPressesEnter() throws IOException, InterruptedException {
-    try (RedisProcess redis = RedisProcess.start("--requirepass", PASSWORD);
-        RondoProcess rondo = RondoProcess.start();
+    try (RedisProcess redis = startRedis("--requirepass", PASSWORD);
         RawClient here = redis.connect();
         RawClient there = rondo.connect()) {
       here.call("AUTH", PASSWORD);
-      fill(here);
+      fill(here, MANY_KEYS);
       here.call(
           "FUNCTION",
           "LOAD",
@@ -199,8 +232,7 @@ class MigrationTest {
 
   @Test
   void manyChangesDoNotDelayTheEnd() throws IOException, InterruptedException {
-    try (RedisProcess redis = RedisProcess.start();
-        RondoProcess rondo = RondoProcess.start();
+    try (RedisProcess redis = startRedis();
         RawClient here = redis.connect();
         RawClient there = rondo.connect()) {
       Path output = directory.resolve("output");
@@ -210,10 +242,10 @@ class MigrationTest {
 
       // their names alone are more than the command remembers
       String longName = "x".repeat(20_000);
-      for (int i = 1; i <= 2_500; i++) {
+      for (int i = 1; i <= Effort.of(1_750, 2_500); i++) {
         String key = longName + i;
         here.call("SET", key, "v");
-        if (i % 500 == 0) {
+        if (i % 250 == 0) {
           Awaitility.await().atMost(LIMIT).until(() -> there.call("EXISTS", key).integer() == 1);
         }
       }
@@ -237,11 +269,10 @@ class MigrationTest {
 
   @Test
   void aKilledImportGoesOnAndForgetsWhatTheSourceHasLost() {
-    try (RedisProcess redis = RedisProcess.start();
-        RondoProcess rondo = RondoProcess.start();
+    try (RedisProcess redis = startRedis();
         RawClient here = redis.connect();
         RawClient there = rondo.connect()) {
-      fill(here);
+      fill(here, FEW_KEYS);
       String source = "redis://127.0.0.1:" + redis.port();
       String[] words = {"import", source, "--port", port(rondo), "--once"};
       Process killed = follow(directory.resolve("first"), "import", source, "--port", port(rondo));
@@ -251,7 +282,7 @@ class MigrationTest {
       Program.Result result = RondoProcess.command(LIMIT, words);
 
       assertThat(result.exitCode()).as(result.output()).isZero();
-      assertThat(contents(there)).isEqualTo(contents(here)).hasSizeGreaterThan(KEYS);
+      assertThat(contents(there)).isEqualTo(contents(here)).hasSizeGreaterThan(FEW_KEYS);
       // the target is complete, and so belongs to the application
       Program.Result again = RondoProcess.command(LIMIT, words);
       assertThat(again.exitCode()).isEqualTo(1);
@@ -262,11 +293,10 @@ class MigrationTest {
   @Test
   void aRedisThatAcceptsNoReplicasIsFollowedByItsEvents() throws IOException, InterruptedException {
     try (RedisProcess redis =
-            RedisProcess.start("--rename-command", "PSYNC", "", "--notify-keyspace-events", "KA");
-        RondoProcess rondo = RondoProcess.start();
+            startRedis("--rename-command", "PSYNC", "", "--notify-keyspace-events", "KA");
         RawClient here = redis.connect();
         RawClient there = rondo.connect()) {
-      fill(here);
+      fill(here, FEW_KEYS);
       Path output = directory.resolve("output");
       Process command =
           follow(output, "import", "redis://127.0.0.1:" + redis.port(), "--port", port(rondo));
@@ -281,11 +311,10 @@ class MigrationTest {
 
   @Test
   void dumpFilesAreImportedUnlessTheyAreDamaged() throws IOException {
-    try (RedisProcess redis = RedisProcess.start();
-        RondoProcess rondo = RondoProcess.start();
+    try (RedisProcess redis = startRedis();
         RawClient here = redis.connect();
         RawClient there = rondo.connect()) {
-      fill(here);
+      fill(here, MANY_KEYS);
       here.call("SAVE");
       byte[] dump = Files.readAllBytes(redis.dataDirectory().resolve("dump.rdb"));
       dump[dump.length / 2]++;
@@ -312,12 +341,12 @@ class MigrationTest {
 
   @Test
   void aValueThatIsTooLargeForTheTargetIsNamedAndStopsNothing() {
-    try (RedisProcess redis = RedisProcess.start();
-        RondoProcess rondo = RondoProcess.start("--proto-max-bulk-len", "1mb");
+    try (RedisProcess redis = startRedis();
         RawClient here = redis.connect();
         RawClient there = rondo.connect()) {
-      fill(here);
+      fill(here, FEW_KEYS);
       here.call("SETRANGE", "large", "0", RANDOM_TEXT);
+      run(there, "CONFIG SET proto-max-bulk-len 1mb");
 
       Program.Result result =
           RondoProcess.command(
@@ -337,12 +366,11 @@ class MigrationTest {
 
   @Test
   void exportNamesWhatRedisDoesNotKnow() {
-    try (RedisProcess redis = RedisProcess.start("--requirepass", PASSWORD);
-        RondoProcess rondo = RondoProcess.start();
+    try (RedisProcess redis = startRedis("--requirepass", PASSWORD);
         RawClient here = rondo.connect();
         RawClient there = redis.connect()) {
       there.call("AUTH", PASSWORD);
-      fill(here);
+      fill(here, MANY_KEYS);
       run(here, "HSET expiring f v g w", "HEXPIRE expiring 1000 FIELDS 1 f");
 
       Program.Result result =
@@ -356,11 +384,10 @@ class MigrationTest {
 
   @Test
   void sourceWithoutFunctionCommandIsCopied() {
-    try (RedisProcess redis = RedisProcess.start("--rename-command", "FUNCTION", "");
-        RondoProcess rondo = RondoProcess.start();
+    try (RedisProcess redis = startRedis("--rename-command", "FUNCTION", "");
         RawClient here = redis.connect();
         RawClient there = rondo.connect()) {
-      fill(here);
+      fill(here, FEW_KEYS);
       Program.Result result =
           RondoProcess.command(
               LIMIT,
@@ -376,7 +403,7 @@ class MigrationTest {
   }
 
   private static RedisProcess clusterNode(int busPort) {
-    return RedisProcess.start(
+    return startRedis(
         "--cluster-enabled",
         "yes",
         "--cluster-port",
@@ -396,7 +423,6 @@ class MigrationTest {
     List<Integer> busPorts = RondoCluster.freePorts(2);
     try (RedisProcess first = clusterNode(busPorts.get(0));
         RedisProcess second = clusterNode(busPorts.get(1));
-        RondoProcess rondo = RondoProcess.start();
         RawClient master = first.connect();
         RawClient replica = second.connect();
         RawClient there = rondo.connect()) {
@@ -432,9 +458,9 @@ class MigrationTest {
 
   @Test
   void singleNodeLoadsTheDumpInItsDirectoryOnce() throws IOException {
-    try (RedisProcess redis = RedisProcess.start();
+    try (RedisProcess redis = startRedis();
         RawClient here = redis.connect()) {
-      fill(here);
+      fill(here, FEW_KEYS);
       here.callAll(
           IntStream.range(0, 30_000)
               .mapToObj(i -> List.of("RPUSH", "large", Integer.toHexString(i * 1_640_531_527))));
@@ -446,24 +472,24 @@ class MigrationTest {
       Path original = redis.dataDirectory().resolve("dump.rdb");
       Path dump = Files.copy(original, directory.resolve("dump.rdb"));
 
-      try (RondoProcess rondo = RondoProcess.start("--dir", directory.toString())) {
-        try (RawClient there = rondo.connect()) {
+      try (RondoProcess node = RondoProcess.start("--dir", directory.toString())) {
+        try (RawClient there = node.connect()) {
           assertThat(contents(there)).isEqualTo(contents(here));
           assertThat(there.call("FCALL", "f", "0").integer()).isEqualTo(7);
           run(there, "FLUSHALL");
         }
-        rondo.kill9();
-        rondo.restart();
-        try (RawClient there = rondo.connect()) {
+        node.kill9();
+        node.restart();
+        try (RawClient there = node.connect()) {
           assertThat(contents(there)).isEmpty();
         }
         assertThat(dump).hasSameBinaryContentAs(original);
 
         // as after a load that was interrupted
-        rondo.kill9();
+        node.kill9();
         Files.createFile(directory.resolve("LOADING"));
-        rondo.restart();
-        try (RawClient there = rondo.connect()) {
+        node.restart();
+        try (RawClient there = node.connect()) {
           assertThat(contents(there)).isEqualTo(contents(here));
         }
       }
@@ -478,8 +504,8 @@ class MigrationTest {
         Files.createDirectory(directory.resolve("appendonlydir"))
             .resolve("appendonly.aof.1.incr.aof"),
         "new");
-    try (RondoProcess rondo = RondoProcess.start("--dir", directory.toString())) {
-      assertThat(rondo.outputTail(10_000)).contains("NOT LOADED", "rondo import redis://");
+    try (RondoProcess node = RondoProcess.start("--dir", directory.toString())) {
+      assertThat(node.outputTail(10_000)).contains("NOT LOADED", "rondo import redis://");
     }
   }
 

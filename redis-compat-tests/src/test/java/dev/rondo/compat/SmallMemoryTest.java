@@ -7,6 +7,7 @@ import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.storage.Effort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.StandardSocketOptions;
@@ -23,7 +24,9 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,23 +40,45 @@ class SmallMemoryTest {
   private static final long NODE_BYTES = 512L << 20;
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
+  private static RedisUnderTest server;
+
   private final List<SocketChannel> channels = new ArrayList<>();
-  private RedisUnderTest server;
   private Bystander bystander;
 
-  @BeforeEach
-  void start() {
+  @BeforeAll
+  static void start() {
     RondoProcess.requirePackaged();
     server = RondoProcess.startWithMemory("512mb", "--maxclients", "20000");
+  }
+
+  @AfterAll
+  static void stop() {
+    if (server != null) {
+      server.close();
+    }
+  }
+
+  @BeforeEach
+  void reset() {
+    Awaitility.await()
+        .atMost(LIMIT)
+        .pollInterval(Duration.ofMillis(200))
+        .until(() -> connectedClients() == 1);
+    try (RawClient client = RawClient.connect(server.address(), LIMIT)) {
+      client.call("CONFIG", "SET", "client-output-buffer-limit", "normal 0 0 0");
+      client.call("FLUSHALL");
+    }
+    if (Effort.IS_FULL) {
+      server.restart(); // each test has a peak of its own
+    }
     bystander = new Bystander(server);
   }
 
   @AfterEach
   void assertServedWithinMemory() throws IOException {
-    try (RedisUnderTest running = server;
-        Bystander watching = bystander) {
+    try (Bystander watching = bystander) {
       watching.assertServed();
-      assertThat(running.peakResidentBytes()).as("VmHWM").isLessThan(NODE_BYTES);
+      assertThat(server.peakResidentBytes()).as("VmHWM").isLessThan(NODE_BYTES);
     } finally {
       for (SocketChannel channel : channels) {
         channel.close();
@@ -233,7 +258,7 @@ class SmallMemoryTest {
   @Test
   void randomBytesFromManyConnections() throws IOException {
     SplittableRandom random = new SplittableRandom(7);
-    for (int i = 0; i < 2_000; i++) {
+    for (int i = 0; i < Effort.of(600, 2_000); i++) {
       byte[] bytes = new byte[random.nextInt(1, 10_000)];
       random.nextBytes(bytes);
       String start = i % 3 == 0 ? "" : i % 3 == 1 ? "*4\r\n$5\r\n" : "*1\r\n$100000\r\n";

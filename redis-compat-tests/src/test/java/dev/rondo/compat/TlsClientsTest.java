@@ -6,14 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.compat.support.ThinkTime;
+import dev.rondo.storage.Effort;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.SslOptions;
 import io.lettuce.core.api.StatefulRedisConnection;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +20,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.DefaultJedisClientConfig;
@@ -31,48 +32,59 @@ import redis.clients.jedis.exceptions.JedisConnectionException;
 
 /** Clients and nodes that encrypt their connections, with certificates of an own authority. */
 class TlsClientsTest {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final int TIMEOUT_MILLIS = 60_000;
 
-  @TempDir Path certificates;
+  @TempDir static Path certificates;
 
-  @BeforeEach
-  void prepare() {
+  private static int port;
+  private static RondoProcess node;
+
+  @BeforeAll
+  static void start() {
     RondoProcess.requirePackaged();
-    certify("node", "app");
+    certify("node", "app", "stranger");
+    port = freePort();
+    node = RondoProcess.start(certificateOptions("--tls-port", Integer.toString(port)));
+    assertThat(node.port()).isEqualTo(port);
+    assertThat(redisCli("PING").output())
+        .as("by default, without a certificate")
+        .doesNotContain("PONG");
   }
 
-  private void certify(String... names) {
+  @AfterAll
+  static void stop() {
+    if (node != null) {
+      node.close();
+    }
+  }
+
+  @AfterEach
+  void restoreDefaults() {
+    configure("tls-auth-clients", "yes", "tls-auth-clients-user", "off");
+  }
+
+  private static void configure(String... settings) {
+    String[] command = {"--cert", file("node.crt"), "--key", file("node.key"), "CONFIG", "SET"};
+    assertThat(redisCli(with(command, settings)).output()).isEqualTo("OK\n");
+  }
+
+  private static void certify(String... names) {
     List<String> command =
         new ArrayList<>(List.of("../scripts/certificates", certificates.toString()));
     command.addAll(List.of(names));
     assertThat(Program.run(LIMIT, "", command).exitCode()).isZero();
   }
 
-  private String file(String name) {
+  private static String file(String name) {
     return certificates.resolve(name).toString();
   }
 
-  private String[] options(int port, String... further) {
-    List<String> all =
-        new ArrayList<>(
-            List.of(
-                "--tls-port", Integer.toString(port),
-                "--tls-cert-file", file("node.crt"),
-                "--tls-key-file", file("node.key"),
-                "--tls-ca-cert-file", file("ca.crt")));
-    all.addAll(List.of(further));
-    return all.toArray(String[]::new);
-  }
-
   private static int freePort() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    } catch (IOException e) {
-      throw new IllegalStateException(e);
-    }
+    return RondoCluster.freePorts(1).get(0);
   }
 
-  private Program.Result redisCli(int port, String... words) {
+  private static Program.Result redisCli(String... words) {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -81,11 +93,12 @@ class TlsClientsTest {
     return Program.run(LIMIT, "", command);
   }
 
-  private Jedis jedis(int port) {
+  private static Jedis jedis() {
     return new Jedis(
         "127.0.0.1",
         port,
         DefaultJedisClientConfig.builder()
+            .timeoutMillis(TIMEOUT_MILLIS)
             .sslOptions(
                 redis.clients.jedis.SslOptions.builder()
                     .sslVerifyMode(SslVerifyMode.INSECURE)
@@ -95,87 +108,80 @@ class TlsClientsTest {
 
   @Test
   void clientsWithACertificateAreServed() {
-    int port = freePort();
-    try (RondoProcess node = RondoProcess.start(options(port))) {
-      assertThat(node.port()).isEqualTo(port);
-      assertThat(redisCli(port, "PING").output()).doesNotContain("PONG");
-      String[] asApp = {"--cert", file("app.crt"), "--key", file("app.key")};
-      assertThat(redisCli(port, with(asApp, "SET", "k", "v")).output()).isEqualTo("OK\n");
+    assertThat(redisCli("PING").output()).doesNotContain("PONG");
+    String[] asApp = {"--cert", file("app.crt"), "--key", file("app.key")};
+    assertThat(redisCli(with(asApp, "SET", "k", "v")).output()).isEqualTo("OK\n");
 
-      RedisClient lettuce =
-          RedisClient.create(
-              RedisURI.builder()
-                  .withHost("127.0.0.1")
-                  .withPort(port)
-                  .withSsl(true)
-                  .withVerifyPeer(false)
-                  .build());
-      lettuce.setOptions(
-          ClientOptions.builder()
-              .sslOptions(
-                  SslOptions.builder()
-                      .jdkSslProvider()
-                      .trustManager(certificates.resolve("ca.crt").toFile())
-                      .keyManager(
-                          certificates.resolve("app.crt").toFile(),
-                          certificates.resolve("app.key").toFile(),
-                          new char[0])
-                      .build())
-              .build());
-      try (StatefulRedisConnection<String, String> connection = lettuce.connect()) {
-        assertThat(connection.sync().get("k")).isEqualTo("v");
-        String large = "x".repeat(5 << 20);
-        connection.sync().set("large", large);
-        assertThat(connection.sync().get("large")).isEqualTo(large);
-      } finally {
-        lettuce.shutdown();
-      }
-      assertThatThrownBy(() -> jedis(port).ping()).isInstanceOf(JedisConnectionException.class);
-
-      Program.Result ping =
-          RondoProcess.command(
-              LIMIT,
-              "ping",
-              "--port",
-              Integer.toString(port),
-              "--tls",
-              "--cacert",
-              file("ca.crt"),
-              "--cert",
-              file("app.crt"),
-              "--key",
-              file("app.key"));
-      assertThat(ping.output()).endsWith("PONG\n");
+    RedisClient lettuce =
+        RedisClient.create(
+            RedisURI.builder()
+                .withHost("127.0.0.1")
+                .withPort(port)
+                .withSsl(true)
+                .withVerifyPeer(false)
+                .build());
+    lettuce.setOptions(
+        ClientOptions.builder()
+            .sslOptions(
+                SslOptions.builder()
+                    .jdkSslProvider()
+                    .trustManager(certificates.resolve("ca.crt").toFile())
+                    .keyManager(
+                        certificates.resolve("app.crt").toFile(),
+                        certificates.resolve("app.key").toFile(),
+                        new char[0])
+                    .build())
+            .build());
+    try (StatefulRedisConnection<String, String> connection = lettuce.connect()) {
+      assertThat(connection.sync().get("k")).isEqualTo("v");
+      String large = "x".repeat(Effort.of(1, 5) << 20);
+      connection.sync().set("large", large);
+      assertThat(connection.sync().get("large")).isEqualTo(large);
+    } finally {
+      lettuce.shutdown();
     }
+    assertThatThrownBy(() -> jedis().ping()).isInstanceOf(JedisConnectionException.class);
+
+    Program.Result ping =
+        RondoProcess.command(
+            LIMIT,
+            "ping",
+            "--port",
+            Integer.toString(port),
+            "--tls",
+            "--cacert",
+            file("ca.crt"),
+            "--cert",
+            file("app.crt"),
+            "--key",
+            file("app.key"));
+    assertThat(ping.output()).endsWith("PONG\n");
   }
 
   @Test
   void aCertificateLogsItsUserIn() {
-    int port = freePort();
-    certify("stranger");
-    try (RondoProcess node = RondoProcess.start(options(port, "--tls-auth-clients-user", "CN"))) {
-      assertThat(node.port()).isEqualTo(port);
-      String[] asApp = {"--cert", file("app.crt"), "--key", file("app.key")};
-      String[] asStranger = {"--cert", file("stranger.crt"), "--key", file("stranger.key")};
-      assertThat(redisCli(port, with(asApp, "ACL", "WHOAMI")).output()).isEqualTo("default\n");
-      redisCli(port, with(asApp, "ACL", "SETUSER", "app", "on", "~app:*", "+@all"));
-      assertThat(redisCli(port, with(asApp, "ACL", "WHOAMI")).output()).isEqualTo("app\n");
-      assertThat(redisCli(port, with(asApp, "GET", "other")).output())
-          .isEqualTo("NOPERM No permissions to access a key\n\n");
-      assertThat(redisCli(port, with(asStranger, "ACL", "WHOAMI")).output()).isEqualTo("default\n");
-      assertThat(redisCli(port, with(asStranger, "ACL", "LOG")).output())
-          .contains("tls-cert", "stranger");
-    }
+    configure("tls-auth-clients-user", "CN");
+    String[] asApp = {"--cert", file("app.crt"), "--key", file("app.key")};
+    String[] asStranger = {"--cert", file("stranger.crt"), "--key", file("stranger.key")};
+    assertThat(redisCli(with(asApp, "ACL", "WHOAMI")).output()).isEqualTo("default\n");
+    redisCli(with(asApp, "ACL", "SETUSER", "app", "on", "~app:*", "+@all"));
+    assertThat(redisCli(with(asApp, "ACL", "WHOAMI")).output()).isEqualTo("app\n");
+    assertThat(redisCli(with(asApp, "GET", "other")).output())
+        .isEqualTo("NOPERM No permissions to access a key\n\n");
+    assertThat(redisCli(with(asStranger, "ACL", "WHOAMI")).output()).isEqualTo("default\n");
+    assertThat(redisCli(with(asStranger, "ACL", "LOG")).output()).contains("tls-cert", "stranger");
   }
 
   @Test
   void manyClientsConnectAtOnceAndNeedOneHello() {
-    int port = freePort();
-    try (RondoProcess node = RondoProcess.start(options(port, "--tls-auth-clients", "no"));
-        Jedis connected = jedis(node.port())) {
-      String storm = "redis-benchmark --tls --insecure -c 300 -n 300 -p " + port + " INCR served";
+    configure("tls-auth-clients", "no");
+    int clients = Effort.of(50, 300);
+    try (Jedis connected = jedis()) {
+      String storm =
+          "redis-benchmark --tls --insecure -c %d -n %d -p %d INCR served"
+              .formatted(clients, clients, port);
       assertThat(Program.run(LIMIT, "", List.of(storm.split(" "))).exitCode()).isZero();
-      assertThat(connected.get("served")).isEqualTo("300");
+      assertThat(connected.get("served")).isEqualTo(Integer.toString(clients));
 
       String traced = "openssl s_client -msg -groups P-256:X25519 -connect 127.0.0.1:" + port;
       assertThat(Program.run(LIMIT, "", List.of(traced.split(" "))).output())
@@ -191,10 +197,8 @@ class TlsClientsTest {
 
   @Test
   void aCertificateIsReplacedWhileClientsAreServed() throws InterruptedException {
-    int port = freePort();
-    try (RondoProcess node = RondoProcess.start(options(port, "--tls-auth-clients", "no"));
-        Jedis before = jedis(port)) {
-      assertThat(node.port()).isEqualTo(port);
+    configure("tls-auth-clients", "no");
+    try (Jedis before = jedis()) {
       String serial = serial(before);
       AtomicBoolean stop = new AtomicBoolean();
       AtomicInteger served = new AtomicInteger();
@@ -203,19 +207,20 @@ class TlsClientsTest {
           new Thread(
               () -> {
                 while (!stop.get()) {
-                  try (Jedis client = jedis(port)) {
+                  try (Jedis client = jedis()) {
                     client.set("k", "v");
                     served.incrementAndGet();
                   } catch (RuntimeException e) {
                     failed.incrementAndGet();
                   }
+                  ThinkTime.pass();
                 }
               });
       load.start();
       certify("node");
       Awaitility.await().atMost(LIMIT).until(() -> !serial(before).equals(serial));
       int servedBefore = served.get();
-      Awaitility.await().atMost(LIMIT).until(() -> served.get() > servedBefore + 10);
+      Awaitility.await().atMost(LIMIT).until(() -> served.get() > servedBefore + Effort.of(3, 10));
       stop.set(true);
       load.join();
       assertThat(failed).hasValue(0);
@@ -233,13 +238,16 @@ class TlsClientsTest {
 
   @Test
   void nodesEncryptWhatTheySendEachOther() {
-    try (RondoCluster cluster = RondoCluster.start(2, certificateOptions("--tls-cluster", "yes"));
+    try (RondoCluster cluster =
+            RondoCluster.startPatient(2, certificateOptions("--tls-cluster", "yes"));
         Jedis first =
             new Jedis(
-                cluster.node(0).address().getHostString(), cluster.node(0).address().getPort());
+                cluster.node(0).address().getHostString(), cluster.node(0).port(), TIMEOUT_MILLIS);
         Jedis second =
             new Jedis(
-                cluster.node(1).address().getHostString(), cluster.node(1).address().getPort())) {
+                cluster.node(1).address().getHostString(),
+                cluster.node(1).port(),
+                TIMEOUT_MILLIS)) {
       for (int i = 0; i < 50; i++) {
         first.set("key:" + i, "value");
         assertThat(second.get("key:" + i)).isEqualTo("value");
@@ -249,17 +257,17 @@ class TlsClientsTest {
 
   @Test
   void pagesForMonitoringAreEncrypted() {
-    int port = freePort();
+    int adminPort = freePort();
     String[] options =
         certificateOptions(
             "--admin-port",
-            Integer.toString(port),
+            Integer.toString(adminPort),
             "--admin-tls",
             "yes",
             "--tls-auth-clients",
             "no");
-    try (RondoProcess node = RondoProcess.start(options)) {
-      assertThat(node.port()).isNotEqualTo(port);
+    try (RondoProcess monitored = RondoProcess.start(options)) {
+      assertThat(monitored.port()).isNotEqualTo(adminPort);
       String page =
           Program.run(
                   LIMIT,
@@ -272,13 +280,13 @@ class TlsClientsTest {
                       "-CAfile",
                       file("ca.crt"),
                       "-connect",
-                      "127.0.0.1:" + port))
+                      "127.0.0.1:" + adminPort))
               .output();
       assertThat(page).contains("200 OK").contains("serving");
     }
   }
 
-  private String[] certificateOptions(String... further) {
+  private static String[] certificateOptions(String... further) {
     return with(
         new String[] {
           "--tls-cert-file", file("node.crt"),
