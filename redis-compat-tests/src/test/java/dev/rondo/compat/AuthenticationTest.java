@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.compat.support.AgainstEachServer;
 import dev.rondo.compat.support.RawClient;
+import dev.rondo.storage.Effort;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.RedisURI;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Jedis;
@@ -23,13 +26,30 @@ class AuthenticationTest extends AgainstEachServer {
   private static final String WRONG =
       "-WRONGPASS invalid username-password pair or user is disabled.\r\n";
 
+  private @Nullable TemporaryPassword ofSharedCluster;
+
   @Override
   protected String[] options() {
-    return new String[] {"--requirepass", PASSWORD};
+    return usesSharedCluster() ? new String[0] : new String[] {"--requirepass", PASSWORD};
+  }
+
+  private boolean usesSharedCluster() {
+    return isCluster() && !Effort.IS_FULL;
+  }
+
+  @AfterEach
+  void removePassword() {
+    if (ofSharedCluster != null) {
+      ofSharedCluster.remove();
+      ofSharedCluster = null;
+    }
   }
 
   @Override
   protected void prepare(RawClient client) {
+    if (usesSharedCluster()) {
+      ofSharedCluster = new TemporaryPassword(server(), PASSWORD);
+    }
     assertThat(client.call("AUTH", PASSWORD).encode()).isEqualTo("+OK\r\n");
     super.prepare(client);
   }

@@ -3,8 +3,11 @@ package dev.rondo.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.RawClient;
+import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.Reply;
-import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.compat.support.ServerKind;
+import dev.rondo.compat.support.SharedServers;
+import dev.rondo.compat.support.SharesServers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -15,17 +18,17 @@ import org.junit.jupiter.api.TestInstance;
 
 /** Rules for the ACL categories that hold for every row of the command table. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SharesServers
 class CategoriesTest {
   private record Row(
       String name, int arity, List<String> flags, List<String> categories, boolean hasKeys) {}
 
   private final List<Row> rows = new ArrayList<>();
-  private RondoProcess node;
+  private RedisUnderTest node;
 
   @BeforeAll
-  void readTheTable() {
-    RondoProcess.requirePackaged();
-    node = RondoProcess.start();
+  void readTheTable(SharedServers servers) {
+    node = servers.get(ServerKind.RONDO);
     try (RawClient client = node.connect()) {
       client.call("COMMAND").children().forEach(this::add);
     }
@@ -33,8 +36,10 @@ class CategoriesTest {
   }
 
   @AfterAll
-  void stop() {
-    node.close();
+  void removeUser() {
+    try (RawClient admin = node.connect()) {
+      admin.call("ACL", "DELUSER", "reader");
+    }
   }
 
   private void add(Reply command) {

@@ -3,9 +3,10 @@ package dev.rondo.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.RawClient;
-import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.ServerKind;
+import dev.rondo.compat.support.SharedServers;
+import dev.rondo.compat.support.SharesServers;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -14,16 +15,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Each server's RESTORE accepts the other's DUMP, for all types and encodings. */
+@SharesServers
 class DumpExchangeTest {
 
   private static final List<Integer> SIZES = List.of(1, 2, 20, 200, 600);
 
   @Test
-  void valuesGoFromServerToServer() {
-    try (RedisUnderTest redis = ServerKind.REDIS.start();
-        RedisUnderTest rondo = ServerKind.RONDO.start();
-        RawClient toRedis = redis.connect();
-        RawClient toRondo = rondo.connect()) {
+  void valuesGoFromServerToServer(SharedServers servers) {
+    try (RawClient toRedis = servers.get(ServerKind.REDIS).connect();
+        RawClient toRondo = servers.get(ServerKind.RONDO).connect()) {
       SplittableRandom random = new SplittableRandom(7);
       for (String write : List.of("HSET", "SADD", "RPUSH", "ZADD")) {
         for (int size : SIZES) {
@@ -36,11 +36,9 @@ class DumpExchangeTest {
   }
 
   @Test
-  void streamsGoFromServerToServer() {
-    try (RedisUnderTest redis = ServerKind.REDIS.start();
-        RedisUnderTest rondo = ServerKind.RONDO.start();
-        RawClient toRedis = redis.connect();
-        RawClient toRondo = rondo.connect()) {
+  void streamsGoFromServerToServer(SharedServers servers) {
+    try (RawClient toRedis = servers.get(ServerKind.REDIS).connect();
+        RawClient toRondo = servers.get(ServerKind.RONDO).connect()) {
       for (int size : SIZES) {
         exchangeStream(size, new SplittableRandom(size), toRedis, toRondo);
         exchangeStream(size, new SplittableRandom(size), toRondo, toRedis);

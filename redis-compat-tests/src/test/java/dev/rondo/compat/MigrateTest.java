@@ -10,6 +10,7 @@ import dev.rondo.compat.support.SharedServers;
 import dev.rondo.compat.support.SharesServers;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,15 +27,32 @@ class MigrateTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"RONDO, REDIS", "REDIS, RONDO", "CLUSTER, REDIS", "REDIS, CLUSTER", "RONDO, RONDO"})
+  @CsvSource({"RONDO, REDIS", "REDIS, RONDO", "CLUSTER, REDIS", "REDIS, CLUSTER"})
   void keysMoveWithAllTheyHave(ServerKind from, ServerKind to, SharedServers servers) {
     RedisUnderTest source = servers.get(from);
-    try (RedisUnderTest target = to.start("--requirepass", "secret");
-        RawClient here = source.connect();
+    RedisUnderTest target = servers.get(to);
+    TemporaryPassword password = new TemporaryPassword(target, "secret");
+    try {
+      assertKeysMove(source, target);
+    } finally {
+      password.remove();
+    }
+  }
+
+  @Test
+  void keysMoveBetweenSingleNodes(SharedServers servers) {
+    try (RedisUnderTest target = ServerKind.RONDO.start("--requirepass", "secret")) {
+      assertKeysMove(servers.get(ServerKind.RONDO), target);
+    }
+  }
+
+  private static void assertKeysMove(RedisUnderTest source, RedisUnderTest target) {
+    try (RawClient here = source.connect();
         RawClient there = target.connect()) {
       here.call("FLUSHALL");
       there.call("AUTH", "secret");
       there.call("SELECT", "2");
+      there.call("FLUSHDB");
       here.call("SET", "string", "v", "EX", "1000");
       here.call("RPUSH", "list", "a", "b");
       here.call("HSET", "hash", "f", "v");

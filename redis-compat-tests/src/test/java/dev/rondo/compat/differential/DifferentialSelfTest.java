@@ -8,6 +8,8 @@ import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.ServerKind;
 import dev.rondo.storage.Effort;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
@@ -74,11 +76,10 @@ class DifferentialSelfTest {
     try (RedisUnderTest reference = ServerKind.REDIS.start();
         RedisUnderTest subject = ServerKind.REDIS.start();
         RawClient client = reference.connect()) {
-      Campaign campaign =
-          new Campaign(
-              new Terms(keepingStatistics, Normalization.OF_ONE_NODE, false), reference, subject);
-      for (int seed = 1; seed < 3000 && !names.isEmpty(); seed += 100) {
-        Campaign.Report report = campaign.run(seed, 100, 1);
+      for (int seed = 1; seed < 3000 && !names.isEmpty(); seed += 25) {
+        Terms terms =
+            new Terms(favouring(names, keepingStatistics), Normalization.OF_ONE_NODE, false);
+        Campaign.Report report = new Campaign(terms, reference, subject).run(seed, 25, 1);
         assertThat(report.differences()).as("%s", report).isEmpty();
         CALLS
             .matcher(client.call("INFO", "commandstats").string())
@@ -89,6 +90,20 @@ class DifferentialSelfTest {
 
       assertThat(names).as("commands that never succeeded").isEmpty();
     }
+  }
+
+  /** An ordinary build draws the rows of these commands more often, to reach the rare ones soon. */
+  private static Grammar favouring(Set<String> names, Grammar grammar) {
+    List<Grammar.Row> rows = new ArrayList<>();
+    for (Grammar.Row row : grammar.rows()) {
+      boolean isFavoured =
+          row.commands().stream()
+              .anyMatch(command -> names.contains(firstWord(command).toLowerCase(Locale.ROOT)));
+      int weight = row.weight() * (isFavoured ? Effort.of(30, 1) : 1);
+      rows.add(
+          new Grammar.Row(weight, row.strict(), row.since(), row.oneNodeOnly(), row.commands()));
+    }
+    return new Grammar(rows);
   }
 
   private static String firstWord(Template template) {

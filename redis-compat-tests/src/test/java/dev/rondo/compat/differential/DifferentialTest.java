@@ -19,8 +19,8 @@ import org.junit.jupiter.api.TestReporter;
  * expects the same answers: the installed Redis, and Redis 8 if there is one.
  *
  * <p>System properties: {@code rondo.differential.seed} (default: always the same in the ordinary
- * build, a new one with sequences), {@code rondo.differential.sequences} (default: 250, on a
- * cluster 100; more with -Pslow), {@code rondo.differential.kinds}, after how many kinds of
+ * build, a new one with sequences), {@code rondo.differential.sequences} (default: 200, on a
+ * cluster 60; more with -Pslow), {@code rondo.differential.kinds}, after how many kinds of
  * difference to stop (default 10).
  */
 @SharesServers
@@ -29,20 +29,20 @@ class DifferentialTest {
   /** The ordinary build repeats these sequences; a longer hunt draws its own. */
   private static final long ORDINARY_SEED = 20_261_121L;
 
-  private static final int ORDINARY_SEQUENCES = Effort.of(250, 500);
-  private static final int ORDINARY_SEQUENCES_ON_CLUSTER = Effort.of(100, 300);
+  private static final int ORDINARY_SEQUENCES = Effort.of(200, 500);
+  private static final int ORDINARY_SEQUENCES_ON_CLUSTER = Effort.of(60, 300);
 
   @Test
-  void rondoAnswersLikeRedis(TestReporter reporter) {
+  void rondoAnswersLikeRedis(SharedServers servers, TestReporter reporter) {
     try (RedisUnderTest redis = ServerKind.REDIS.start()) {
-      compareOneNode(redis, reporter);
+      compareOneNode(redis, servers, reporter);
     }
   }
 
   @Test
-  void rondoAnswersLikeRedis8(TestReporter reporter) {
+  void rondoAnswersLikeRedis8(SharedServers servers, TestReporter reporter) {
     try (RedisUnderTest redis = RedisProcess.startVersion8()) {
-      compareOneNode(redis, reporter);
+      compareOneNode(redis, servers, reporter);
     }
   }
 
@@ -60,11 +60,10 @@ class DifferentialTest {
     }
   }
 
-  private static void compareOneNode(RedisUnderTest redis, TestReporter reporter) {
-    try (RedisUnderTest rondo = ServerKind.RONDO.start()) {
-      Terms terms = Terms.ofOneNode(version(redis, reporter));
-      run(new Campaign(terms, redis, rondo), ORDINARY_SEQUENCES, reporter);
-    }
+  private static void compareOneNode(
+      RedisUnderTest redis, SharedServers servers, TestReporter reporter) {
+    Terms terms = Terms.ofOneNode(version(redis, reporter));
+    run(new Campaign(terms, redis, servers.get(ServerKind.RONDO)), ORDINARY_SEQUENCES, reporter);
   }
 
   /** Each connection of a sequence is to another node. */

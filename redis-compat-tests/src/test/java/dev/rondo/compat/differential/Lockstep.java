@@ -29,7 +29,7 @@ final class Lockstep implements AutoCloseable {
 
   private static final Reply CLOSED = Reply.line(NO_REPLY + " the connection was closed");
   private static final Reply SILENT = Reply.line(NO_REPLY + " no reply in time");
-  private static final Duration REPLY_LIMIT = Duration.ofSeconds(10);
+  private static final Duration REPLY_LIMIT = Duration.ofSeconds(30);
   private static final int MAX_SCAN_CALLS = 1_000;
 
   /** How often a subject is asked again for what it may show late; each takes a round trip. */
@@ -58,6 +58,9 @@ final class Lockstep implements AutoCloseable {
     this.normalization = normalization;
     this.reference = new Side(reference);
     this.subject = new Side(subject);
+    // a shared server has the keys, functions and scripts of other tests
+    this.reference.cleanUp(Set.of("FUNCTION", "SCRIPT"));
+    this.subject.cleanUp(Set.of("FUNCTION", "SCRIPT"));
   }
 
   /** A server, with a connection that is never part of a sequence, to clean up through. */

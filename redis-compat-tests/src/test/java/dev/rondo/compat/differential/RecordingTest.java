@@ -8,6 +8,8 @@ import dev.rondo.compat.support.RedisProcess;
 import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.ServerKind;
+import dev.rondo.compat.support.SharedServers;
+import dev.rondo.compat.support.SharesServers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * -Drondo.recording.write=true} the recordings are made anew from the differential test's grammar:
  * one with the installed redis-server, and one of the newer commands with Redis 8.8.
  */
+@SharesServers
 class RecordingTest {
   private static final Path DIRECTORY = Path.of("src/test/resources/dev/rondo/compat/differential");
   private static final long SEED = 20_261_218L;
@@ -108,18 +111,19 @@ class RecordingTest {
   }
 
   @Test
-  void redisAnswersAsRecorded() {
-    assertAnswersAreRedis(ServerKind.REDIS, Recording.OF_REDIS_7);
+  void redisAnswersAsRecorded(SharedServers servers) {
+    assertAnswersAreRedis(servers.get(ServerKind.REDIS), Recording.OF_REDIS_7);
   }
 
   @Test
-  void rondoAnswersAsRecorded() {
-    assertAnswersAreRedis(ServerKind.RONDO, Recording.OF_REDIS_7, Recording.OF_REDIS_8);
+  void rondoAnswersAsRecorded(SharedServers servers) {
+    assertAnswersAreRedis(
+        servers.get(ServerKind.RONDO), Recording.OF_REDIS_7, Recording.OF_REDIS_8);
   }
 
-  private static void assertAnswersAreRedis(ServerKind kind, String... recordings) {
-    try (RedisUnderTest server = kind.start();
-        RawClient client = server.connect()) {
+  private static void assertAnswersAreRedis(RedisUnderTest server, String... recordings) {
+    try (RawClient client = server.connect()) {
+      client.call("FLUSHALL");
       client.call("SET", "k1", "mine");
       Replay replay = new Replay(client);
       for (String recording : recordings) {

@@ -56,7 +56,7 @@ class RedisCliScriptTest {
     assumeTrue(RedisProcess.find("redis-cli").isPresent(), "redis-cli is not installed");
     cluster = shared.get(ServerKind.CLUSTER);
     redis = ServerKind.REDIS.start();
-    rondo = ServerKind.RONDO.start();
+    rondo = shared.get(ServerKind.RONDO);
     try (RawClient reference = redis.connect()) {
       Terms terms = Terms.ofCluster(ReferenceVersion.of(redis));
       script = Script.draw(terms, SEED, ROUNDS, reference);
@@ -66,7 +66,6 @@ class RedisCliScriptTest {
   @AfterAll
   void stop() {
     redis.close();
-    rondo.close();
   }
 
   @Test
@@ -90,6 +89,7 @@ class RedisCliScriptTest {
   void eachNodeOrdersTheWritesOfSomeKeys() {
     try (RawClient client = cluster.connect()) {
       Awaitility.await()
+          .atMost(LIMIT)
           .untilAsserted(() -> assertThat(masters(client)).hasSameSizeAs(cluster.nodes()));
     }
   }
@@ -124,6 +124,7 @@ class RedisCliScriptTest {
       List<Script.Part> parts, RedisUnderTest server, String... options) {
     try (RawClient client = server.connect()) {
       Awaitility.await()
+          .atMost(LIMIT)
           .untilAsserted(() -> assertThat(client.call("FLUSHALL")).isEqualTo(Reply.line("+OK")));
     }
     int atOnce = parts.size() / 3 + 1;
