@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.RondoCluster;
+import dev.rondo.storage.Effort;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
 import io.github.bucket4j.distributed.ExpirationAfterWriteStrategy;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Bucket4j's token buckets, which it keeps with scripts that compare and swap. */
 class Bucket4jTest extends AppTestCase {
-  private static final int CAPACITY = 50;
+  private static final int CAPACITY = Effort.of(20, 50);
 
   /** Tokens that do not come back while a test runs. */
   private static BucketConfiguration slow() {

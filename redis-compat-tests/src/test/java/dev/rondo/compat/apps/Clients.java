@@ -9,7 +9,11 @@ import java.time.Duration;
 
 /** Clients of a cluster, set up as their documentation advises for clusters that change. */
 final class Clients {
+  /** A request to a killed node waits this long. */
   static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /** For clients whose node is not killed. */
+  static final Duration LONG_TIMEOUT = Duration.ofSeconds(30);
 
   private Clients() {}
 

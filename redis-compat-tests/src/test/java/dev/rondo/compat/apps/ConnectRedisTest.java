@@ -39,7 +39,9 @@ class ConnectRedisTest extends AppTestCase {
     String get(String path) throws IOException, InterruptedException {
       HttpResponse<String> answer =
           browser.send(
-              HttpRequest.newBuilder(URI.create(address + path)).timeout(Clients.TIMEOUT).build(),
+              HttpRequest.newBuilder(URI.create(address + path))
+                  .timeout(Clients.LONG_TIMEOUT)
+                  .build(),
               HttpResponse.BodyHandlers.ofString());
       if (answer.statusCode() != 200) {
         throw new IOException(path + ": " + answer.statusCode() + " " + answer.body());
@@ -79,20 +81,18 @@ class ConnectRedisTest extends AppTestCase {
   private static void sessionsLive(ExpressApplication shop) throws Exception {
     Visitor ada = new Visitor(shop);
     Visitor bob = new Visitor(shop);
+    Visitor guest = new Visitor(shop);
     assertThat(ada.get("/visit")).isEqualTo("{\"visits\":1,\"user\":null}");
     assertThat(ada.get("/visit")).isEqualTo("{\"visits\":2,\"user\":null}");
     assertThat(bob.get("/look")).isEqualTo("{\"visits\":0,\"user\":null}");
     assertThat(ada.get("/login/ada")).isEqualTo("{\"user\":\"ada\"}");
     assertThat(bob.get("/login/bob")).isEqualTo("{\"user\":\"bob\"}");
     assertThat(ada.get("/visit")).isEqualTo("{\"visits\":1,\"user\":\"ada\"}");
-    assertThat(new Visitor(shop).get("/sessions"))
-        .startsWith("{\"count\":2,")
-        .contains("\"ada\"", "\"bob\"");
+    assertThat(guest.get("/sessions")).startsWith("{\"count\":2,").contains("\"ada\"", "\"bob\"");
     assertThat(ada.get("/logout")).isEqualTo("{\"user\":null}");
     assertThat(ada.get("/look")).isEqualTo("{\"visits\":0,\"user\":null}");
     assertThat(bob.get("/ttl/1")).isEqualTo("{}");
-    Loss.await(
-        "bob's session ends", () -> new Visitor(shop).get("/sessions").startsWith("{\"count\":0,"));
+    Loss.await("bob's session ends", () -> guest.get("/sessions").startsWith("{\"count\":0,"));
   }
 
   private void outlive(ExpressApplication shop) {

@@ -73,7 +73,11 @@ public final class ExpressApplication implements AutoCloseable {
 
   private static Path install(Path home) throws IOException {
     for (String file : FILES) {
-      Files.copy(SOURCE.resolve(file), home.resolve(file), StandardCopyOption.REPLACE_EXISTING);
+      Path copy = home.resolve(file);
+      // a program of another test process may be reading it
+      if (!Files.exists(copy) || Files.mismatch(SOURCE.resolve(file), copy) >= 0) {
+        Files.copy(SOURCE.resolve(file), copy, StandardCopyOption.REPLACE_EXISTING);
+      }
     }
     Path installed = home.resolve("installed-lock.json");
     Path wanted = home.resolve("package-lock.json");

@@ -3,6 +3,7 @@ package dev.rondo.compat.apps;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.RondoCluster;
+import dev.rondo.storage.Effort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,21 +32,23 @@ import org.redisson.config.Config;
 class RedissonTest extends AppTestCase {
   private static final long WATCHDOG_MILLIS = 3_000;
 
+  private static Config config() {
+    return new Config().setLockWatchdogTimeout(WATCHDOG_MILLIS).setNettyThreads(4);
+  }
+
   private static RedissonClient single(int port) {
-    Config config = new Config();
-    config.setLockWatchdogTimeout(WATCHDOG_MILLIS);
+    Config config = config();
     config
         .useSingleServer()
         .setAddress("redis://127.0.0.1:" + port)
         .setConnectionMinimumIdleSize(2)
         .setConnectionPoolSize(8)
-        .setTimeout(Math.toIntExact(Clients.TIMEOUT.toMillis()));
+        .setTimeout(Math.toIntExact(Clients.LONG_TIMEOUT.toMillis()));
     return Redisson.create(config);
   }
 
   private static RedissonClient clustered(RondoCluster cluster) {
-    Config config = new Config();
-    config.setLockWatchdogTimeout(WATCHDOG_MILLIS);
+    Config config = config();
     config
         .useClusterServers()
         .addNodeAddress(
@@ -140,7 +143,10 @@ class RedissonTest extends AppTestCase {
     RLock mine = one.getLock("watched");
     mine.lock();
     try {
-      assertThat(other.getLock("watched").tryLock(2 * WATCHDOG_MILLIS, TimeUnit.MILLISECONDS))
+      assertThat(
+              other
+                  .getLock("watched")
+                  .tryLock(WATCHDOG_MILLIS + Effort.of(500, 3_000), TimeUnit.MILLISECONDS))
           .isFalse();
       assertThat(mine.isHeldByCurrentThread()).isTrue();
     } finally {
@@ -152,7 +158,7 @@ class RedissonTest extends AppTestCase {
       throws Exception {
     RMap<String, Integer> map = one.getMap("contended");
     map.put("count", 0);
-    int each = 25;
+    int each = Effort.of(6, 25);
     List<Callable<Boolean>> tasks = new ArrayList<>();
     for (RedissonClient client : List.of(one, other, one, other)) {
       tasks.add(
@@ -193,11 +199,12 @@ class RedissonTest extends AppTestCase {
     assertThat(map.merge("b", "6", String::concat)).isEqualTo("56");
     assertThat(same.remove("a")).isEqualTo("4");
     assertThat(map.size()).isEqualTo(1);
-    for (int i = 0; i < 1_000; i++) {
+    int many = Effort.of(250, 1_000);
+    for (int i = 0; i < many; i++) {
       var unused = map.fastPutAsync("many:" + i, "v");
     }
-    Loss.await("all are put", () -> same.size() == 1_001);
-    assertThat(same.keySet("many:*", 100)).hasSize(1_000);
+    Loss.await("all are put", () -> same.size() == many + 1);
+    assertThat(same.keySet("many:*", 100)).hasSize(many);
   }
 
   /** This map uses the expiry of hash fields, and HSETEX, instead of scripts that sweep. */

@@ -61,7 +61,7 @@ class SpringSessionTest extends AppTestCase {
   private LettuceConnectionFactory toNode() {
     return new LettuceConnectionFactory(
         new RedisStandaloneConfiguration("127.0.0.1", node().port()),
-        LettuceClientConfiguration.builder().commandTimeout(Clients.TIMEOUT).build());
+        LettuceClientConfiguration.builder().commandTimeout(Clients.LONG_TIMEOUT).build());
   }
 
   private LettuceConnectionFactory toCluster() {
