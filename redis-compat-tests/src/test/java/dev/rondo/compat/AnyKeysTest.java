@@ -171,19 +171,20 @@ class AnyKeysTest {
 
   @Test
   void largeCollectionsOfOtherNodesAreReadAndChangedInPages() {
-    String fill = "for i = 1, 20000 do redis.call('zadd', KEYS[1], i, 'member:' .. i) end";
+    int size = Effort.of(5_000, 20_000);
+    String fill = "for i = 1, " + size + " do redis.call('zadd', KEYS[1], i, 'member:' .. i) end";
     List<String> sets = KEYS.subList(0, 4);
     sets.forEach(key -> client.eval(fill, List.of(key), List.of()));
 
     Transaction multi = client.multi();
-    sets.forEach(key -> multi.zincrby(key, 0.5, "member:7777"));
-    sets.forEach(key -> multi.zrank(key, "member:15000"));
+    sets.forEach(key -> multi.zincrby(key, 0.5, "member:1777"));
+    sets.forEach(key -> multi.zrank(key, "member:4000"));
     assertThat(multi.exec())
-        .containsExactly(7777.5, 7777.5, 7777.5, 7777.5, 14999L, 14999L, 14999L, 14999L);
+        .containsExactly(1777.5, 1777.5, 1777.5, 1777.5, 3999L, 3999L, 3999L, 3999L);
     String count =
-        "local n = 0 for _, key in ipairs(ARGV) do n = n + #redis.call('zrange', key, 5000, 5999) end return n";
+        "local n = 0 for _, key in ipairs(ARGV) do n = n + #redis.call('zrange', key, 2000, 2999) end return n";
     assertThat(client.eval(count, List.of(), sets)).isEqualTo(4000L);
-    assertThat(client.zintercard(sets.toArray(String[]::new))).isEqualTo(20_000);
+    assertThat(client.zintercard(sets.toArray(String[]::new))).isEqualTo(size);
   }
 
   @Test

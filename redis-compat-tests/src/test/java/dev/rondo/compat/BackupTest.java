@@ -6,6 +6,7 @@ import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.compat.support.ThinkTime;
+import dev.rondo.storage.Effort;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,10 +37,10 @@ import redis.clients.jedis.params.SetParams;
  */
 class BackupTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final int STRINGS = 4_000;
+  private static final int STRINGS = Effort.of(1_100, 4_000);
   private static final int OTHER_KEYS = 9;
   private static final int FIELDS = 2_000;
-  private static final int VALUE_BYTES = 300;
+  private static final int VALUE_BYTES = Effort.of(720, 300);
   @TempDir Path backups;
 
   /** Writes numbers to keys of its own, one after another. */
@@ -86,7 +87,9 @@ class BackupTest {
         awaitFilled(three);
         before = contents(jedis);
         try (Writer writer = new Writer(three.node(1))) {
-          Awaitility.await().atMost(LIMIT).until(() -> writer.acknowledged.get() > 100);
+          Awaitility.await()
+              .atMost(LIMIT)
+              .until(() -> writer.acknowledged.get() > Effort.of(20, 100));
           acknowledged = writer.acknowledged.get();
           first = nameOf(backup(three.node(2)));
           int during = writer.acknowledged.get();

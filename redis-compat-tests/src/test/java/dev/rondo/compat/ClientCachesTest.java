@@ -6,6 +6,7 @@ import dev.rondo.compat.support.AgainstEachServer;
 import dev.rondo.compat.support.CachingClient;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.RedisProcess;
+import dev.rondo.storage.Effort;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ class ClientCachesTest extends AgainstEachServer {
   void cachesSeeTheWritesOfOthers() {
     List<CachingClient> caches = caches();
     try {
-      for (int round = 0; round < 5; round++) {
+      for (int round = 0; round < Effort.of(2, 5); round++) {
         String value = "v" + round;
         for (String key : KEYS) {
           try (RawClient writer = server().connect()) {
@@ -51,7 +52,6 @@ class ClientCachesTest extends AgainstEachServer {
           Awaitility.await(cache + " sees " + value)
               .atMost(LIMIT)
               .pollDelay(Duration.ZERO)
-              .pollInterval(Duration.ofMillis(2))
               .until(() -> cache.without(value, KEYS), List::isEmpty);
         }
       }
@@ -83,7 +83,7 @@ class ClientCachesTest extends AgainstEachServer {
     List<CachingClient> caches = caches();
     try (RawClient writer = server().connect()) {
       writer.call("SET", "deleted", "v");
-      writer.call("SET", "expired", "v", "PX", "6000");
+      writer.call("SET", "expired", "v");
       writer.call("SET", "flushed", "v");
       for (CachingClient cache : caches) {
         for (String key : List.of("deleted", "expired", "flushed")) {
@@ -92,7 +92,13 @@ class ClientCachesTest extends AgainstEachServer {
       }
       writer.call("DEL", "deleted");
       awaitGone(caches, "deleted");
-      awaitGone(caches, "expired");
+      // the wait reads the key again, so the caches have it when it expires
+      writer.call("PEXPIRE", "expired", "1000");
+      Awaitility.await()
+          .atMost(LIMIT)
+          .untilAsserted(
+              () ->
+                  assertThat(caches).extracting(cache -> cache.get("expired")).containsOnlyNulls());
       onceCopied(() -> assertThat(writer.call("FLUSHALL").isError()).isFalse());
       // Lettuce fails on the message that everything is gone, from Redis, too
       awaitGone(caches.subList(0, server().nodes().size()), "flushed");

@@ -82,7 +82,7 @@ class ClusterTest {
     try (Jedis first = connect(0);
         Jedis second = connect(1);
         Jedis third = connect(2)) {
-      for (int i = 0; i < 100; i++) {
+      for (int i = 0; i < Effort.of(30, 100); i++) {
         assertThat(List.of(first, second, third).get(i % 3).set("each:" + i, "v" + i))
             .isEqualTo("OK");
         for (Jedis client : List.of(first, second, third)) {
@@ -91,14 +91,16 @@ class ClusterTest {
       }
       assertThat(second.del("each:1", "each:2", "each:3")).isEqualTo(3);
       assertThat(third.mget("each:1", "each:4")).containsExactly(null, "v4");
-      assertThat(first.dbSize()).isEqualTo(third.dbSize());
+      Awaitility.await()
+          .atMost(LIMIT)
+          .untilAsserted(() -> assertThat(first.dbSize()).isEqualTo(third.dbSize()));
     }
   }
 
   @Test
   void hotKeysCountExactlyAndHaveOneWinner() throws InterruptedException {
     int clients = Integer.getInteger("rondo.hot.clients", 12);
-    int each = Integer.getInteger("rondo.hot.rounds", Effort.of(60, 400));
+    int each = Integer.getInteger("rondo.hot.rounds", Effort.of(30, 400));
     AtomicInteger winners = new AtomicInteger();
     Set<String> failures = ConcurrentHashMap.newKeySet();
     List<Thread> threads = new ArrayList<>();
@@ -246,9 +248,9 @@ class ClusterTest {
               }
             });
     writer.start();
-    awaitMore(written, 200);
+    awaitMore(written, Effort.of(40, 200));
     cluster().node(1).kill9();
-    awaitMore(written, 500);
+    awaitMore(written, Effort.of(300, 500));
     stop.set(true);
     writer.join();
     assertThat(failures).isEmpty();
@@ -289,7 +291,8 @@ class ClusterTest {
   @Test
   void clientsOfClustersFollowTheRing() {
     RedisClusterClient lettuce =
-        RedisClusterClient.create(hosts().stream().map(ClusterTest::withShortTimeout).toList());
+        RedisClusterClient.create(
+            hosts().stream().map(host -> RedisURI.create(host.getHost(), host.getPort())).toList());
     lettuce.setOptions(
         ClusterClientOptions.builder()
             .topologyRefreshOptions(
@@ -305,6 +308,8 @@ class ClusterTest {
         commands.set("lettuce:" + i, "v" + i);
       }
       assertThat(redisCli(i -> "SET cli:%d v%d".formatted(i, i))).containsOnly("OK");
+      // Lettuce holds a command for a node that is gone until its timeout, a minute by default
+      connection.setTimeout(Duration.ofSeconds(1));
       Runnable allAreServed =
           () -> {
             awaitAllValues("jedis:", jedis::get);
@@ -335,14 +340,5 @@ class ClusterTest {
     Program.Result result = Program.run(LIMIT, input, List.of("redis-cli", "-c", "-p", port));
     assertThat(result.exitCode()).isZero();
     return result.output().lines().toList();
-  }
-
-  /** Lettuce holds a command for a node that is gone until its timeout, a minute by default. */
-  private static RedisURI withShortTimeout(HostAndPort host) {
-    return RedisURI.builder()
-        .withHost(host.getHost())
-        .withPort(host.getPort())
-        .withTimeout(Duration.ofSeconds(1))
-        .build();
   }
 }

@@ -41,7 +41,8 @@ class CrashTest {
       RandomGenerator random = new SplittableRandom();
       List<CrashWriter> writers = writers();
       for (int round = 1; round <= ROUNDS; round++) {
-        writeUntilKilled(server, writers, random.nextInt(300, 2_500));
+        writeUntilKilled(
+            server, writers, random.nextInt(Effort.of(100, 300), Effort.of(300, 2_500)));
         server.restart();
         assertThat(findLosses(server, writers)).as("%s, round %d", server, round).isEmpty();
       }
@@ -75,7 +76,7 @@ class CrashTest {
     try {
       Awaitility.await()
           .atMost(LIMIT)
-          .pollInterval(Duration.ofMillis(1))
+          .pollInterval(Duration.ofMillis(10))
           .until(() -> acknowledged(writers) >= enough);
     } finally {
       server.kill9();

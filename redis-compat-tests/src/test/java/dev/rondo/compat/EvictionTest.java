@@ -9,6 +9,7 @@ import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.storage.Effort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -51,49 +52,56 @@ class EvictionTest {
 
   @Test
   void aBurstOfWritesStaysNearTheLimitAndSessionsStay() {
+    long megabytes = Effort.of(3, 10);
     RondoProcess.requirePackaged();
     try (RedisUnderTest node =
             RondoProcess.start(
-                "--maxmemory", "10mb", "--maxmemory-pattern", "cache:* policy=allkeys-lru");
+                "--maxmemory",
+                megabytes + "mb",
+                "--maxmemory-pattern",
+                "cache:* policy=allkeys-lru");
         EventCollector events = EventCollector.on(node, "evicted")) {
       try (RawClient client = RawClient.connect(node.address(), LIMIT)) {
         client.call("CONFIG", "SET", "notify-keyspace-events", "Ee");
       }
       write(node, "sess:", 1_000);
-      write(node, "cache:", 50_000);
+      write(node, "cache:", Effort.of(10_000, 50_000));
 
       // a sixteenth above the limit writes wait; those under way may still add a little
-      assertThat(info(node, "maxmemory_used")).isLessThan(12L << 20);
-      Awaitility.await().atMost(LIMIT).until(() -> info(node, "maxmemory_used") <= 10L << 20);
+      assertThat(info(node, "maxmemory_used")).isLessThan((megabytes + 2) << 20);
+      Awaitility.await().atMost(LIMIT).until(() -> info(node, "maxmemory_used") <= megabytes << 20);
       Awaitility.await()
           .atMost(LIMIT)
           .until(() -> events.told().size() == info(node, "evicted_keys"));
-      assertThat(events.told()).hasSizeGreaterThan(40_000).doesNotHaveDuplicates();
+      assertThat(events.told())
+          .hasSizeGreaterThan(Effort.of(7_000, 40_000))
+          .doesNotHaveDuplicates();
       assertThat(events.told()).allMatch(event -> event.startsWith("evicted cache:"));
     }
   }
 
   @Test
   void aClusterEvictsEachKeyOnceAndOnEveryNode() {
+    int limit = Effort.of(384 << 10, 3 << 20);
+    int written = Effort.of(1_500, 6_000);
     RondoProcess.requirePackaged();
     try (RondoCluster cluster =
             RondoCluster.startPatient(
                 3,
                 "--maxmemory",
-                "3mb",
+                Integer.toString(limit),
                 "--maxmemory-policy",
                 "allkeys-lru",
                 "--notify-keyspace-events",
                 "Ee");
         EventCollector events = EventCollector.on(cluster.node(0), "evicted")) {
-      write(cluster.node(1), "k", 6_000);
+      write(cluster.node(1), "k", written);
 
       Awaitility.await()
           .atMost(LIMIT)
           .until(
               () ->
-                  cluster.nodes().stream()
-                      .allMatch(node -> info(node, "maxmemory_used") <= 3L << 20));
+                  cluster.nodes().stream().allMatch(node -> info(node, "maxmemory_used") <= limit));
       Awaitility.await()
           .atMost(LIMIT)
           .untilAsserted(
@@ -102,7 +110,7 @@ class EvictionTest {
                     cluster.nodes().stream().mapToLong(node -> info(node, "evicted_keys")).sum();
                 assertThat(events.told()).hasSize((int) evicted).doesNotHaveDuplicates();
                 for (RondoProcess node : cluster.nodes()) {
-                  assertThat(keys(node)).isEqualTo(6_000 - evicted);
+                  assertThat(keys(node)).isEqualTo(written - evicted);
                 }
               });
       assertThat(cluster.nodes()).allMatch(node -> info(node, "evicted_keys") > 0);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** What is flushed stays gone, also when it was written by many clients a moment ago. */
 class FlushTest extends AgainstEachServer {
 
-  private static final int CLIENTS = 32;
+  private static final int CLIENTS = Effort.of(8, 32);
   private static final int BURSTS = 10;
 
   /** Three nodes share the machine, and have each row three times. */

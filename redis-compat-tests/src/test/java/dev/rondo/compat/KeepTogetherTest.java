@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.compat.support.ThinkTime;
+import dev.rondo.storage.Effort;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -29,7 +31,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 /** Transactions and scripts over any keys, in a cluster with {@code cluster-keep-together yes}. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class KeepTogetherTest {
-  private static final Duration LOAD = Duration.ofSeconds(8);
+  private static final int TRANSACTIONS = Effort.of(100, 2_000);
 
   /** Much longer than usual, for a busy machine. */
   private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -39,7 +41,7 @@ final class KeepTogetherTest {
   @BeforeAll
   static void start() {
     RondoProcess.requirePackaged();
-    cluster = RondoCluster.start(3, "--cluster-keep-together", "yes");
+    cluster = RondoCluster.startPatient(3, "--cluster-keep-together", "yes");
     try (Jedis client = connect(0)) {
       Awaitility.await("the coordinator has compared its copies")
           .atMost(LIMIT)
@@ -54,7 +56,7 @@ final class KeepTogetherTest {
   }
 
   private static Jedis connect(int node) {
-    return new Jedis("127.0.0.1", cluster.node(node).port(), 20_000);
+    return new Jedis("127.0.0.1", cluster.node(node).port(), 60_000);
   }
 
   private static List<Object> transact(Jedis client, String... keys) {
@@ -118,19 +120,24 @@ final class KeepTogetherTest {
   @Order(3)
   void noClientSeesHalfATransactionWhileTheCoordinatorIsKilled() {
     int coordinator = coordinator();
-    Instant end = Instant.now().plus(LOAD);
+    AtomicBoolean stop = new AtomicBoolean();
     AtomicInteger done = new AtomicInteger();
     AtomicInteger unknown = new AtomicInteger();
     List<CompletableFuture<Void>> clients = new ArrayList<>();
     for (int node = 0; node < 3; node++) {
       int at = node;
       if (node != coordinator) {
-        clients.add(CompletableFuture.runAsync(() -> increment(at, end, done, unknown)));
+        clients.add(CompletableFuture.runAsync(() -> increment(at, stop, done, unknown)));
       }
     }
-    await(done, 100);
-    cluster.node(coordinator).kill9();
-    clients.forEach(CompletableFuture::join);
+    try {
+      await(done, TRANSACTIONS);
+      cluster.node(coordinator).kill9();
+      await(done, done.get() + TRANSACTIONS);
+    } finally {
+      stop.set(true);
+      clients.forEach(CompletableFuture::join);
+    }
     try (Jedis client = connect((coordinator + 1) % 3)) {
       int count = Integer.parseInt(client.get("left"));
       assertThat(client.get("right")).isEqualTo(Integer.toString(count));
@@ -139,7 +146,7 @@ final class KeepTogetherTest {
   }
 
   private static void await(AtomicInteger counter, int value) {
-    Awaitility.await().atMost(LOAD).until(() -> counter.get() >= value);
+    Awaitility.await().atMost(LIMIT).until(() -> counter.get() >= value);
   }
 
   /** The node that holds all leases; it gets them a moment after the setting has changed. */
@@ -158,14 +165,16 @@ final class KeepTogetherTest {
     }
   }
 
-  private static void increment(int node, Instant end, AtomicInteger done, AtomicInteger unknown) {
+  private static void increment(
+      int node, AtomicBoolean stop, AtomicInteger done, AtomicInteger unknown) {
     try (Jedis client = connect(node)) {
-      while (Instant.now().isBefore(end)) {
+      while (!stop.get()) {
         try {
           List<Object> replies = transact(client, "left", "right");
           assertThat(replies.get(0)).isEqualTo(replies.get(1));
           done.incrementAndGet();
         } catch (JedisDataException refused) {
+          ThinkTime.pass();
           if (String.valueOf(refused.getMessage()).startsWith("TIMEOUT")) {
             unknown.incrementAndGet();
           } else {

@@ -9,6 +9,7 @@ import dev.rondo.compat.support.ReusedCluster;
 import dev.rondo.compat.support.ReusesCluster;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.storage.Effort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class KeyspaceEventsInClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Duration GRACE = Duration.ofSeconds(2);
-  private static final int KEYS = 600;
+  private static final int KEYS = Effort.of(120, 600);
 
   @Test
   void successorPublishesExpiriesAfterFailure() {
@@ -85,6 +86,7 @@ class KeyspaceEventsInClusterTest {
         .until(() -> Stream.of(collectors).allMatch(each -> each.counts().size() == KEYS));
     Awaitility.await()
         .during(GRACE)
+        .pollInterval(Duration.ofMillis(250))
         .atMost(LIMIT)
         .untilAsserted(
             () -> {

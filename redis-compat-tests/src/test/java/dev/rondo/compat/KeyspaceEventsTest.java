@@ -6,6 +6,7 @@ import dev.rondo.compat.support.AgainstEachServer;
 import dev.rondo.compat.support.EventCollector;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
+import dev.rondo.storage.Effort;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +26,7 @@ class KeyspaceEventsTest extends AgainstEachServer {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
   /** Duplicates would arrive within this time. */
-  private static final Duration GRACE = Duration.ofSeconds(2);
+  private static final Duration GRACE = Duration.ofSeconds(Effort.of(1, 2));
 
   @AfterEach
   void switchOff() {
@@ -146,7 +147,7 @@ class KeyspaceEventsTest extends AgainstEachServer {
 
   @Test
   void thousandsOfKeysExpireOnceEach() {
-    expireMany(2_000, 2_000);
+    expireMany(isCluster() ? Effort.of(600, 2_000) : 2_000, Effort.of(500, 2_000));
   }
 
   @Test
@@ -184,6 +185,7 @@ class KeyspaceEventsTest extends AgainstEachServer {
       // a duplicate would arrive now
       Awaitility.await()
           .during(GRACE)
+          .pollInterval(Duration.ofMillis(250))
           .atMost(LIMIT)
           .until(() -> collectors.stream().allMatch(each -> each.told().size() == keys));
       for (EventCollector collector : collectors) {
@@ -211,6 +213,7 @@ class KeyspaceEventsTest extends AgainstEachServer {
       }
       Awaitility.await()
           .during(GRACE)
+          .pollInterval(Duration.ofMillis(250))
           .atMost(LIMIT)
           .untilAsserted(
               () -> {

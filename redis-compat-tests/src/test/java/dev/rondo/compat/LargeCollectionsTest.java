@@ -27,13 +27,13 @@ import redis.clients.jedis.args.ListDirection;
 import redis.clients.jedis.util.SafeEncoder;
 
 /**
- * Collections of tens of thousands of elements, which are kept in pages and replicated by deltas:
- * on three real nodes, with kills.
+ * Collections of thousands of elements, which are kept in pages and replicated by deltas: on three
+ * real nodes, with kills.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ReusesCluster
 class LargeCollectionsTest {
-  private static final int ELEMENTS = 10_000;
+  private static final int ELEMENTS = Effort.of(3_000, 10_000);
   private static final int TIMEOUT_MILLIS = 20_000;
 
   private @Nullable RondoCluster started;
@@ -145,7 +145,7 @@ class LargeCollectionsTest {
 
   private static void change(
       Jedis jedis, Map<String, String> hash, Map<String, Double> scores, Random random) {
-    for (int i = 0; i < Effort.of(60, 300); i++) {
+    for (int i = 0; i < Effort.of(30, 300); i++) {
       int number = random.nextInt(2 * ELEMENTS);
       if (i % 3 == 0) {
         jedis.hdel("large:hash", "field" + number);

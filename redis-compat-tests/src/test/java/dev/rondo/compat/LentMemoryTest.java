@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.storage.Effort;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,11 +14,12 @@ import org.junit.jupiter.api.Test;
 /** A request as large as it may be arrives while sessions fill the heap. */
 class LentMemoryTest {
   private static final long NODE_BYTES = 768L << 20;
-  private static final int SESSIONS = 120_000;
+  private static final int SESSIONS = Effort.of(40_000, 120_000);
+  private static final int SESSION_BYTES = 240_000_000 / SESSIONS;
   private static final int PIPELINED = 500;
 
   private static String session(int number) {
-    return "%010d".formatted(number).repeat(200);
+    return "%010d".formatted(number).repeat(SESSION_BYTES / 10);
   }
 
   private static void writeSessions(RawClient client) {

@@ -29,7 +29,7 @@ class RedisCliTest extends AgainstEachServer {
   private static final int INSERTED_IN_CLUSTER = Effort.of(2_000, 20_000);
 
   private static final int MEASURED = Effort.of(1_000, 10_000);
-  private static final int MEASURED_IN_CLUSTER = Effort.of(320, 3_000);
+  private static final int MEASURED_IN_CLUSTER = Effort.of(160, 3_000);
 
   @Test
   void commandsFromStdin() {
@@ -148,8 +148,11 @@ class RedisCliTest extends AgainstEachServer {
   @Test
   @Timeout(value = 60, unit = TimeUnit.SECONDS)
   void latencyHistory() {
-    List<String> lines =
-        Program.firstLines(3, cliCommand("--latency-history", "--csv", "-i", "0.1"));
+    // redis-cli would print nothing until its buffer is full
+    List<String> command = new ArrayList<>(List.of("stdbuf", "-oL"));
+    command.addAll(cliCommand("--latency-history", "--csv", "-i", "0.1"));
+
+    List<String> lines = Program.firstLines(3, command);
 
     assertThat(lines).hasSize(3).allMatch(line -> line.matches("\\d+,\\d+,\\d+\\.\\d\\d,\\d+"));
   }

@@ -7,6 +7,7 @@ import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.storage.Effort;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class RepairTest {
   static final String KEYS_PROPERTY = "rondo.repair.keys";
 
-  private static final int ALTERED = Integer.getInteger(KEYS_PROPERTY, 200);
+  private static final int ALTERED = Integer.getInteger(KEYS_PROPERTY, Effort.of(60, 200));
   private static final int KEYS = 10 * ALTERED;
   private static final int VALUE_BYTES = 500;
   private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -33,7 +34,7 @@ class RepairTest {
   @Test
   void findsAllThatWasAlteredAndMovesLittleElse() throws URISyntaxException {
     RondoProcess.requirePackaged();
-    try (RondoCluster cluster = RondoCluster.start(3)) {
+    try (RondoCluster cluster = RondoCluster.startPatient(3)) {
       fill(cluster.node(0));
       cluster.nodes().forEach(node -> assertThat(wrong(node)).isZero());
       RondoProcess victim = cluster.node(2);
@@ -60,7 +61,7 @@ class RepairTest {
   }
 
   private static void fill(RondoProcess node) {
-    try (RawClient client = RawClient.connect(node.address())) {
+    try (RawClient client = RawClient.connect(node.address(), LIMIT)) {
       assertThat(
               client.callAll(
                   IntStream.range(0, KEYS)
@@ -72,7 +73,7 @@ class RepairTest {
   /** How many of the keys this node's own copies say something else about. */
   private static int wrong(RondoProcess node) {
     int wrong = 0;
-    try (RawClient client = RawClient.connect(node.address())) {
+    try (RawClient client = RawClient.connect(node.address(), LIMIT)) {
       List<Reply> replies =
           client.callAll(
               IntStream.range(0, KEYS).mapToObj(i -> List.of("AT", "ONE", "GET", "k" + i)));
@@ -125,7 +126,7 @@ class RepairTest {
   }
 
   private static long figure(RondoProcess node, String name) {
-    try (RawClient client = RawClient.connect(node.address())) {
+    try (RawClient client = RawClient.connect(node.address(), LIMIT)) {
       List<Reply> pairs = client.call("CLUSTER", "REPAIR").children();
       for (int i = 0; i + 1 < pairs.size(); i += 2) {
         if (name.equals(pairs.get(i).text())) {

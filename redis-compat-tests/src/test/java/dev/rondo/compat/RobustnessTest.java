@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.compat.support.AgainstEachServer;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
+import dev.rondo.storage.Effort;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ class RobustnessTest extends AgainstEachServer {
   private static final long MAX_RESIDENT_BYTES =
       Long.getLong("rondo.robustness.max-resident-mb", 1_400) * 1024 * 1024;
   private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final int UNREAD_REPLIES = 1_000;
+  private static final int UNREAD_REPLIES = Effort.of(400, 1_000);
   private static final int DISCONNECTED = -1;
   private static final long MAX_UNREAD_BYTES = 300L * 1024 * 1024;
   private static final int IDLE_CLIENTS = 1_000;
@@ -168,7 +169,7 @@ class RobustnessTest extends AgainstEachServer {
   /** As redis-py, phpredis and Jedis do: they send a whole pipeline before they read a reply. */
   @Test
   void aWholePipelineBeforeTheFirstReply() {
-    int requests = 20_000;
+    int requests = Effort.of(12_000, 20_000);
     String value = "v".repeat(2_048);
     String request = RawClient.encode(List.of("GETSET", "pipelined", value));
     try (RawClient client = RawClient.connect(server().address(), LIMIT)) {

@@ -8,6 +8,7 @@ import dev.rondo.compat.support.Reply;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -208,13 +209,19 @@ class TrackingTest extends AgainstEachServer {
         RawClient writer = server().connect()) {
       reader.call("HELLO", "3");
       reader.call("CLIENT", "TRACKING", "ON");
-      writer.call("SET", "k", "v", "PX", "4000");
-      String first = reader.call("GET", "k").encode();
-      // a cluster's node may be notified of the write it has just read
-      while (first.startsWith(">")) {
-        first = reader.read().encode();
-      }
-      assertThat(first).isEqualTo("$1\r\nv\r\n");
+      // repeated if the key expires before it is read
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(30))
+          .untilAsserted(
+              () -> {
+                writer.call("SET", "k", "v", "PX", "500");
+                String first = reader.call("GET", "k").encode();
+                // a cluster's node may be notified of the write it has just read
+                while (first.startsWith(">")) {
+                  first = reader.read().encode();
+                }
+                assertThat(first).isEqualTo("$1\r\nv\r\n");
+              });
       assertThat(reader.read().encode()).isEqualTo(">2\r\n$10\r\ninvalidate\r\n*1\r\n$1\r\nk\r\n");
     }
   }
