@@ -16,7 +16,6 @@ import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.store.Store;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -26,13 +25,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The primary of a slot is unreachable, and the next replica coordinates the writes. */
 class CoordinatorTakeoverTest {
   private static final InFlightLimits LIMITS = new InFlightLimits(10, 1 << 20, 100, 1 << 20);
 
-  @TempDir Path directory;
   private final List<String> answers = new ArrayList<>();
   private Runnable beforeRead = () -> {};
   private TestPeers peers;
@@ -40,7 +37,7 @@ class CoordinatorTakeoverTest {
 
   @BeforeEach
   void open() {
-    peers = new TestPeers(directory, LIMITS, this::watched);
+    peers = new TestPeers(LIMITS, this::watched);
     peers.replicas = List.of(new NodeId(1), TestPeers.SELF, new NodeId(2));
     coordinator = peers.coordinator(3, 0, LIMITS);
   }

@@ -21,7 +21,6 @@ import dev.rondo.storage.StoreException;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Store;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -30,7 +29,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -56,8 +54,8 @@ final class HolderTest {
   private ReplicatedKeyspace coordinator;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
-    peers = new TestPeers(directory, LIMITS, this::failing);
+  void open() {
+    peers = new TestPeers(LIMITS, this::failing);
     peers.replicas = List.of(TestPeers.SELF, B, C);
     peers.fallbacks = List.of(new NodeId(3), new NodeId(4));
     peers.iterations = loop;

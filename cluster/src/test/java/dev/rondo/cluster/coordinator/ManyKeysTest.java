@@ -19,7 +19,6 @@ import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** How transactions with many keys reach the other replicas. */
 class ManyKeysTest {
@@ -39,12 +37,11 @@ class ManyKeysTest {
   private static final List<Key> KEYS =
       IntStream.range(0, 5_000).mapToObj(i -> TestPeers.key("{job}:" + i)).toList();
 
-  @TempDir Path directory;
   private TestPeers peers;
 
   @BeforeEach
   void open() {
-    peers = new TestPeers(directory, InFlightLimits.DEFAULT);
+    peers = new TestPeers(InFlightLimits.DEFAULT);
   }
 
   @AfterEach

@@ -14,14 +14,12 @@ import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.SteppedIterations;
 import dev.rondo.cluster.transport.WriteMessages;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** How a coordinator sends its writes in batches, and what it makes of the replies. */
 final class ReplicationTest {
@@ -35,8 +33,8 @@ final class ReplicationTest {
   private ReplicatedKeyspace coordinator;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
-    peers = new TestPeers(directory, LIMITS);
+  void open() {
+    peers = new TestPeers(LIMITS);
     peers.replicas = List.of(TestPeers.SELF, B, C);
     peers.iterations = loop;
     coordinator = peers.coordinator(3, 0, LIMITS);

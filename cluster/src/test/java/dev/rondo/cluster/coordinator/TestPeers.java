@@ -12,6 +12,7 @@ import dev.rondo.cluster.replication.BatchCodec;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.cluster.replication.WriteService;
 import dev.rondo.cluster.request.ReplicatedKeyspace;
+import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.cluster.simulation.ImmediateIterations;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Iterations;
@@ -55,6 +56,9 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   public static final NodeId SELF = new NodeId(9);
   public static final List<NodeId> REPLICAS = List.of(new NodeId(1), new NodeId(2), new NodeId(3));
 
+  /** So large that no generation ends, which would move a write to another thread. */
+  private static final long CACHE_BYTES = 64 << 20;
+
   /** A request on its way to a node. */
   public record Sent(NodeId to, Message message) {}
 
@@ -90,25 +94,32 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   /** Those of a {@link #coordinator}. */
   public SlotLeases leases = SlotLeases.NONE;
 
-  public TestPeers(Path directory, InFlightLimits limits) {
-    this(directory, limits, store -> store);
+  public TestPeers(InFlightLimits limits) {
+    this(limits, store -> store);
   }
 
   /**
    * @param asSeen makes the store that the replica uses of the real one
    */
-  public TestPeers(Path directory, InFlightLimits limits, UnaryOperator<Store> asSeen) {
+  public TestPeers(InFlightLimits limits, UnaryOperator<Store> asSeen) {
+    this(HeapStores.open(CACHE_BYTES, InstantSource.system(), 1), limits, asSeen);
+  }
+
+  private TestPeers(DiskStore store, InFlightLimits limits, UnaryOperator<Store> asSeen) {
     InstantSource clock = InstantSource.system();
-    // so large that no generation ends, which would move a write to another thread
-    store =
-        DiskStore.open(
-            new StoreSettings(directory, 1, StoreSettings.Fsync.NO, 64 << 20, 1 << 20, 0, 1),
-            clock,
-            new Random(1));
+    this.store = store;
     replica =
         new Replica(asSeen.apply(store), clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE);
     timers = new Timers(() -> nowMillis * 1_000_000, () -> {});
     requests = new Requests(this, () -> nowMillis * 1_000_000, limits, () -> {});
+  }
+
+  /** A node whose store is in a directory, so that it can be opened again. */
+  public static TestPeers onDisk(Path directory) {
+    StoreSettings settings =
+        new StoreSettings(directory, 1, StoreSettings.Fsync.NO, CACHE_BYTES, 1 << 20, 0, 1);
+    DiskStore store = DiskStore.open(settings, InstantSource.system(), new Random(1));
+    return new TestPeers(store, InFlightLimits.DEFAULT, UnaryOperator.identity());
   }
 
   /** A store or leases in which a test changes a few methods. */

@@ -16,14 +16,12 @@ import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.SteppedIterations;
 import dev.rondo.storage.key.Key;
 import java.lang.reflect.InvocationHandler;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -39,8 +37,8 @@ final class WriteGroupTest {
   private Replication replication;
 
   @BeforeEach
-  void sendGroup(@TempDir Path directory) {
-    peers = new TestPeers(directory, InFlightLimits.DEFAULT);
+  void sendGroup() {
+    peers = new TestPeers(InFlightLimits.DEFAULT);
     peers.replicas = List.of(TestPeers.SELF, B, C);
     replication =
         new Replication(

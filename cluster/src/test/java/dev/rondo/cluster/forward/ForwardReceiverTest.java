@@ -11,14 +11,12 @@ import dev.rondo.cluster.transport.ForwardMessages.ForwardBatchReply;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.SteppedIterations;
 import dev.rondo.storage.Completion;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** How a node runs the commands of a batch, and when their replies leave. */
 final class ForwardReceiverTest {
@@ -36,8 +34,8 @@ final class ForwardReceiverTest {
   private ForwardReceiver receiver;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
-    peers = new TestPeers(directory, InFlightLimits.DEFAULT);
+  void open() {
+    peers = new TestPeers(InFlightLimits.DEFAULT);
     receiver =
         new ForwardReceiver(
             peers.timers,

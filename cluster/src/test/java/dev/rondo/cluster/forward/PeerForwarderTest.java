@@ -16,7 +16,6 @@ import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.SteppedIterations;
 import dev.rondo.storage.Completion;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +24,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -43,8 +41,8 @@ final class PeerForwarderTest {
   private PeerForwarder forwarder;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
-    peers = new TestPeers(directory, LIMITS);
+  void open() {
+    peers = new TestPeers(LIMITS);
     forwarder = new PeerForwarder(peers, peers.requests, peers.timers, loop, TIMEOUT_MILLIS);
   }
 

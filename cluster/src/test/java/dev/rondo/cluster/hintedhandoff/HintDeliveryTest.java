@@ -12,7 +12,6 @@ import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.HintStore;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,14 +19,12 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Hints that do not get through. */
 class HintDeliveryTest {
   private static final NodeId TARGET = new NodeId(1);
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  @TempDir Path directory;
   private TestPeers peers;
   private HintStore hints;
   private HintDelivery replay;
@@ -35,7 +32,7 @@ class HintDeliveryTest {
 
   @BeforeEach
   void open() {
-    peers = new TestPeers(directory, InFlightLimits.DEFAULT);
+    peers = new TestPeers(InFlightLimits.DEFAULT);
     hints = peers.store.hints();
     replay = new HintDelivery(peers, peers.replica, hints, peers.requests, peers.timers, 2000);
   }

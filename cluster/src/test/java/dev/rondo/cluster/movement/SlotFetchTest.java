@@ -10,7 +10,6 @@ import dev.rondo.cluster.ring.Movement;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.RingMessages;
 import dev.rondo.storage.store.ScanPage;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -18,7 +17,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Which of the replicas 1, 2 and 3 are asked for slots that node 2 gives away. */
 class SlotFetchTest {
@@ -26,13 +24,12 @@ class SlotFetchTest {
       new Movement(
           0, 9, Optional.of(new NodeId(2)), Optional.of(TestPeers.SELF), TestPeers.REPLICAS);
 
-  @TempDir Path directory;
   private TestPeers peers;
   private SlotFetch fetch;
 
   @BeforeEach
   void start() {
-    peers = new TestPeers(directory, InFlightLimits.DEFAULT);
+    peers = new TestPeers(InFlightLimits.DEFAULT);
     SlotReceiver.Dependencies dependencies =
         new SlotReceiver.Dependencies(
             peers,

@@ -21,7 +21,6 @@ import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +28,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What happens to the rows of a node whose join is cancelled. */
 class SlotReceiverTest {
@@ -40,7 +38,6 @@ class SlotReceiverTest {
       Topology.of(
           ALLOCATOR.create(TestPeers.REPLICAS.stream().map(SlotReceiverTest::node).toList(), 3));
 
-  @TempDir Path directory;
   private TestPeers peers;
   private SlotReceiver receiver;
   private WriteService service;
@@ -51,7 +48,7 @@ class SlotReceiverTest {
 
   @BeforeEach
   void open() {
-    peers = new TestPeers(directory, InFlightLimits.DEFAULT);
+    peers = new TestPeers(InFlightLimits.DEFAULT);
     receiver =
         new SlotReceiver(
             new SlotReceiver.Dependencies(

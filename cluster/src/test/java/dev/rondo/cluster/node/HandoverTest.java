@@ -8,22 +8,20 @@ import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.request.ReplicatedKeyspace;
 import dev.rondo.storage.Completion;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Writes of a slot that is changing hands wait for a moment. */
 class HandoverTest {
   private static final InFlightLimits FOUR = new InFlightLimits(4, 1 << 20, 100, 1 << 20);
 
   @Test
-  void writeWaitsWhileSlotSwitches(@TempDir Path directory) {
+  void writeWaitsWhileSlotSwitches() {
     List<String> answers = new ArrayList<>();
     AtomicInteger looks = new AtomicInteger();
-    try (TestPeers peers = new TestPeers(directory, FOUR)) {
+    try (TestPeers peers = new TestPeers(FOUR)) {
       peers.replicas = List.of(TestPeers.SELF);
       peers.handedOver = slot -> looks.getAndIncrement() == 0;
       ReplicatedKeyspace coordinator = peers.coordinator(1, 0, FOUR);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.coordinator.TestPeers;
 import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.cluster.vectorclock.Versioning;
 import dev.rondo.storage.Completion;
@@ -93,7 +92,7 @@ class RangeMergeTest {
     Entry one = added(common, 2, 1900, 2200);
     Entry other = added(common, 3, 2100, 2400);
     for (Entry copy : List.of(common, one, other)) {
-      try (TestPeers node = new TestPeers(directory, InFlightLimits.DEFAULT)) {
+      try (TestPeers node = TestPeers.onDisk(directory)) {
         node.replica.encoding().rangeLimits(new RangeLimits(0, 4, 256, 10_000, memoryBytes));
         RangeSource source = RangeSource.of(copy.fitting(TreeElements.MIN_ELEMENTS));
         boolean changed =
@@ -106,7 +105,7 @@ class RangeMergeTest {
       }
     }
 
-    try (TestPeers node = new TestPeers(directory, InFlightLimits.DEFAULT)) {
+    try (TestPeers node = TestPeers.onDisk(directory)) {
       Optional<byte[]> stored = await(done -> node.replica.encoding().encoded(KEY, false, done));
       assertThat(stored.orElseThrow()).isEqualTo(node.replica.encoding().encode(one.merge(other)));
     }

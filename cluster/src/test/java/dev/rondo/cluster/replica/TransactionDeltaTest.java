@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.WritePermit;
+import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.engine.DiskStore;
@@ -11,24 +12,18 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.HybridClock;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A transaction that changes one key many times, as the other replicas get it. */
 class TransactionDeltaTest {
   private static final Key KEY = new Key(0, new byte[] {'k'});
-
-  @TempDir Path directory;
 
   private static AppliedTransaction<Boolean> add(Replica replica, int from, int to)
       throws Exception {
@@ -66,9 +61,7 @@ class TransactionDeltaTest {
   @Test
   void manyChangesOfAKeyAreOneDelta() throws Exception {
     InstantSource clock = InstantSource.system();
-    StoreSettings settings =
-        new StoreSettings(directory, 16, StoreSettings.Fsync.NO, 1 << 24, 1 << 24, 0, 1);
-    try (DiskStore store = DiskStore.open(settings, clock, new Random(1))) {
+    try (DiskStore store = HeapStores.open(1 << 24, clock, 1)) {
       Replica replica = new Replica(store, clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE);
       add(replica, 0, 50_000);
       EntryDelta delta = Objects.requireNonNull(add(replica, 50_000, 70_000).deltas().get(KEY));

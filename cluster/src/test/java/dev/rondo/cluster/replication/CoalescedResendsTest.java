@@ -6,17 +6,15 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.TestPeers;
 import dev.rondo.cluster.peer.InFlightLimits;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class CoalescedResendsTest {
   @Test
-  void writeFailsAtItsOwnDeadline(@TempDir Path directory) {
-    TestPeers peers = new TestPeers(directory, InFlightLimits.DEFAULT);
+  void writeFailsAtItsOwnDeadline() {
+    TestPeers peers = new TestPeers(InFlightLimits.DEFAULT);
     try {
       CoalescedResends shared = new CoalescedResends(peers.timers);
       List<Consumer<Written>> transfers = new ArrayList<>();

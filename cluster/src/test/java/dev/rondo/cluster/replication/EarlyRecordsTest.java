@@ -21,14 +21,12 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Ten producers push to a list: their deltas reach a replica in any order. */
 class EarlyRecordsTest {
@@ -43,8 +41,8 @@ class EarlyRecordsTest {
 
   /** The replica has the first version. */
   @BeforeEach
-  void open(@TempDir Path directory) {
-    peers = new TestPeers(directory, LIMITS);
+  void open() {
+    peers = new TestPeers(LIMITS);
     peers.replicas = List.of(TestPeers.SELF);
     service = peers.writeService(SlotLeases.NONE);
     write(1, EntryCodec.encode(StoredRow.of(versions.get(0))));

@@ -8,6 +8,7 @@ import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.ReadMessages;
@@ -18,21 +19,17 @@ import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.ElementRange;
 import dev.rondo.storage.entry.Scores;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.tree.ElementRun;
 import dev.rondo.storage.version.HybridClock;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The life of snapshots. */
 class RangeServiceTest {
@@ -47,13 +44,9 @@ class RangeServiceTest {
   private RangeService service;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
+  void open() {
     InstantSource clock = InstantSource.fixed(Instant.ofEpochSecond(1_700_000_000));
-    store =
-        DiskStore.open(
-            new StoreSettings(directory, 1, StoreSettings.Fsync.NO, 4 << 20, 4 << 20, 0, 1),
-            clock,
-            new Random(1));
+    store = HeapStores.open(4 << 20, clock, 1);
     replica = new Replica(store, clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE);
     service = new RangeService(replica, nanos::get);
     ElementEdits members = new ElementEdits();

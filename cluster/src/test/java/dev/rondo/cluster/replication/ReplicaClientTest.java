@@ -15,7 +15,6 @@ import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -24,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A copy gets a whole entry: instead of a delta, or as a repair. */
 final class ReplicaClientTest {
@@ -41,8 +39,8 @@ final class ReplicaClientTest {
   private ReplicaClient client;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
-    peers = new TestPeers(directory, InFlightLimits.DEFAULT);
+  void open() {
+    peers = new TestPeers(InFlightLimits.DEFAULT);
     client = new ReplicaClient(peers, peers.replica, peers.requests, peers.timers);
     CompletableFuture<Boolean> merged = new CompletableFuture<>();
     client.mergeHere(

@@ -13,7 +13,6 @@ import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.SteppedIterations;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -21,7 +20,6 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** When the records of a busy coordinator leave for each replica. */
 final class ReplicaQueuesTest {
@@ -50,8 +48,8 @@ final class ReplicaQueuesTest {
   }
 
   @BeforeEach
-  void becomeBusy(@TempDir Path directory) {
-    peers = new TestPeers(directory, InFlightLimits.DEFAULT);
+  void becomeBusy() {
+    peers = new TestPeers(InFlightLimits.DEFAULT);
     peers.far = Set.of(FAR);
     ReplicaClient client = new ReplicaClient(peers, peers.replica, peers.requests, peers.timers);
     streams = new ReplicaQueues(peers, peers.requests, peers.timers, loop, client, 1);

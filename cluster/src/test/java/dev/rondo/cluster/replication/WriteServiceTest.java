@@ -18,7 +18,6 @@ import dev.rondo.storage.entry.EntryDeltaCodec;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.version.VectorClock;
 import java.lang.reflect.InvocationHandler;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** How a replica merges and confirms a batch. */
 final class WriteServiceTest {
@@ -47,8 +45,8 @@ final class WriteServiceTest {
   private @Nullable NodeId holder;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
-    peers = new TestPeers(directory, InFlightLimits.DEFAULT);
+  void open() {
+    peers = new TestPeers(InFlightLimits.DEFAULT);
     peers.replicas = List.of(SENDER, TestPeers.SELF);
     InvocationHandler leases =
         (proxy, method, arguments) ->

@@ -13,14 +13,12 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Reads that take long, of a node that is no replica itself. */
 class ReplicatedReadTest {
@@ -29,13 +27,12 @@ class ReplicatedReadTest {
   private static final Entry OLD = written(1, 10, "old");
   private static final Entry NEW = OLD.merge(written(2, 20, "new"));
 
-  @TempDir Path directory;
   private TestPeers peers;
   private final List<String> answers = new ArrayList<>();
 
   @BeforeEach
   void open() {
-    peers = new TestPeers(directory, FOUR);
+    peers = new TestPeers(FOUR);
   }
 
   @AfterEach

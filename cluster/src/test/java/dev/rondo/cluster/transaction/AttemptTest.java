@@ -12,19 +12,15 @@ import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 final class AttemptTest {
   private static final Key KEY = new Key(0, new byte[] {1});
   private static final NodeId COORDINATOR = TestPeers.REPLICAS.get(0);
   private static final NodeId FORMER_HOLDER = TestPeers.REPLICAS.get(1);
-
-  @TempDir Path directory;
 
   /** The coordinator would wait for the lease, which the older node keeps until the write. */
   @Test
@@ -45,7 +41,7 @@ final class AttemptTest {
           targets.add(to);
           done.failure(ClusterException.unavailable("not sent"));
         };
-    try (TestPeers peers = new TestPeers(directory, InFlightLimits.DEFAULT)) {
+    try (TestPeers peers = new TestPeers(InFlightLimits.DEFAULT)) {
       peers.previous = olderNodes;
       Parts node =
           new Parts(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.resp.InlineArguments;
 import dev.rondo.resp.ReplyBuffer;
@@ -90,13 +91,20 @@ public final class CommandHarness implements AutoCloseable {
     this.session = newSession(1);
   }
 
-  /** Opens a node with these commands over a store in an empty directory. */
-  public static CommandHarness open(Path directory, List<CommandSpec> rows) {
-    return open(directory, clock -> rows);
+  /** Opens a node with these commands over an empty store on the heap. */
+  public static CommandHarness open(List<CommandSpec> rows) {
+    return open(clock -> rows);
   }
 
-  /** As {@link #open(Path, List)}, for commands that have to be given the node's clock. */
-  public static CommandHarness open(
+  /** As {@link #open(List)}, for commands that have to be given the node's clock. */
+  public static CommandHarness open(Function<InstantSource, List<CommandSpec>> rowsWithClock) {
+    SettableClock clock = new SettableClock();
+    List<CommandSpec> rows = rowsWithClock.apply(clock);
+    return new CommandHarness(HeapStores.open(CACHE_BYTES, clock, 1), clock, rows);
+  }
+
+  /** As {@link #open(Function)}, over a store in an empty directory. */
+  public static CommandHarness onDisk(
       Path directory, Function<InstantSource, List<CommandSpec>> rowsWithClock) {
     SettableClock clock = new SettableClock();
     List<CommandSpec> rows = rowsWithClock.apply(clock);

@@ -5,14 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.server.command.hashes.HashCommands;
 import dev.rondo.server.command.streams.StreamCommands;
 import dev.rondo.server.command.table.CommandSpec;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -21,10 +19,9 @@ final class NewCommandsTest {
   private CommandHarness harness;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
+  void open() {
     harness =
         CommandHarness.open(
-            directory,
             clock ->
                 CommonRows.with(
                     Stream.of(

@@ -35,7 +35,7 @@ final class DataNode implements AutoCloseable {
   private Session client;
 
   DataNode(Path directory) {
-    node = CommandHarness.open(directory, DataNode::rows);
+    node = CommandHarness.onDisk(directory, DataNode::rows);
     client = node.session();
   }
 

@@ -2,6 +2,9 @@ package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.KeptInMemory;
 import dev.rondo.cluster.StateFile;
+import dev.rondo.cluster.simulation.SimBodyFiles;
+import dev.rondo.cluster.simulation.SimLog;
+import dev.rondo.cluster.simulation.SimTable;
 import dev.rondo.storage.commit.DiskGuard;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.engine.Machine;

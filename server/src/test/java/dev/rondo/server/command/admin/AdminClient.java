@@ -72,7 +72,7 @@ final class AdminClient implements AutoCloseable {
     List<CommandSpec> all = new ArrayList<>(rows());
     all.addAll(new StringCommands(() -> 512L << 20).rows());
     all.addAll(new TransactionCommands().rows());
-    this.harness = CommandHarness.open(directory.resolve("data"), all);
+    this.harness = CommandHarness.open(all);
   }
 
   /** The rows of this package but COMMAND's and ACL's. */

@@ -42,7 +42,6 @@ final class BackupCommandsTest {
   void open() {
     node =
         CommandHarness.open(
-            directory.resolve("data"),
             clock ->
                 new BackupCommands(
                         new NodeBackups(

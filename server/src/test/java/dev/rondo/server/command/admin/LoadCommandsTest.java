@@ -7,13 +7,10 @@ import dev.rondo.server.admin.capacity.BigKeys;
 import dev.rondo.server.admin.capacity.LoadMeter;
 import dev.rondo.server.command.CommandHarness;
 import dev.rondo.storage.key.Key;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 final class LoadCommandsTest {
-  @TempDir private Path directory;
 
   @Test
   void reportsLoadAndKeys() {
@@ -22,8 +19,7 @@ final class LoadCommandsTest {
     for (int i = 0; i < 60; i++) {
       meter.ran(1, List.of(key), 10);
     }
-    try (CommandHarness node =
-        CommandHarness.open(directory, new LoadCommands(meter, new BigKeys()).rows())) {
+    try (CommandHarness node = CommandHarness.open(new LoadCommands(meter, new BigKeys()).rows())) {
       assertThat(node.run("HOTSPOTS"))
           .isEqualTo(
               "*10\r\n"

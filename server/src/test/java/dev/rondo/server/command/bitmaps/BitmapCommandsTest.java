@@ -7,7 +7,6 @@ import dev.rondo.server.command.CommandHarness;
 import dev.rondo.server.command.Transcript;
 import dev.rondo.server.command.strings.StringCommands;
 import dev.rondo.server.command.table.CommandSpec;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -26,13 +24,13 @@ final class BitmapCommandsTest {
   private CommandHarness harness;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
+  void open() {
     List<CommandSpec> rows =
         Stream.concat(
                 new StringCommands(() -> protoMaxBulkLen).rows().stream(),
                 new BitmapCommands(() -> protoMaxBulkLen).rows().stream())
             .toList();
-    harness = CommandHarness.open(directory, rows);
+    harness = CommandHarness.open(rows);
   }
 
   @AfterEach

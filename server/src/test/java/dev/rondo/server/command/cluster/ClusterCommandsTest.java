@@ -14,6 +14,7 @@ import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.TokenAllocator;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ringchange.ForgetResult;
+import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.command.Background;
@@ -33,18 +34,14 @@ import dev.rondo.server.edge.session.Monitors;
 import dev.rondo.server.edge.session.Sessions;
 import dev.rondo.server.edge.session.Subscriptions;
 import dev.rondo.server.feature.tracking.TrackedKeys;
-import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.store.Store;
-import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.HybridClock;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +49,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The formats were compared with those of a Redis 7.0.15 Cluster. */
 final class ClusterCommandsTest {
@@ -60,7 +56,6 @@ final class ClusterCommandsTest {
   private static final String ID_2 = "0000000000000002".repeat(2) + "00000000";
   private static final String ID_3 = "0000000000000003".repeat(2) + "00000000";
 
-  @TempDir private Path directory = Path.of("");
   private @Nullable CommandHarness node;
   private ClusterFixture cluster = new ClusterFixture();
   private SlotsView view = SlotsView.ALL;
@@ -74,18 +69,7 @@ final class ClusterCommandsTest {
 
   private CommandHarness open(@Nullable Supplier<ClusterReport> report) {
     CommandHarness.SettableClock nodeClock = new CommandHarness.SettableClock();
-    Store store =
-        DiskStore.open(
-            new StoreSettings(
-                directory,
-                CommandHarness.DATABASES,
-                StoreSettings.Fsync.NO,
-                1 << 20,
-                1 << 20,
-                0,
-                1),
-            nodeClock,
-            new Random(1));
+    Store store = HeapStores.open(1 << 20, nodeClock, 1);
     List<CommandSpec> rows =
         new ArrayList<>(
             new ClusterCommands(

@@ -8,11 +8,9 @@ import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.TokenAllocator;
 import dev.rondo.server.command.Background;
 import dev.rondo.server.command.CommandHarness;
-import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -24,11 +22,8 @@ final class RebalanceCommandsTest {
               List.of(new RingNode(SELF, 100, "", ""), new RingNode(new NodeId(2), 100, "", "")),
               1);
 
-  @TempDir private Path directory;
-
   private CommandHarness open(@Nullable Ring ring) {
     return CommandHarness.open(
-        directory,
         new RebalanceCommands(SELF, () -> ring, () -> 8192 * 10L, new Background(Runnable::run))
             .rows());
   }

@@ -6,20 +6,18 @@ import dev.rondo.server.command.Clients;
 import dev.rondo.server.command.CommandHarness;
 import dev.rondo.server.command.strings.StringCommands;
 import dev.rondo.server.command.table.CommandSpec;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** SELECT between MULTI and EXEC: what follows it works on the other database, as in Redis. */
 final class SelectInTransactionTest {
   @Test
-  void theCommandsAfterItUseTheOtherDatabase(@TempDir Path directory) {
+  void theCommandsAfterItUseTheOtherDatabase() {
     List<CommandSpec> rows =
         new ArrayList<>(ConnectionCommandsTest.rows(new Clients(ConnectionCommandsTest::rows)));
     rows.addAll(new StringCommands(() -> 1L << 20).rows());
-    try (CommandHarness node = CommandHarness.open(directory, rows)) {
+    try (CommandHarness node = CommandHarness.open(rows)) {
       node.run("MULTI");
       node.run("SET", "k", "zero");
       node.run("SELECT", "3");

@@ -3,6 +3,7 @@ package dev.rondo.server.command.consistency;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.server.command.CommandHarness;
 import dev.rondo.server.command.hashes.HashCommands;
 import dev.rondo.server.command.strings.StringCommands;
@@ -18,10 +19,8 @@ import dev.rondo.storage.entry.Scores;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation.Outcome;
-import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -29,22 +28,18 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Concurrent writes on both sides of a partition, and how a client resolves them. */
 class SiblingCommandsTest {
   private static final String CONTEXT = "a:1,b:1";
 
-  @TempDir Path directory;
   private DiskStore store;
   private CommandHarness client;
 
   @BeforeEach
   void open() {
     CommandHarness.SettableClock clock = new CommandHarness.SettableClock();
-    StoreSettings settings =
-        new StoreSettings(directory, 16, StoreSettings.Fsync.NO, 8 << 20, 8 << 20, 0, 1);
-    store = DiskStore.open(settings, clock, new Random(1));
+    store = HeapStores.open(8 << 20, clock, 1);
     List<CommandSpec> rows = new ArrayList<>(new StringCommands(() -> 512L << 20).rows());
     rows.addAll(new SiblingCommands().rows());
     rows.addAll(new HashCommands(clock, new Random(1)).rows());

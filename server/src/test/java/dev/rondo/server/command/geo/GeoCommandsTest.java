@@ -12,7 +12,6 @@ import dev.rondo.server.command.sortedsets.SortedSetCommands;
 import dev.rondo.server.command.table.CommandSpec;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -23,17 +22,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The replies in the transcript are those of Redis 7.0.15. */
 final class GeoCommandsTest {
   private CommandHarness harness;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
+  void open() {
     List<CommandSpec> rows = new ArrayList<>(new GeoCommands().rows());
     rows.addAll(new SortedSetCommands(new Random(1)).rows());
-    harness = CommandHarness.open(directory, CommonRows.with(rows));
+    harness = CommandHarness.open(CommonRows.with(rows));
   }
 
   @AfterEach

@@ -12,7 +12,6 @@ import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.storage.entry.Entry;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
@@ -25,14 +24,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.io.TempDir;
 
 final class HashCommandsTest {
   private CommandHarness harness;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
-    harness = CommandHarness.open(directory, clock -> CommonRows.with(rows(clock), clock));
+  void open() {
+    harness = CommandHarness.open(clock -> CommonRows.with(rows(clock), clock));
   }
 
   @AfterEach

@@ -11,7 +11,6 @@ import dev.rondo.server.command.lists.ListCommands;
 import dev.rondo.server.command.table.CommandSpec;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The replies in the transcript are those of Redis 7.0.15. */
 final class HyperLogLogCommandsTest {
@@ -30,10 +28,10 @@ final class HyperLogLogCommandsTest {
   private CommandHarness harness;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
+  void open() {
     List<CommandSpec> rows = new ArrayList<>(rows());
     rows.addAll(new ListCommands().rows());
-    harness = CommandHarness.open(directory, CommonRows.with(rows));
+    harness = CommandHarness.open(CommonRows.with(rows));
   }
 
   private List<CommandSpec> rows() {

@@ -8,7 +8,6 @@ import dev.rondo.server.command.hashes.HashCommands;
 import dev.rondo.server.command.lists.ListCommands;
 import dev.rondo.server.command.sets.SetCommands;
 import dev.rondo.server.command.sortedsets.SortedSetCommands;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -17,7 +16,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,10 +24,9 @@ final class EncodingsTest {
   private CommandHarness harness;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
+  void open() {
     harness =
         CommandHarness.open(
-            directory,
             clock ->
                 CommonRows.with(
                     Stream.of(

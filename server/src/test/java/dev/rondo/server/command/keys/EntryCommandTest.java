@@ -2,28 +2,22 @@ package dev.rondo.server.command.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.server.command.CommandHarness;
 import dev.rondo.server.command.CommandHarness.SettableClock;
 import dev.rondo.server.command.strings.StringCommands;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.storage.engine.DiskStore;
-import dev.rondo.storage.store.StoreSettings;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class EntryCommandTest {
-  @TempDir private Path directory;
 
   @Test
   void reportsMetadataWithoutTheValue() {
     SettableClock clock = new SettableClock();
-    StoreSettings settings =
-        new StoreSettings(directory, 1, StoreSettings.Fsync.NO, 8 << 20, 8 << 20, 0, 1);
-    DiskStore store = DiskStore.open(settings, clock, new Random(1));
+    DiskStore store = HeapStores.open(8 << 20, clock, 1);
     List<CommandSpec> rows = new ArrayList<>(new EntryCommand(store, clock).rows());
     rows.addAll(new StringCommands(() -> 1 << 20).rows());
     try (CommandHarness node = CommandHarness.over(store, clock, rows)) {

@@ -7,7 +7,6 @@ import dev.rondo.server.command.strings.StringCommands;
 import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.transactions.TransactionCommands;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -17,14 +16,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.DynamicNode;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Replays sessions recorded with Redis 7.0.15, over the real store. */
 final class KeyTranscriptsTest {
   private CommandHarness harness;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
+  void open() {
     KeysClient timers = new KeysClient();
     CommandHarness.SettableClock clock = new CommandHarness.SettableClock();
     List<CommandSpec> rows = new ArrayList<>(new StringCommands(() -> 512L << 20).rows());
@@ -39,7 +37,7 @@ final class KeyTranscriptsTest {
                 timers)
             .rows());
     rows.add(CommandSpec.named("select", 2, CommandGroup.CONNECTION, KeyTranscriptsTest::select));
-    harness = CommandHarness.open(directory, rows);
+    harness = CommandHarness.open(rows);
   }
 
   private static void select(Invocation call) {

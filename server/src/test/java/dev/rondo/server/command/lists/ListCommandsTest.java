@@ -12,7 +12,6 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -33,8 +31,8 @@ final class ListCommandsTest {
   private CommandHarness harness;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
-    harness = CommandHarness.open(directory, CommonRows.with(new ListCommands().rows()));
+  void open() {
+    harness = CommandHarness.open(CommonRows.with(new ListCommands().rows()));
   }
 
   @AfterEach

@@ -2,19 +2,15 @@ package dev.rondo.server.command.lists;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.server.command.CommandHarness;
 import dev.rondo.server.command.CommonRows;
-import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
-import dev.rondo.storage.store.StoreSettings;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -27,21 +23,17 @@ final class ListSiblingsTest {
   private CommandHarness other;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
-    one = node(directory.resolve("one"), 1);
-    other = node(directory.resolve("other"), 2);
+  void open() {
+    one = node(1);
+    other = node(2);
   }
 
   /** The seed gives a node its actor. */
-  private static CommandHarness node(Path directory, int seed) {
+  private static CommandHarness node(int seed) {
     CommandHarness.SettableClock clock = new CommandHarness.SettableClock();
     clock.advanceMillis(seed);
-    StoreSettings settings =
-        new StoreSettings(directory, 16, StoreSettings.Fsync.NO, 1 << 20, 1 << 20, 0, 1);
     return CommandHarness.over(
-        DiskStore.open(settings, clock, new Random(seed)),
-        clock,
-        CommonRows.with(new ListCommands().rows()));
+        HeapStores.open(1 << 20, clock, seed), clock, CommonRows.with(new ListCommands().rows()));
   }
 
   @AfterEach
@@ -173,10 +165,8 @@ final class ListSiblingsTest {
     assertThat(hasSiblings()).isEqualTo(command.contains("PUSH"));
   }
 
-  @TempDir private Path more;
-
   private CommandHarness third() {
-    return node(more, 3);
+    return node(3);
   }
 
   /** An item that one node took while the other put one beside it. */

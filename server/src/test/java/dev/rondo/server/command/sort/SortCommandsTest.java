@@ -15,7 +15,6 @@ import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.KeyUse;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -37,14 +35,14 @@ final class SortCommandsTest {
   private CommandHarness harness;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
+  void open() {
     InstantSource clock = InstantSource.fixed(Instant.ofEpochMilli(CommandHarness.START_MILLIS));
     List<CommandSpec> rows = new ArrayList<>(new SortCommands().rows());
     rows.addAll(new ListCommands().rows());
     rows.addAll(new SetCommands(new Random(1)).rows());
     rows.addAll(new SortedSetCommands(new Random(1)).rows());
     rows.addAll(new HashCommands(clock, new Random(1)).rows());
-    harness = CommandHarness.open(directory, CommonRows.with(rows));
+    harness = CommandHarness.open(CommonRows.with(rows));
   }
 
   @AfterEach

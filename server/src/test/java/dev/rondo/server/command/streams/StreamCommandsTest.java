@@ -12,7 +12,6 @@ import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.storage.entry.Entry;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -33,10 +31,9 @@ final class StreamCommandsTest {
   private CommandHarness harness;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
+  void open() {
     harness =
-        CommandHarness.open(
-            directory, clock -> CommonRows.with(new StreamCommands(clock).rows(), clock));
+        CommandHarness.open(clock -> CommonRows.with(new StreamCommands(clock).rows(), clock));
   }
 
   @AfterEach

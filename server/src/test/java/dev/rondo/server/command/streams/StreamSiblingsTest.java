@@ -2,18 +2,14 @@ package dev.rondo.server.command.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.server.command.CommandHarness;
 import dev.rondo.server.command.CommonRows;
-import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.store.StoreSettings;
-import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes change the same stream at once and are merged. */
 final class StreamSiblingsTest {
@@ -21,19 +17,17 @@ final class StreamSiblingsTest {
   private CommandHarness other;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
-    one = node(directory.resolve("one"), 1);
-    other = node(directory.resolve("other"), 2);
+  void open() {
+    one = node(1);
+    other = node(2);
   }
 
   /** The seed gives a node its actor; the second one's clock is ahead, so its writes are later. */
-  private static CommandHarness node(Path directory, int seed) {
+  private static CommandHarness node(int seed) {
     CommandHarness.SettableClock clock = new CommandHarness.SettableClock();
     clock.advanceMillis(seed);
-    StoreSettings settings =
-        new StoreSettings(directory, 16, StoreSettings.Fsync.NO, 1 << 20, 1 << 20, 0, 1);
     return CommandHarness.over(
-        DiskStore.open(settings, clock, new Random(seed)),
+        HeapStores.open(1 << 20, clock, seed),
         clock,
         CommonRows.with(new StreamCommands(clock).rows(), clock));
   }

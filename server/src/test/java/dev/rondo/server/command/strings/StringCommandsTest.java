@@ -8,14 +8,12 @@ import dev.rondo.server.command.CommandFacts;
 import dev.rondo.server.command.CommandHarness;
 import dev.rondo.server.command.Transcript;
 import dev.rondo.storage.entry.Entry;
-import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,8 +25,8 @@ final class StringCommandsTest {
   private CommandHarness harness;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
-    harness = CommandHarness.open(directory, new StringCommands(() -> protoMaxBulkLen).rows());
+  void open() {
+    harness = CommandHarness.open(new StringCommands(() -> protoMaxBulkLen).rows());
   }
 
   @AfterEach

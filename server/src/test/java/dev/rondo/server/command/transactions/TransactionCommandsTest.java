@@ -19,7 +19,6 @@ import dev.rondo.server.edge.session.Session;
 import dev.rondo.server.edge.session.Sessions;
 import dev.rondo.server.edge.session.Subscriptions;
 import dev.rondo.server.feature.tracking.TrackedKeys;
-import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Random;
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.io.TempDir;
 
 final class TransactionCommandsTest {
   private static final long MAX_STRING_BYTES = 512L << 20;
@@ -51,8 +49,8 @@ final class TransactionCommandsTest {
   private CommandHarness harness;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
-    harness = CommandHarness.open(directory, rows());
+  void open() {
+    harness = CommandHarness.open(rows());
   }
 
   private static List<CommandSpec> rows() {

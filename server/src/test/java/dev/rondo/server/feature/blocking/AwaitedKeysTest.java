@@ -7,6 +7,7 @@ import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandHarness.SettableClock;
@@ -15,16 +16,12 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.HybridClock;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 final class AwaitedKeysTest {
   private static final Key KEY = new Key(0, Bytes.of("k"));
@@ -39,12 +36,8 @@ final class AwaitedKeysTest {
   private AwaitedKeys awaited;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
-    store =
-        DiskStore.open(
-            new StoreSettings(directory, 1, StoreSettings.Fsync.NO, 1 << 20, 1 << 20, 0, 1),
-            clock,
-            new Random(1));
+  void open() {
+    store = HeapStores.open(1 << 20, clock, 1);
     replica = new Replica(store, clock, new HybridClock(clock), Deletions.PURGE);
     awaited = new AwaitedKeys(this::schedule, replica);
     replica.listener(awaited);

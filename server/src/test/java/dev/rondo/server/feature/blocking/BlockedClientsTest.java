@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.resp.InlineArguments;
 import dev.rondo.resp.ReplyBuffer;
@@ -34,9 +35,7 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.HybridClock;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -49,7 +48,6 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 final class BlockedClientsTest {
   private static final long REPEAT_MILLIS = 1000;
@@ -71,12 +69,8 @@ final class BlockedClientsTest {
   private Dispatcher dispatcher;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
-    store =
-        DiskStore.open(
-            new StoreSettings(directory, 2, StoreSettings.Fsync.NO, 1 << 20, 1 << 20, 0, 1),
-            clock,
-            new Random(1));
+  void open() {
+    store = HeapStores.open(1 << 20, clock, 1);
     replica = new Replica(store, clock, new HybridClock(clock), Deletions.PURGE);
     use(0);
   }

@@ -27,7 +27,6 @@ import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +37,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Which events each command means, against recordings of Redis 7.0.15 and 8.8.0. */
 final class KeyspaceEventsTest {
@@ -49,8 +47,8 @@ final class KeyspaceEventsTest {
   private boolean hearsReplacements;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
-    harness = CommandHarness.open(directory, KeyspaceEventsTest::rows);
+  void open() {
+    harness = CommandHarness.open(KeyspaceEventsTest::rows);
     Replica replica = harness.replica();
     replica.events(
         new KeyEventListener() {

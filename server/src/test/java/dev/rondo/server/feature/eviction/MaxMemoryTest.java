@@ -6,16 +6,15 @@ import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.server.command.CommandHarness.SettableClock;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.HybridClock;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Which keys are evicted when a real store exceeds its limit. */
 @Timeout(120)
@@ -48,11 +46,8 @@ class MaxMemoryTest {
   private MaxMemory maxMemory;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
-    StoreSettings settings =
-        new StoreSettings(
-            directory, DATABASES, StoreSettings.Fsync.NO, CACHE_BYTES, CACHE_BYTES, 0, 1);
-    store = DiskStore.open(settings, clock, new Random(1));
+  void open() {
+    store = HeapStores.open(CACHE_BYTES, clock, 1);
     keyspace = new Replica(store, clock, new HybridClock(clock), Deletions.PURGE);
     maxMemory =
         new MaxMemory(

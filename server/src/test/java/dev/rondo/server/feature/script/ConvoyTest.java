@@ -13,6 +13,7 @@ import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.scratch.LocalTransaction;
 import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.cluster.scratch.ScratchView;
+import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.redis.lua.Dialect;
@@ -22,15 +23,12 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.HybridClock;
-import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +41,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Scripts that wait for one key. Each appends a letter to it, and returns the new value. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -51,7 +48,6 @@ class ConvoyTest {
   private static final Key KEY = new Key(0, "{tag}k".getBytes(UTF_8));
   private static final Key OTHER = new Key(0, "{tag}other".getBytes(UTF_8));
 
-  @TempDir Path directory;
   private final AtomicLong nanos = new AtomicLong();
   private final AtomicInteger commits = new AtomicInteger();
   private final Queue<RuntimeException> failuresOfCommits = new ConcurrentLinkedQueue<>();
@@ -103,11 +99,7 @@ class ConvoyTest {
   @BeforeEach
   void open() {
     InstantSource clock = InstantSource.system();
-    store =
-        DiskStore.open(
-            new StoreSettings(directory, 16, StoreSettings.Fsync.NO, 1 << 20, 1 << 20, 0, 1),
-            clock,
-            new Random(1));
+    store = HeapStores.open(1 << 20, clock, 1);
     replica = new Replica(store, clock, new HybridClock(clock), Deletions.PURGE);
     scriptThreads = new ScriptThreads(2, () -> new Dialect("7.2.5"), nanos::get, () -> 60_000L);
     OpenTransaction.Factory local = LocalTransaction.of(replica);

@@ -9,6 +9,7 @@ import dev.rondo.cluster.keyspace.KeyEventListener;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.scratch.LocalTransaction;
+import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.server.redis.lua.Dialect;
 import dev.rondo.storage.Completion;
@@ -20,10 +21,8 @@ import dev.rondo.storage.entry.HashFields;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.Scores;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.HybridClock;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,7 +33,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -45,7 +43,6 @@ class JoinedChangesTest {
   };
   private static final long FAR = 4_000_000_000_000L;
 
-  @TempDir Path directory;
   private final long seed = System.nanoTime();
 
   /** A store with the changes that its listener received. */
@@ -54,13 +51,9 @@ class JoinedChangesTest {
     final Replica replica;
     final List<String> events = new ArrayList<>();
 
-    Node(Path directory, Deletions deletions) {
+    Node(Deletions deletions) {
       InstantSource clock = InstantSource.system();
-      store =
-          DiskStore.open(
-              new StoreSettings(directory, 16, StoreSettings.Fsync.NO, 1 << 20, 1 << 20, 0, 1),
-              clock,
-              new Random(1));
+      store = HeapStores.open(1 << 20, clock, 1);
       replica = new Replica(store, clock, new HybridClock(clock), deletions);
       replica.events(
           new KeyEventListener() {
@@ -192,8 +185,8 @@ class JoinedChangesTest {
   void leaveWhatSingleChangesLeave(Deletions deletions) throws Exception {
     ScriptThreads scriptThreads =
         new ScriptThreads(2, () -> new Dialect("7.2.5"), System::nanoTime, () -> 60_000L);
-    try (Node one = new Node(directory.resolve("one"), deletions);
-        Node other = new Node(directory.resolve("other"), deletions)) {
+    try (Node one = new Node(deletions);
+        Node other = new Node(deletions)) {
       ScriptTransactions scripts =
           new ScriptTransactions(
               scriptThreads,

@@ -8,6 +8,7 @@ import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.scratch.LocalTransaction;
+import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.server.redis.lua.Dialect;
 import dev.rondo.storage.Completion;
@@ -16,16 +17,13 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.HybridClock;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
@@ -38,14 +36,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Attempts and what becomes of them, with work that is no script. */
 class ScriptTransactionsTest {
   private static final Key KEY = new Key(0, bytes("k"));
   private static final Key OTHER = new Key(0, bytes("other"));
 
-  @TempDir Path directory;
   private final AtomicLong millis = new AtomicLong(1_700_000_000_000L);
   private final InstantSource clock = () -> Instant.ofEpochMilli(millis.get());
   private final AtomicLong nanos = new AtomicLong();
@@ -56,11 +52,7 @@ class ScriptTransactionsTest {
 
   @BeforeEach
   void open() {
-    store =
-        DiskStore.open(
-            new StoreSettings(directory, 16, StoreSettings.Fsync.NO, 1 << 20, 1 << 20, 0, 1),
-            clock,
-            new Random(1));
+    store = HeapStores.open(1 << 20, clock, 1);
     replica = new Replica(store, clock, new HybridClock(clock), Deletions.PURGE);
     scriptThreads = new ScriptThreads(2, () -> new Dialect("7.2.5"), nanos::get, () -> 60_000L);
     transactions =

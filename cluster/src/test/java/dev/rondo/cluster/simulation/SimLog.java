@@ -1,4 +1,4 @@
-package dev.rondo.server.simulation;
+package dev.rondo.cluster.simulation;
 
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.log.Log;
@@ -9,26 +9,26 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** A log in a list. A killed process keeps what was appended, a power loss what was forced. */
-final class SimLog implements Log, Log.Source {
+public final class SimLog implements Log, Log.Source {
   private final NavigableMap<Long, byte[]> framesByPosition = new TreeMap<>();
   private long end;
   private long forced;
 
   /** Another log with the same frames. */
-  SimLog copy() {
+  public synchronized SimLog copy() {
     SimLog copy = new SimLog();
     copy.framesByPosition.putAll(framesByPosition);
     copy.end = end;
     return copy;
   }
 
-  void losePower() {
+  public synchronized void losePower() {
     framesByPosition.tailMap(forced).clear();
     end = forced;
   }
 
   @Override
-  public Log open(LogReader.Receiver replay) {
+  public synchronized Log open(LogReader.Receiver replay) {
     framesByPosition.forEach(
         (position, frame) -> {
           if (position >= forced && !replay.isComplete(ByteCursor.wrap(frame))) {
@@ -41,14 +41,14 @@ final class SimLog implements Log, Log.Source {
   }
 
   @Override
-  public void append(LogFrame frame) {
+  public synchronized void append(LogFrame frame) {
     byte[] contents = frame.contents();
     framesByPosition.put(end, contents);
     end += contents.length;
   }
 
   @Override
-  public void append(Consumer<LogFrame> contents) {
+  public synchronized void append(Consumer<LogFrame> contents) {
     LogFrame frame = new LogFrame();
     frame.clear();
     contents.accept(frame);
@@ -61,27 +61,27 @@ final class SimLog implements Log, Log.Source {
   }
 
   @Override
-  public long roll() {
+  public synchronized long roll() {
     return end;
   }
 
   @Override
-  public void force(long position) {
+  public synchronized void force(long position) {
     forced = Math.max(forced, position);
   }
 
   @Override
-  public long forcedUpTo() {
+  public synchronized long forcedUpTo() {
     return forced;
   }
 
   @Override
-  public long end() {
+  public synchronized long end() {
     return end;
   }
 
   @Override
-  public void removeBefore(long position) {
+  public synchronized void removeBefore(long position) {
     framesByPosition.headMap(position).clear();
   }
 

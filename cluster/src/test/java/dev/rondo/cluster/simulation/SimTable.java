@@ -1,4 +1,4 @@
-package dev.rondo.server.simulation;
+package dev.rondo.cluster.simulation;
 
 import dev.rondo.storage.table.Family;
 import dev.rondo.storage.table.Table;
@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A table of sorted maps. It can take back the batches that were written since the last flush, as a
- * crash does.
+ * crash does. Thread-safe.
  */
-final class SimTable implements Table {
+public final class SimTable implements Table {
   /** The rows of a family. While anyone reads them as they were, a write goes to a copy. */
   private static final class Rows {
     final NavigableMap<byte[], byte[]> map;
@@ -45,19 +45,19 @@ final class SimTable implements Table {
   /**
    * @param needsDisk decides whether a look-up has to wait
    */
-  SimTable(BooleanSupplier needsDisk) {
+  public SimTable(BooleanSupplier needsDisk) {
     this.needsDisk = needsDisk;
     for (Family family : Family.values()) {
       families.put(family, new Rows(new TreeMap<>(Arrays::compareUnsigned)));
     }
   }
 
-  int unflushedBatches() {
+  public synchronized int unflushedBatches() {
     return unflushed.size();
   }
 
   /** Another table, with what is flushed here and so many of the later batches. */
-  SimTable afterCrash(int keptBatches, BooleanSupplier itsNeedOfDisk) {
+  public synchronized SimTable afterCrash(int keptBatches, BooleanSupplier itsNeedOfDisk) {
     SimTable copy = new SimTable(itsNeedOfDisk);
     families.forEach((family, rows) -> copy.families.put(family, rows.held()));
     for (int batch = unflushed.size() - 1; batch >= keptBatches; batch--) {
@@ -81,30 +81,39 @@ final class SimTable implements Table {
     return value == null ? rows(family).map.remove(key) : rows(family).map.put(key, value);
   }
 
+  private synchronized void release(Rows rows) {
+    rows.readers--;
+  }
+
+  private synchronized void apply(List<Runnable> writes) {
+    unflushed.add(new ArrayList<>());
+    writes.forEach(Runnable::run);
+  }
+
   private void change(Family family, byte[] key, byte @Nullable [] value) {
     byte[] before = set(family, key, value);
     unflushed.get(unflushed.size() - 1).add(table -> table.set(family, key, before));
   }
 
   @Override
-  public byte @Nullable [] get(Family family, byte[] key) {
+  public synchronized byte @Nullable [] get(Family family, byte[] key) {
     return rows(family).map.get(key);
   }
 
   @Override
-  public List<byte @Nullable []> getAll(Family family, List<byte[]> keys) {
+  public synchronized List<byte @Nullable []> getAll(Family family, List<byte[]> keys) {
     List<byte @Nullable []> values = new ArrayList<>();
     keys.forEach(key -> values.add(get(family, key)));
     return values;
   }
 
   @Override
-  public @Nullable Known getFromMemory(Family family, byte[] key) {
+  public synchronized @Nullable Known getFromMemory(Family family, byte[] key) {
     return needsDisk.getAsBoolean() ? null : new Known(get(family, key));
   }
 
   @Override
-  public Snapshot snapshot() {
+  public synchronized Snapshot snapshot() {
     Map<Family, Rows> then = new EnumMap<>(families);
     then.replaceAll((family, rows) -> rows.held());
     return new Snapshot() {
@@ -115,18 +124,18 @@ final class SimTable implements Table {
 
       @Override
       public void close() {
-        then.values().forEach(rows -> rows.readers--);
+        then.values().forEach(SimTable.this::release);
         then.clear();
       }
     };
   }
 
   @Override
-  public Cursor cursor(Family family, byte @Nullable [] end, boolean isOnce) {
+  public synchronized Cursor cursor(Family family, byte @Nullable [] end, boolean isOnce) {
     return new SimCursor(rows(family).held(), end);
   }
 
-  private static final class SimCursor implements Cursor {
+  private final class SimCursor implements Cursor {
     private final Rows rows;
     private final NavigableMap<byte[], byte[]> wanted;
     private Map.@Nullable Entry<byte[], byte[]> row;
@@ -180,7 +189,7 @@ final class SimTable implements Table {
 
     @Override
     public void close() {
-      rows.readers--;
+      release(rows);
     }
   }
 
@@ -229,8 +238,7 @@ final class SimTable implements Table {
 
     @Override
     public void write() {
-      unflushed.add(new ArrayList<>());
-      writes.forEach(Runnable::run);
+      apply(writes);
       close();
     }
 
@@ -242,7 +250,7 @@ final class SimTable implements Table {
   }
 
   @Override
-  public void flush() {
+  public synchronized void flush() {
     unflushed.clear();
   }
 
@@ -257,7 +265,7 @@ final class SimTable implements Table {
   }
 
   @Override
-  public Figures figures() {
+  public synchronized Figures figures() {
     return new Figures(0, 0, 0, 0, rows(Family.ROWS).map.size(), 0);
   }
 

@@ -1,4 +1,4 @@
-package dev.rondo.server.simulation;
+package dev.rondo.cluster.simulation;
 
 import dev.rondo.storage.bodies.BodyFiles;
 import dev.rondo.storage.log.LogFile;
@@ -9,11 +9,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The files of a body log in arrays. A power loss keeps what was forced. */
-final class SimBodyFiles implements BodyFiles {
+public final class SimBodyFiles implements BodyFiles {
 
   private static final class File implements LogFile {
-    byte[] bytes = {};
-    int forced;
+    volatile byte[] bytes = {};
+    volatile int forced;
 
     @Override
     public void append(byte[] more, int from, int length) {
@@ -41,32 +41,36 @@ final class SimBodyFiles implements BodyFiles {
   private final Map<Long, File> files = new TreeMap<>();
 
   /** Other files with the same bytes. */
-  SimBodyFiles copy() {
+  public synchronized SimBodyFiles copy() {
     SimBodyFiles copy = new SimBodyFiles();
-    files.forEach((start, file) -> copy.create(start).bytes = file.bytes);
+    files.forEach((start, file) -> copy.add(start).bytes = file.bytes);
     return copy;
   }
 
-  void losePower() {
+  public synchronized void losePower() {
     files.values().forEach(file -> file.truncate(file.forced));
   }
 
   @Override
-  public Map<Long, Long> list() {
+  public synchronized Map<Long, Long> list() {
     Map<Long, Long> lengths = new TreeMap<>();
     files.forEach((start, file) -> lengths.put(start, (long) file.bytes.length));
     return lengths;
   }
 
   @Override
-  public File create(long start) {
+  public synchronized LogFile create(long start) {
+    return add(start);
+  }
+
+  private File add(long start) {
     File file = new File();
     files.put(start, file);
     return file;
   }
 
   @Override
-  public byte @Nullable [] read(long start, long offset, int length) {
+  public synchronized byte @Nullable [] read(long start, long offset, int length) {
     File file = files.get(start);
     return file == null || offset + length > file.bytes.length
         ? null
@@ -74,7 +78,7 @@ final class SimBodyFiles implements BodyFiles {
   }
 
   @Override
-  public void force(long start) {
+  public synchronized void force(long start) {
     files.get(start).force();
   }
 
@@ -84,7 +88,7 @@ final class SimBodyFiles implements BodyFiles {
   }
 
   @Override
-  public void delete(long start) {
+  public synchronized void delete(long start) {
     files.remove(start);
   }
 
