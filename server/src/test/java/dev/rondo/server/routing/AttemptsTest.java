@@ -11,20 +11,18 @@ import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.KeySpec;
 import dev.rondo.storage.version.HybridClock;
-import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class AttemptsTest {
 
   private final AtomicInteger runs = new AtomicInteger();
 
   @Test
-  void commandThatIsNeverForwardedRunsOnceUnderAt(@TempDir Path directory) {
-    try (FrontEnds cluster = new FrontEnds(directory, 3, 3)) {
-      FrontEnds.Node node = cluster.node(0);
+  void commandThatIsNeverForwardedRunsOnceUnderAt() {
+    try (FrontEnds cluster = new FrontEnds(3, 3)) {
+      FrontEnd node = cluster.node(0);
       CommandSpec moving =
           write(
                   "moving",
@@ -35,16 +33,16 @@ class AttemptsTest {
               .flags(CommandFlag.NEVER_FORWARDED);
       assertThat(node.runWith(moving, "AT QUORUM moving k")).startsWith("-CLUSTERDOWN ");
       assertThat(runs).hasValue(1);
-      assertThat(cluster.forwarded).isEmpty();
+      assertThat(cluster.network.forwarded).isEmpty();
     }
   }
 
   @Test
-  void refusedRepetitionDoesNotSayThatNothingWasDone(@TempDir Path directory) {
-    try (FrontEnds cluster = new FrontEnds(directory, 3, 3)) {
-      FrontEnds.Node other = cluster.node(2);
-      cluster.mishaps.add(FrontEnds.Fault.LOST);
-      cluster.whileWaiting = () -> cluster.dead.add(other.id); // so the repetition runs here
+  void refusedRepetitionDoesNotSayThatNothingWasDone() {
+    try (FrontEnds cluster = new FrontEnds(3, 3)) {
+      FrontEnd other = cluster.node(2);
+      cluster.network.faults.add(DirectNetwork.Fault.LOST);
+      cluster.whileWaiting = () -> cluster.ring.dead.add(other.id); // so the repetition runs here
       CommandSpec failing =
           write("failing", call -> call.fail(new CommandException(DataLimit.REFUSAL))).repeatable();
       assertThat(cluster.node(0).runWith(failing, "failing " + cluster.keyOf(other, "k")))
@@ -53,13 +51,13 @@ class AttemptsTest {
   }
 
   @Test
-  void repetitionAfterASuspensionUndoesNoLaterWrite(@TempDir Path directory) {
-    try (FrontEnds cluster = new FrontEnds(directory, 3, 3)) {
-      FrontEnds.Node other = cluster.node(2);
+  void repetitionAfterASuspensionUndoesNoLaterWrite() {
+    try (FrontEnds cluster = new FrontEnds(3, 3)) {
+      FrontEnd other = cluster.node(2);
       String key = cluster.keyOf(other, "k");
-      cluster.mishaps.add(FrontEnds.Fault.ANSWER_LOST);
+      cluster.network.faults.add(DirectNetwork.Fault.ANSWER_LOST);
       // only the time of day goes on
-      cluster.whileAnswerIsLost =
+      cluster.network.whileAnswerIsLost =
           () -> {
             cluster.clock.advanceMillis(1000);
             var unused = other.start(other.newSession(), "SET " + key + " later");
@@ -71,21 +69,21 @@ class AttemptsTest {
   }
 
   @Test
-  void repetitionSeesTheFirstAttemptOfANodeWhoseClockIsBehind(@TempDir Path directory) {
-    try (FrontEnds cluster = new FrontEnds(directory, 3, 3)) {
-      FrontEnds.Node sender = cluster.node(0);
+  void repetitionSeesTheFirstAttemptOfANodeWhoseClockIsBehind() {
+    try (FrontEnds cluster = new FrontEnds(3, 3)) {
+      FrontEnd sender = cluster.node(0);
       String key = cluster.keyOf(cluster.node(2), "k");
       assertThat(sender.run("SET " + key + " v")).startsWith("+OK");
       sender.replica.observe(HybridClock.plusMillis(sender.replica.nextHybridTime(), 100));
-      cluster.mishaps.add(FrontEnds.Fault.ANSWER_LOST);
+      cluster.network.faults.add(DirectNetwork.Fault.ANSWER_LOST);
       assertThat(sender.run("DEL " + key)).as("not 0").startsWith("-TIMEOUT ");
     }
   }
 
   @Test
-  void writeThatWaitedLongOnItsOwnNodeIsStillRedirected(@TempDir Path directory) {
-    try (FrontEnds cluster = new FrontEnds(directory, 3, 3)) {
-      FrontEnds.Node node = cluster.node(0);
+  void writeThatWaitedLongOnItsOwnNodeIsStillRedirected() {
+    try (FrontEnds cluster = new FrontEnds(3, 3)) {
+      FrontEnd node = cluster.node(0);
       CommandSpec waiting =
           write(
               "incr",
@@ -94,16 +92,17 @@ class AttemptsTest {
                 call.fail(new MovedException(cluster.node(1).id));
               });
       var unused = node.runWith(waiting, "incr " + cluster.keyOf(node, "k"));
-      assertThat(cluster.forwarded).contains(new FrontEnds.Forwarded(node.id, cluster.node(1).id));
+      assertThat(cluster.network.forwarded)
+          .contains(new DirectNetwork.Forwarded(node.id, cluster.node(1).id));
     }
   }
 
   @Test
-  void attemptThatDidNotRunDoesNotMakeTheNextOneLate(@TempDir Path directory) {
-    try (FrontEnds cluster = new FrontEnds(directory, 3, 3)) {
-      FrontEnds.Node other = cluster.node(2);
+  void attemptThatDidNotRunDoesNotMakeTheNextOneLate() {
+    try (FrontEnds cluster = new FrontEnds(3, 3)) {
+      FrontEnd other = cluster.node(2);
       String key = cluster.keyOf(other, "k");
-      cluster.mishaps.add(FrontEnds.Fault.UNAVAILABLE);
+      cluster.network.faults.add(DirectNetwork.Fault.UNAVAILABLE);
       cluster.whileWaiting =
           () -> {
             cluster.whileWaiting = () -> {};

@@ -2,13 +2,10 @@ package dev.rondo.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.server.routing.FrontEnds.Forwarded;
-import dev.rondo.server.routing.FrontEnds.Node;
-import java.nio.file.Path;
+import dev.rondo.server.routing.DirectNetwork.Forwarded;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Where commands of a node in the west run, which has no copy of the key: two of its replicas, the
@@ -16,21 +13,21 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class CentresRoutingTest {
   private FrontEnds cluster;
-  private Node first;
-  private Node near;
-  private Node here;
+  private FrontEnd first;
+  private FrontEnd near;
+  private FrontEnd here;
   private String key;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
-    cluster = new FrontEnds(directory, 4, 3);
+  void open() {
+    cluster = new FrontEnds(4, 3);
     first = cluster.node(0);
     near = cluster.node(1);
     here = cluster.node(3);
-    cluster.centres.put(first.id, "east");
-    cluster.centres.put(near.id, "west");
-    cluster.centres.put(cluster.node(2).id, "east");
-    cluster.centres.put(here.id, "west");
+    cluster.ring.centres.put(first.id, "east");
+    cluster.ring.centres.put(near.id, "west");
+    cluster.ring.centres.put(cluster.node(2).id, "east");
+    cluster.ring.centres.put(here.id, "west");
     key = cluster.keyOf(first, "k");
   }
 
@@ -42,8 +39,8 @@ final class CentresRoutingTest {
   @Test
   void localWritesStayInTheDataCentre() {
     assertThat(here.run("at local_quorum set %s v".formatted(key))).isEqualTo("+OK\r\n");
-    assertThat(cluster.forwarded).containsExactly(new Forwarded(here.id, near.id));
-    cluster.dead.add(near.id);
+    assertThat(cluster.network.forwarded).containsExactly(new Forwarded(here.id, near.id));
+    cluster.ring.dead.add(near.id);
     assertThat(here.run("at local_one set %s w".formatted(key))).startsWith("-CLUSTERDOWN");
   }
 
@@ -51,12 +48,12 @@ final class CentresRoutingTest {
   void allOtherWritesHaveOneOrderEverywhere() {
     assertThat(here.run("at quorum set %s v".formatted(key))).isEqualTo("+OK\r\n");
     assertThat(here.run("at one set %s w".formatted(key))).isEqualTo("+OK\r\n");
-    assertThat(cluster.forwarded).containsOnly(new Forwarded(here.id, first.id)).hasSize(2);
+    assertThat(cluster.network.forwarded).containsOnly(new Forwarded(here.id, first.id)).hasSize(2);
   }
 
   @Test
   void collectionsAreReadFromTheNearestReplica() {
     assertThat(here.run("llen " + key)).isEqualTo(":0\r\n");
-    assertThat(cluster.forwarded).containsExactly(new Forwarded(here.id, near.id));
+    assertThat(cluster.network.forwarded).containsExactly(new Forwarded(here.id, near.id));
   }
 }

@@ -2,27 +2,24 @@ package dev.rondo.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.server.routing.FrontEnds.Fault;
-import dev.rondo.server.routing.FrontEnds.Node;
-import java.nio.file.Path;
+import dev.rondo.server.routing.DirectNetwork.Fault;
 import java.util.Arrays;
 import java.util.Collections;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** PUBSUB on three nodes, each with a client that listens. */
 final class ClusterSubscriberCountTest {
   private final FrontEnds cluster;
 
-  ClusterSubscriberCountTest(@TempDir Path directory) {
-    cluster = new FrontEnds(directory, 3, 3);
+  ClusterSubscriberCountTest() {
+    cluster = new FrontEnds(3, 3);
   }
 
   @BeforeEach
   void subscribe() {
-    for (Node node : cluster.nodes) {
+    for (FrontEnd node : cluster.nodes) {
       node.run("SUBSCRIBE all of" + cluster.nodes.indexOf(node));
       node.run("PSUBSCRIBE a* " + "x".repeat(1 + cluster.nodes.indexOf(node)));
       node.run("SSUBSCRIBE shard");
@@ -58,25 +55,25 @@ final class ClusterSubscriberCountTest {
     assertThat(ask(0, "PUBSUB NUMSUB all")).isEqualTo("*2\r\n$3\r\nall\r\n:1\r\n");
     assertThat(ask(0, "PUBSUB NUMPAT")).isEqualTo(":2\r\n");
     assertThat(Arrays.asList(ask(0, "PUBSUB CHANNELS").split("\r\n"))).doesNotContain("of1");
-    assertThat(cluster.forwarded).isEmpty();
+    assertThat(cluster.network.forwarded).isEmpty();
   }
 
   @Test
   void aNodeThatIsDownHasNoClients() {
-    cluster.dead.add(cluster.node(2).id);
+    cluster.ring.dead.add(cluster.node(2).id);
     assertThat(ask(0, "PUBSUB NUMSUB all")).isEqualTo("*2\r\n$3\r\nall\r\n:2\r\n");
   }
 
   @Test
   void aNodeThatGoesDownMeanwhileIsNotWaitedFor() {
-    cluster.mishaps.add(Fault.LOST);
-    cluster.whileWaiting = () -> cluster.dead.add(cluster.node(1).id);
+    cluster.network.faults.add(Fault.LOST);
+    cluster.whileWaiting = () -> cluster.ring.dead.add(cluster.node(1).id);
     assertThat(ask(0, "PUBSUB NUMSUB all")).isEqualTo("*2\r\n$3\r\nall\r\n:2\r\n");
   }
 
   @Test
   void aCountThatWouldBeWrongIsAnError() {
-    cluster.mishaps.addAll(Collections.nCopies(10_000, Fault.LOST));
+    cluster.network.faults.addAll(Collections.nCopies(10_000, Fault.LOST));
     assertThat(ask(0, "PUBSUB NUMSUB all")).startsWith("-CLUSTERDOWN ");
   }
 }

@@ -8,13 +8,11 @@ import dev.rondo.server.edge.consistency.ConsistencyChoice;
 import dev.rondo.server.edge.consistency.ConsistencyPolicy;
 import dev.rondo.server.edge.consistency.ConsistencyRule;
 import dev.rondo.server.edge.session.Session;
-import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,13 +24,13 @@ final class ConsistencyOfRequestsTest {
 
   private ConsistencyChoice ofReadOnly = ConsistencyChoice.NONE;
   private FrontEnds cluster;
-  private FrontEnds.Node node;
+  private FrontEnd node;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
-    cluster = new FrontEnds(directory, 3, 3);
+  void open() {
+    cluster = new FrontEnds(3, 3);
     node = cluster.node(0);
-    cluster.dead.add(cluster.node(2).id);
+    cluster.ring.dead.add(cluster.node(2).id);
   }
 
   @AfterEach
@@ -104,12 +102,12 @@ final class ConsistencyOfRequestsTest {
   @Test
   void readOnlyLowersNoLevelWhileAMajorityIsLive() {
     assertThat(run("set session ada")).isEqualTo("+OK\r\n");
-    cluster.dead.clear();
+    cluster.ring.dead.clear();
     node = cluster.node(2);
     policy(List.of(), rule("all:*", Named.ALL, null));
     assertThat(run("readonly", "get session")).isEqualTo("$3\r\nada\r\n");
 
-    cluster.dead.add(cluster.node(0).id);
+    cluster.ring.dead.add(cluster.node(0).id);
     assertThat(run("readonly", "get all:1")).startsWith(REFUSED + " read=ALL");
   }
 
@@ -117,7 +115,7 @@ final class ConsistencyOfRequestsTest {
   void readOnlyReadsOneReplicaWithoutAMajority() {
     policy(List.of(), rule("lock*", Named.SERIAL, Named.SERIAL));
     assertThat(run("set session ada")).isEqualTo("+OK\r\n");
-    cluster.dead.add(cluster.node(1).id);
+    cluster.ring.dead.add(cluster.node(1).id);
 
     assertThat(run("get session")).startsWith(REFUSED);
     assertThat(run("readonly", "get session")).isEqualTo("$3\r\nada\r\n");

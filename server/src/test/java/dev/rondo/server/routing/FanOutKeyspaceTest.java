@@ -2,9 +2,7 @@ package dev.rondo.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.server.routing.FrontEnds.Fault;
-import dev.rondo.server.routing.FrontEnds.Node;
-import java.nio.file.Path;
+import dev.rondo.server.routing.DirectNetwork.Fault;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -13,7 +11,6 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,11 +20,11 @@ final class FanOutKeyspaceTest {
   private static final Pattern BULK = Pattern.compile("\\$\\d+\r\n(.*?)\r\n");
 
   private FrontEnds cluster;
-  private Node here;
+  private FrontEnd here;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
-    cluster = new FrontEnds(directory, 5, 2);
+  void open() {
+    cluster = new FrontEnds(5, 2);
     here = cluster.node(0);
   }
 
@@ -49,7 +46,7 @@ final class FanOutKeyspaceTest {
     return BULK.matcher(reply).results().map((MatchResult each) -> each.group(1)).toList();
   }
 
-  private List<String> walk(Node node, String options) {
+  private List<String> walk(FrontEnd node, String options) {
     List<String> shown = new ArrayList<>();
     String cursor = "0";
     do {
@@ -64,7 +61,7 @@ final class FanOutKeyspaceTest {
   @ValueSource(strings = {"", " count 1", " count 7", " count 1000"})
   void aWalkShowsEachKeyOnce(String options) {
     List<String> keys = fill();
-    for (Node node : cluster.nodes) {
+    for (FrontEnd node : cluster.nodes) {
       assertThat(node.localSize()).isLessThan(KEYS);
       assertThat(walk(node, options)).containsExactlyInAnyOrderElementsOf(keys);
     }
@@ -77,7 +74,7 @@ final class FanOutKeyspaceTest {
     String cursor = "0";
     int calls = 0;
     do {
-      Node node = cluster.node(calls++ % 5);
+      FrontEnd node = cluster.node(calls++ % 5);
       List<String> reply = bulks(node.run("scan " + cursor));
       cursor = reply.get(0);
       shown.addAll(reply.subList(1, reply.size()));
@@ -95,19 +92,19 @@ final class FanOutKeyspaceTest {
   /** The first node asked is also a replica of the next slots, and may get their writes later. */
   @Test
   void slotsWithoutACopyHereAreReadFromTheirCoordinators() {
-    cluster.walksBackwards = true;
+    cluster.ring.walksBackwards = true;
 
     assertThat(here.run("keys *")).isEqualTo("*0\r\n");
 
-    assertThat(cluster.forwarded)
-        .map(FrontEnds.Forwarded::to)
+    assertThat(cluster.network.forwarded)
+        .map(DirectNetwork.Forwarded::to)
         .containsExactly(cluster.node(2).id, cluster.node(3).id, cluster.node(4).id);
   }
 
   @Test
   void deadNodeHidesNoKeys() {
     List<String> keys = fill();
-    cluster.dead.add(cluster.node(2).id);
+    cluster.ring.dead.add(cluster.node(2).id);
     assertThat(walk(here, "")).containsExactlyInAnyOrderElementsOf(keys);
   }
 
@@ -115,17 +112,17 @@ final class FanOutKeyspaceTest {
   void anotherReplicaIsAskedWhenOneFails() {
     List<String> keys = fill();
     for (int i = 0; i < 3; i++) {
-      cluster.mishaps.add(Fault.LOST);
+      cluster.network.faults.add(Fault.LOST);
       assertThat(bulks(cluster.node(i).run("keys *"))).containsExactlyInAnyOrderElementsOf(keys);
-      cluster.mishaps.clear();
+      cluster.network.faults.clear();
     }
   }
 
   @Test
   void slotsWithoutAReplicaAreAnError() {
     fill();
-    cluster.dead.add(cluster.node(2).id);
-    cluster.dead.add(cluster.node(3).id);
+    cluster.ring.dead.add(cluster.node(2).id);
+    cluster.ring.dead.add(cluster.node(3).id);
     assertThat(here.run("keys *")).startsWith("-CLUSTERDOWN no replica of a slot");
   }
 
@@ -134,7 +131,7 @@ final class FanOutKeyspaceTest {
     assertThat(here.run("keys *")).isEqualTo("*0\r\n");
     assertThat(here.run("randomkey")).isEqualTo("$-1\r\n");
     cluster.node(3).run("set lonely v");
-    for (Node node : cluster.nodes) {
+    for (FrontEnd node : cluster.nodes) {
       assertThat(node.run("keys lon*")).isEqualTo("*1\r\n$6\r\nlonely\r\n");
       assertThat(node.run("randomkey")).isEqualTo("$6\r\nlonely\r\n");
     }
@@ -143,7 +140,7 @@ final class FanOutKeyspaceTest {
   @Test
   void theSizeIsCountedOnce() {
     fill();
-    for (Node node : cluster.nodes) {
+    for (FrontEnd node : cluster.nodes) {
       assertThat(node.run("dbsize")).isEqualTo(":200\r\n");
     }
   }
@@ -151,20 +148,20 @@ final class FanOutKeyspaceTest {
   @Test
   void theSizeIsEstimatedWhenANodeIsSilent() {
     fill();
-    cluster.mishaps.addAll(Collections.nCopies(1, Fault.LOST));
+    cluster.network.faults.addAll(Collections.nCopies(1, Fault.LOST));
     String reply = here.run("dbsize");
     assertThat(Integer.parseInt(reply.substring(1).strip())).isBetween(150, 250);
   }
 
   @Test
-  void smallClusterAsksNoOtherNode(@TempDir Path directory) {
-    try (FrontEnds small = new FrontEnds(directory, 3, 3)) {
-      Node node = small.node(0);
+  void smallClusterAsksNoOtherNode() {
+    try (FrontEnds small = new FrontEnds(3, 3)) {
+      FrontEnd node = small.node(0);
       node.run("set %s v".formatted(small.keyOf(node, "k")));
       assertThat(node.run("dbsize")).isEqualTo(":1\r\n");
       assertThat(bulks(node.run("keys *"))).hasSize(1);
       assertThat(walk(node, "")).hasSize(1);
-      assertThat(small.forwarded).isEmpty();
+      assertThat(small.network.forwarded).isEmpty();
     }
   }
 }

@@ -10,7 +10,6 @@ import dev.rondo.server.command.Bytes;
 import dev.rondo.server.edge.session.WatchedKeys;
 import dev.rondo.server.routing.ForwardRequest.Caller;
 import dev.rondo.storage.Completion;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +17,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -27,8 +25,8 @@ final class ForwardServiceTest {
   private FrontEnds cluster;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
-    cluster = new FrontEnds(directory, 3, 3);
+  void open() {
+    cluster = new FrontEnds(3, 3);
   }
 
   @AfterEach
@@ -89,7 +87,7 @@ final class ForwardServiceTest {
   void forwardedCommandIsNotForwardedAgain() {
     String theirs = cluster.keyOf(cluster.node(1), "k");
     assertThat(run(command(0, "set %s v".formatted(theirs))).join()).isEqualTo(Bytes.of("+OK\r\n"));
-    assertThat(cluster.forwarded).isEmpty();
+    assertThat(cluster.network.forwarded).isEmpty();
     assertThat(cluster.node(2).run("get " + theirs)).isEqualTo("$1\r\nv\r\n");
   }
 
@@ -108,7 +106,7 @@ final class ForwardServiceTest {
       })
   void runsOnlyCommandsThatARouterForwards(String line) {
     assertRefused(command(0, line));
-    assertThat(cluster.node(0).completed).isEmpty();
+    assertThat(cluster.node(0).observer.completed).isEmpty();
   }
 
   @ParameterizedTest

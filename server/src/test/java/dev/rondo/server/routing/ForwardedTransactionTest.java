@@ -3,29 +3,26 @@ package dev.rondo.server.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.command.replies.ErrorReplies;
-import dev.rondo.server.routing.FrontEnds.Fault;
-import dev.rondo.server.routing.FrontEnds.Node;
-import java.nio.file.Path;
+import dev.rondo.server.routing.DirectNetwork.Fault;
 import java.util.Collections;
 import java.util.Locale;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** MULTI, EXEC and WATCH in a cluster of three. */
 final class ForwardedTransactionTest {
   private FrontEnds cluster;
-  private Node here;
-  private Node there;
+  private FrontEnd here;
+  private FrontEnd there;
   private String ours;
   private String theirs;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
-    cluster = new FrontEnds(directory, 3, 3);
+  void open() {
+    cluster = new FrontEnds(3, 3);
     here = cluster.node(0);
     there = cluster.node(1);
     ours = cluster.keyOf(here, "a");
@@ -37,7 +34,7 @@ final class ForwardedTransactionTest {
     cluster.close();
   }
 
-  private String exec(Node node, String... lines) {
+  private String exec(FrontEnd node, String... lines) {
     assertThat(node.run("multi")).isEqualTo("+OK\r\n");
     for (String line : lines) {
       assertThat(node.run(line)).isEqualTo("+QUEUED\r\n");
@@ -50,8 +47,8 @@ final class ForwardedTransactionTest {
     String tag = "{" + theirs + "}";
     assertThat(exec(here, "set %s 1".formatted(theirs), "incr %sx".formatted(tag), "get " + theirs))
         .isEqualTo("*3\r\n+OK\r\n:1\r\n$1\r\n1\r\n");
-    assertThat(cluster.forwarded).hasSize(1);
-    assertThat(there.completed).containsExactly("set", "incr", "get");
+    assertThat(cluster.network.forwarded).hasSize(1);
+    assertThat(there.observer.completed).containsExactly("set", "incr", "get");
     assertThat(here.run("get " + theirs)).isEqualTo("$1\r\n1\r\n");
     assertThat(here.run("exec")).isEqualTo("-ERR EXEC without MULTI\r\n");
   }
@@ -61,7 +58,7 @@ final class ForwardedTransactionTest {
     assertThat(exec(here, "incr " + ours, "incr " + ours)).isEqualTo("*2\r\n:1\r\n:2\r\n");
     assertThat(exec(here, "ping")).isEqualTo("*1\r\n+PONG\r\n");
     assertThat(exec(here)).isEqualTo("*0\r\n");
-    assertThat(cluster.forwarded).isEmpty();
+    assertThat(cluster.network.forwarded).isEmpty();
   }
 
   @Test
@@ -70,7 +67,7 @@ final class ForwardedTransactionTest {
             exec(here, "client setname bob", "incr " + theirs, "client getname", "incr " + theirs))
         .isEqualTo("*4\r\n+OK\r\n:1\r\n$3\r\nbob\r\n:2\r\n");
     assertThat(here.session.name()).isEqualTo("bob");
-    assertThat(there.completed).containsExactly("incr", "incr");
+    assertThat(there.observer.completed).containsExactly("incr", "incr");
   }
 
   @Test
@@ -90,7 +87,7 @@ final class ForwardedTransactionTest {
         .isEqualTo("-" + ErrorReplies.CROSS_SLOT + "\r\n");
     assertThat(here.run("exists %s %s".formatted(ours, theirs))).isEqualTo(":0\r\n");
     assertThat(here.run("exec")).isEqualTo("-ERR EXEC without MULTI\r\n");
-    assertThat(cluster.forwarded).isEmpty();
+    assertThat(cluster.network.forwarded).isEmpty();
   }
 
   @Test
@@ -134,8 +131,8 @@ final class ForwardedTransactionTest {
                 "move %s 99".formatted(theirs),
                 "exists " + theirs))
         .isEqualTo("*5\r\n+OK\r\n:1\r\n:1\r\n-ERR DB index is out of range\r\n:0\r\n");
-    assertThat(cluster.forwarded).hasSize(1);
-    Node third = cluster.node(2);
+    assertThat(cluster.network.forwarded).hasSize(1);
+    FrontEnd third = cluster.node(2);
     third.run("select 2");
     assertThat(third.run("get " + copy)).isEqualTo("$1\r\n1\r\n");
     third.run("select 3");
@@ -154,7 +151,7 @@ final class ForwardedTransactionTest {
   @ValueSource(ints = {0, 1, 2})
   void aWatchedKeyThatWasNotTouchedLetsItRun(int watcher) {
     there.run("set %s 1".formatted(theirs));
-    Node node = cluster.node(watcher);
+    FrontEnd node = cluster.node(watcher);
     node.run("watch " + theirs);
     assertThat(exec(node, "incr " + theirs)).isEqualTo("*1\r\n:2\r\n");
   }
@@ -190,45 +187,45 @@ final class ForwardedTransactionTest {
 
   @Test
   void requestThatWasNotRunIsRepeated() {
-    cluster.mishaps.add(Fault.UNAVAILABLE);
+    cluster.network.faults.add(Fault.UNAVAILABLE);
     assertThat(exec(here, "incr " + theirs)).isEqualTo("*1\r\n:1\r\n");
   }
 
   @Test
   void itRunsHereWhenItBelongsHereByThen() {
-    cluster.mishaps.add(Fault.UNAVAILABLE);
+    cluster.network.faults.add(Fault.UNAVAILABLE);
     cluster.whileWaiting =
         () -> {
-          cluster.laggards.add(there.id);
-          cluster.laggards.add(cluster.node(2).id);
+          cluster.ring.laggards.add(there.id);
+          cluster.ring.laggards.add(cluster.node(2).id);
         };
     assertThat(exec(here, "client setname bob", "incr " + theirs)).isEqualTo("*2\r\n+OK\r\n:1\r\n");
-    assertThat(here.completed).contains("incr");
+    assertThat(here.observer.completed).contains("incr");
   }
 
   @Test
   void onlyHarmlessQueuesAreRepeated() {
-    cluster.mishaps.add(Fault.ANSWER_LOST);
+    cluster.network.faults.add(Fault.ANSWER_LOST);
     assertThat(exec(here, "set %s 1".formatted(theirs), "expire %s 9".formatted(theirs)))
         .isEqualTo("*2\r\n+OK\r\n:1\r\n");
-    cluster.mishaps.add(Fault.ANSWER_LOST);
+    cluster.network.faults.add(Fault.ANSWER_LOST);
     assertThat(exec(here, "set %s 1".formatted(theirs), "incr " + theirs))
         .isEqualTo("-TIMEOUT no answer\r\n");
     here.run("watch " + theirs);
-    cluster.mishaps.add(Fault.ANSWER_LOST);
+    cluster.network.faults.add(Fault.ANSWER_LOST);
     assertThat(exec(here, "set %s 1".formatted(theirs))).isEqualTo("-TIMEOUT no answer\r\n");
   }
 
   @Test
   void tryingEnds() {
-    cluster.mishaps.addAll(Collections.nCopies(100, Fault.UNAVAILABLE));
+    cluster.network.faults.addAll(Collections.nCopies(100, Fault.UNAVAILABLE));
     assertThat(exec(here, "incr " + theirs)).isEqualTo("-CLUSTERDOWN unsent\r\n");
   }
 
   @Test
   void tooFewReplicasHaveTheirOwnError() {
-    cluster.dead.add(here.id);
-    cluster.dead.add(cluster.node(2).id);
+    cluster.ring.dead.add(here.id);
+    cluster.ring.dead.add(cluster.node(2).id);
     assertThat(exec(there, "incr " + theirs)).startsWith("-CLUSTERDOWN write=QUORUM cannot be met");
   }
 }

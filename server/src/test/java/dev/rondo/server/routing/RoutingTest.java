@@ -7,11 +7,9 @@ import dev.rondo.server.command.Bytes;
 import dev.rondo.server.edge.acl.Account;
 import dev.rondo.server.edge.session.ClientPause;
 import dev.rondo.server.edge.session.Session;
-import dev.rondo.server.routing.FrontEnds.Fault;
-import dev.rondo.server.routing.FrontEnds.Forwarded;
-import dev.rondo.server.routing.FrontEnds.Node;
+import dev.rondo.server.routing.DirectNetwork.Fault;
+import dev.rondo.server.routing.DirectNetwork.Forwarded;
 import dev.rondo.storage.entry.Entry;
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -19,7 +17,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,15 +26,15 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class RoutingTest {
   private FrontEnds cluster;
-  private Node here;
-  private Node there;
-  private Node third;
+  private FrontEnd here;
+  private FrontEnd there;
+  private FrontEnd third;
   private String ours;
   private String theirs;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
-    cluster = new FrontEnds(directory, 3, 3);
+  void open() {
+    cluster = new FrontEnds(3, 3);
     here = cluster.node(0);
     there = cluster.node(1);
     third = cluster.node(2);
@@ -53,10 +50,10 @@ final class RoutingTest {
   @Test
   void aWriteRunsOnTheNodeThatOrdersItsSlot() {
     assertThat(here.run("set %s v".formatted(theirs))).isEqualTo("+OK\r\n");
-    assertThat(cluster.forwarded).containsExactly(new Forwarded(here.id, there.id));
-    assertThat(there.completed).containsExactly("set");
-    assertThat(here.completed).isEmpty();
-    for (Node node : cluster.nodes) {
+    assertThat(cluster.network.forwarded).containsExactly(new Forwarded(here.id, there.id));
+    assertThat(there.observer.completed).containsExactly("set");
+    assertThat(here.observer.completed).isEmpty();
+    for (FrontEnd node : cluster.nodes) {
       assertThat(node.run("get " + theirs)).isEqualTo("$1\r\nv\r\n");
       assertThat(node.localSize()).isEqualTo(1);
     }
@@ -70,7 +67,7 @@ final class RoutingTest {
     here.run("ping");
     here.run("mset %s 1 %s 2".formatted(ours, theirs));
     assertThat(here.run("del %s %s".formatted(ours, theirs))).isEqualTo(":2\r\n");
-    assertThat(cluster.forwarded).isEmpty();
+    assertThat(cluster.network.forwarded).isEmpty();
     assertThat(third.run("exists %s %s".formatted(ours, theirs))).isEqualTo(":0\r\n");
   }
 
@@ -79,7 +76,7 @@ final class RoutingTest {
   void quorumReadRunsOnCoordinator() {
     there.run("set %s v".formatted(theirs));
     assertThat(here.run("get " + theirs)).isEqualTo("$1\r\nv\r\n");
-    assertThat(cluster.forwarded).containsExactly(new Forwarded(here.id, there.id));
+    assertThat(cluster.network.forwarded).containsExactly(new Forwarded(here.id, there.id));
   }
 
   @Test
@@ -87,7 +84,7 @@ final class RoutingTest {
     String tag = "{" + theirs + "}";
     assertThat(here.run("mset %sx 1 %sy 2".formatted(tag, tag))).isEqualTo("+OK\r\n");
     assertThat(here.run("rename %sx %sz".formatted(tag, tag))).isEqualTo("+OK\r\n");
-    assertThat(cluster.forwarded).hasSize(2).containsOnly(new Forwarded(here.id, there.id));
+    assertThat(cluster.network.forwarded).hasSize(2).containsOnly(new Forwarded(here.id, there.id));
     assertThat(here.run("mget %sx %sy %sz".formatted(tag, tag, tag)))
         .isEqualTo("*3\r\n$-1\r\n$1\r\n2\r\n$1\r\n1\r\n");
   }
@@ -112,7 +109,7 @@ final class RoutingTest {
 
   @Test
   void theRequestsOwnConsistencyTravels() {
-    cluster.dead.add(third.id);
+    cluster.ring.dead.add(third.id);
     assertThat(here.run("at all set %s v".formatted(theirs))).startsWith("-CLUSTERDOWN write=ALL");
     assertThat(here.run("at quorum set %s v".formatted(theirs))).isEqualTo("+OK\r\n");
   }
@@ -132,33 +129,33 @@ final class RoutingTest {
         .isEqualTo("-ERR source and destination objects are the same\r\n");
     third.run("select 3");
     assertThat(third.run("at one get " + theirs)).isEqualTo("$1\r\nv\r\n");
-    assertThat(cluster.forwarded).hasSize(4).containsOnly(new Forwarded(here.id, there.id));
+    assertThat(cluster.network.forwarded).hasSize(4).containsOnly(new Forwarded(here.id, there.id));
   }
 
   // What goes wrong.
 
   @Test
-  void withoutALiveReplicaNothingIsDone(@TempDir Path directory) {
-    try (FrontEnds larger = new FrontEnds(directory, 3, 1)) {
+  void withoutALiveReplicaNothingIsDone() {
+    try (FrontEnds larger = new FrontEnds(3, 1)) {
       String lost = larger.keyOf(larger.node(1), "k");
-      larger.dead.add(larger.node(1).id);
+      larger.ring.dead.add(larger.node(1).id);
       assertThat(larger.node(0).run("set %s v".formatted(lost)))
           .isEqualTo("-CLUSTERDOWN no replica of the key can be reached\r\n");
       assertThat(larger.waits).isEmpty();
-      assertThat(larger.node(0).rejected).hasSize(1);
+      assertThat(larger.node(0).observer.rejected).hasSize(1);
     }
   }
 
   @Test
   void commandThatDidNotRunIsRetried() {
-    cluster.mishaps.addAll(List.of(Fault.UNAVAILABLE, Fault.UNAVAILABLE));
+    cluster.network.faults.addAll(List.of(Fault.UNAVAILABLE, Fault.UNAVAILABLE));
     assertThat(here.run("incr " + theirs)).isEqualTo(":1\r\n");
     assertThat(cluster.waits).containsExactly(10L, 20L);
   }
 
   @Test
   void overloadIsReportedWithoutRetry() {
-    cluster.mishaps.add(Fault.OVERLOADED);
+    cluster.network.faults.add(Fault.OVERLOADED);
     assertThat(here.run("incr " + theirs)).isEqualTo("-BUSY too much waits, nothing was done\r\n");
     assertThat(cluster.waits).isEmpty();
     assertThat(here.run("incr " + theirs)).isEqualTo(":1\r\n");
@@ -167,7 +164,7 @@ final class RoutingTest {
   /** A thousand at once, and a fifth of what is asked; what was not run does not count. */
   @Test
   void allRepetitionsTogetherAreBounded() {
-    cluster.mishaps.addAll(Collections.nCopies(10_000, Fault.LOST));
+    cluster.network.faults.addAll(Collections.nCopies(10_000, Fault.LOST));
     int commands = 300;
     for (int i = 0; i < commands; i++) {
       assertThat(here.run("set " + theirs + " v")).startsWith("-TIMEOUT");
@@ -177,25 +174,25 @@ final class RoutingTest {
 
   @Test
   void itIsTriedWhereItBelongsByThen() {
-    cluster.mishaps.add(Fault.UNAVAILABLE);
-    cluster.whileWaiting = () -> cluster.dead.add(there.id);
+    cluster.network.faults.add(Fault.UNAVAILABLE);
+    cluster.whileWaiting = () -> cluster.ring.dead.add(there.id);
     assertThat(here.run("incr " + theirs)).isEqualTo(":1\r\n");
-    assertThat(cluster.forwarded)
+    assertThat(cluster.network.forwarded)
         .containsExactly(new Forwarded(here.id, there.id), new Forwarded(here.id, third.id));
   }
 
   @Test
   void itRunsHereWhenItBelongsHereByThen() {
-    cluster.mishaps.add(Fault.UNAVAILABLE);
-    cluster.whileWaiting = () -> cluster.dead.addAll(List.of(there.id, third.id));
+    cluster.network.faults.add(Fault.UNAVAILABLE);
+    cluster.whileWaiting = () -> cluster.ring.dead.addAll(List.of(there.id, third.id));
     assertThat(here.run("at one incr " + theirs)).isEqualTo(":1\r\n");
-    assertThat(here.completed).contains("incr");
+    assertThat(here.observer.completed).contains("incr");
   }
 
   @Test
   void tryingEnds() {
     for (int i = 0; i < 100; i++) {
-      cluster.mishaps.add(Fault.UNAVAILABLE);
+      cluster.network.faults.add(Fault.UNAVAILABLE);
     }
     assertThat(here.run("incr " + theirs)).isEqualTo("-CLUSTERDOWN unsent\r\n");
     assertThat(cluster.waits).startsWith(10L, 20L, 40L, 80L, 160L, 320L, 320L);
@@ -204,25 +201,25 @@ final class RoutingTest {
 
   @Test
   void commandThatMayHaveRunIsRepeatedOnlyIfHarmless() {
-    cluster.mishaps.add(Fault.ANSWER_LOST);
+    cluster.network.faults.add(Fault.ANSWER_LOST);
     assertThat(here.run("set %s 1".formatted(theirs))).isEqualTo("+OK\r\n");
-    assertThat(cluster.forwarded).hasSize(2);
-    cluster.mishaps.add(Fault.ANSWER_LOST);
+    assertThat(cluster.network.forwarded).hasSize(2);
+    cluster.network.faults.add(Fault.ANSWER_LOST);
     assertThat(here.run("incr " + theirs)).isEqualTo("-TIMEOUT no answer\r\n");
     assertThat(here.run("get " + theirs)).isEqualTo("$1\r\n2\r\n");
   }
 
   @Test
   void commandThatMayHaveRunIsNeverReportedAsRefused() {
-    cluster.mishaps.add(Fault.ANSWER_LOST);
-    cluster.mishaps.addAll(Collections.nCopies(20, Fault.UNAVAILABLE));
+    cluster.network.faults.add(Fault.ANSWER_LOST);
+    cluster.network.faults.addAll(Collections.nCopies(20, Fault.UNAVAILABLE));
     assertThat(here.run("set " + theirs + " 1")).startsWith("-TIMEOUT the command may have run");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"ANSWER_LOST", "LOST"})
   void repetitionDoesNotUndoAnotherClientsWrite(Fault mishap) {
-    cluster.mishaps.add(mishap);
+    cluster.network.faults.add(mishap);
     cluster.whileWaiting = () -> third.run("set " + theirs + " 2");
     assertThat(here.run("set " + theirs + " 1")).startsWith("-TIMEOUT the command may have run");
     assertThat(here.run("get " + theirs)).isEqualTo("$1\r\n2\r\n");
@@ -231,7 +228,7 @@ final class RoutingTest {
   @ParameterizedTest
   @ValueSource(strings = {"set %s 1", "mset {%s} 1 {%<s}2 2"})
   void repetitionDoesNotUndoAFlush(String line) {
-    cluster.mishaps.add(Fault.ANSWER_LOST);
+    cluster.network.faults.add(Fault.ANSWER_LOST);
     cluster.whileWaiting = () -> third.run("flushdb");
     assertThat(here.run(line.formatted(theirs))).startsWith("-TIMEOUT the command may have run");
     assertThat(there.localSize()).isZero();
@@ -240,7 +237,7 @@ final class RoutingTest {
   @Test
   void lostDeletionIsNotRepeatedOnWhatAnotherClientWroteMeanwhile() {
     here.run("set " + theirs + " 1");
-    cluster.mishaps.add(Fault.ANSWER_LOST);
+    cluster.network.faults.add(Fault.ANSWER_LOST);
     cluster.whileWaiting = () -> third.run("set " + theirs + " 2");
     assertThat(here.run("del " + theirs)).startsWith("-TIMEOUT the command may have run");
     assertThat(here.run("get " + theirs)).isEqualTo("$1\r\n2\r\n");
@@ -248,10 +245,10 @@ final class RoutingTest {
 
   @Test
   void delayedAttemptDoesNotUndoWhatOthersWroteMeanwhile() {
-    cluster.mishaps.add(Fault.DELAYED);
+    cluster.network.faults.add(Fault.DELAYED);
     assertThat(here.run("set " + theirs + " 1")).isEqualTo("+OK\r\n");
     third.run("set " + theirs + " 2");
-    cluster.delayed.run();
+    cluster.network.delayed.run();
     assertThat(here.run("get " + theirs)).isEqualTo("$1\r\n2\r\n");
   }
 
@@ -259,7 +256,7 @@ final class RoutingTest {
   @ValueSource(strings = {"expire %s 100", "set %s 1 px 5000", "append %s x", "setrange %s 0 x"})
   void repetitionOnAnUnchangedKeyIsAnswered(String line) {
     here.run("set " + theirs + " 0");
-    cluster.mishaps.add(Fault.ANSWER_LOST);
+    cluster.network.faults.add(Fault.ANSWER_LOST);
     boolean isRepeatable = !line.startsWith("append");
     assertThat(here.run(line.formatted(theirs)).startsWith("-")).isEqualTo(!isRepeatable);
   }
@@ -322,7 +319,7 @@ final class RoutingTest {
     var answer = here.start(here.session, "set %s v".formatted(theirs));
     assertThat(answer).isNotDone();
     there.pause.unpause();
-    assertThat(FrontEnds.encode(answer.join(), here.session)).isEqualTo("+OK\r\n");
+    assertThat(DirectClient.encode(answer.join(), here.session)).isEqualTo("+OK\r\n");
   }
 
   @Test
@@ -337,7 +334,7 @@ final class RoutingTest {
     assertThat(second).isNotDone();
     there.pause.tick();
     assertThat(List.of(first, second))
-        .map(answer -> FrontEnds.encode(answer.join(), here.session))
+        .map(answer -> DirectClient.encode(answer.join(), here.session))
         .containsOnly("+OK\r\n");
   }
 
@@ -346,11 +343,11 @@ final class RoutingTest {
     there.pause.pause(ClientPause.Mode.ALL, cluster.clock.millis() + 5000);
     var answer = here.start(here.session, "set %s v".formatted(theirs));
     cluster.clock.advanceMillis(5001);
-    cluster.mishaps.addAll(Collections.nCopies(20, Fault.UNAVAILABLE));
+    cluster.network.faults.addAll(Collections.nCopies(20, Fault.UNAVAILABLE));
     there.pause.tick();
-    assertThat(FrontEnds.encode(answer.join(), here.session)).startsWith("-CLUSTERDOWN");
+    assertThat(DirectClient.encode(answer.join(), here.session)).startsWith("-CLUSTERDOWN");
     assertThat(here.run("get " + theirs)).isEqualTo("$-1\r\n");
-    cluster.mishaps.clear();
+    cluster.network.faults.clear();
     assertThat(here.run("set %s w".formatted(theirs))).isEqualTo("+OK\r\n");
   }
 
@@ -362,7 +359,7 @@ final class RoutingTest {
     here.run("set %s v".formatted(ours));
     here.run("set %s v".formatted(theirs));
     assertThat(third.run(flush)).isEqualTo("+OK\r\n");
-    for (Node node : cluster.nodes) {
+    for (FrontEnd node : cluster.nodes) {
       assertThat(node.localSize()).isZero();
     }
   }
@@ -377,7 +374,7 @@ final class RoutingTest {
     there.run("set %s new".formatted(ours));
     third.arrives(ours, late);
     third.arrives(ours, here.localCopy(ours));
-    for (Node node : cluster.nodes) {
+    for (FrontEnd node : cluster.nodes) {
       assertThat(node.run("get " + ours)).isEqualTo("$3\r\nnew\r\n");
       assertThat(Bytes.text(node.localCopy(ours).stringValue())).isEqualTo("new");
     }
@@ -386,7 +383,7 @@ final class RoutingTest {
   @Test
   void aFlushThatCannotReachAllDoesNothing() {
     here.run("set %s v".formatted(ours));
-    cluster.dead.add(third.id);
+    cluster.ring.dead.add(third.id);
     assertThat(here.run("flushall"))
         .isEqualTo(
             "-CLUSTERDOWN node %s cannot be reached, and the command has to run on all\r\n"
@@ -398,7 +395,7 @@ final class RoutingTest {
   void aFlushWithAMistakeDoesNothing() {
     here.run("set %s v".formatted(ours));
     assertThat(here.run("flushall now")).isEqualTo("-ERR syntax error\r\n");
-    assertThat(cluster.forwarded).isEmpty();
+    assertThat(cluster.network.forwarded).isEmpty();
     assertThat(there.localSize()).isEqualTo(1);
   }
 
@@ -406,18 +403,18 @@ final class RoutingTest {
   void aFlushIsRepeatedWhereItFailed() {
     here.run("set %s v".formatted(ours));
     List<Fault> round = List.of(Fault.ANSWER_LOST, Fault.LOST, Fault.UNAVAILABLE, Fault.NONE);
-    cluster.mishaps.addAll(round);
-    cluster.mishaps.add(Fault.NONE);
-    cluster.mishaps.addAll(round);
+    cluster.network.faults.addAll(round);
+    cluster.network.faults.add(Fault.NONE);
+    cluster.network.faults.addAll(round);
     assertThat(here.run("flushall")).isEqualTo("+OK\r\n");
     assertThat(there.localSize() + third.localSize()).isZero();
   }
 
   @Test
   void aFlushThatReachedSomeSaysSo() {
-    cluster.mishaps.addAll(List.of(Fault.NONE, Fault.NONE));
+    cluster.network.faults.addAll(List.of(Fault.NONE, Fault.NONE));
     for (int i = 0; i < 100; i++) {
-      cluster.mishaps.add(Fault.LOST);
+      cluster.network.faults.add(Fault.LOST);
     }
     assertThat(here.run("flushall"))
         .startsWith("-TIMEOUT node " + there.id + " may not have run the command");

@@ -3,27 +3,24 @@ package dev.rondo.server.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.resp.RequestLimits;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 final class SharedEventSettingTest {
-  @TempDir private Path directory;
 
   /** A node whose clock was ahead had set it last. */
   @Test
   void ownSettingIsLaterThanReceivedOnes() {
-    try (FrontEnds cluster = new FrontEnds(directory, 2, 2)) {
+    try (FrontEnds cluster = new FrontEnds(2, 2)) {
       List<ForwardRequest> told = new ArrayList<>();
       SharedEventSetting setting =
           new SharedEventSetting(
               new Peers(
-                  cluster.node(0),
+                  cluster.node(0).peers.state(),
                   (to, command, done) ->
                       told.add(ForwardCodec.decode(command, RequestLimits.DEFAULT)),
-                  cluster.node(0),
+                  cluster,
                   () -> 0,
                   RoutingSettings.DEFAULT),
               () -> 5,

@@ -2,30 +2,27 @@ package dev.rondo.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.server.routing.FrontEnds.Node;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** WAIT in a cluster of three: how many replicas have what this client wrote. */
 final class WaitInClusterTest {
   private FrontEnds cluster;
-  private Node here;
-  private Node there;
-  private Node third;
+  private FrontEnd here;
+  private FrontEnd there;
+  private FrontEnd third;
   private String ours;
   private String theirs;
   private long begunMillis;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
-    cluster = new FrontEnds(directory, 3, 3);
+  void open() {
+    cluster = new FrontEnds(3, 3);
     here = cluster.node(0);
     there = cluster.node(1);
     third = cluster.node(2);
@@ -45,9 +42,9 @@ final class WaitInClusterTest {
 
   /** A write that the third node does not get. */
   private void writeWithoutThird(String line) {
-    cluster.dead.add(third.id);
+    cluster.ring.dead.add(third.id);
     assertThat(here.run(line)).isEqualTo("+OK\r\n");
-    cluster.dead.remove(third.id);
+    cluster.ring.dead.remove(third.id);
   }
 
   @ParameterizedTest
@@ -73,7 +70,7 @@ final class WaitInClusterTest {
 
   @Test
   void aReplicaThatIsDownDoesNotCount() {
-    cluster.dead.add(third.id);
+    cluster.ring.dead.add(third.id);
     assertThat(here.run("wait 0 0")).isEqualTo(":1\r\n");
     here.run("set %s v".formatted(theirs));
     assertThat(here.run("wait 2 100")).isEqualTo(":1\r\n");
@@ -95,7 +92,7 @@ final class WaitInClusterTest {
   @Test
   void countedReplicaStaysCounted() {
     writeWithoutThird("set %s v".formatted(ours));
-    cluster.whileWaiting = () -> cluster.dead.add(there.id);
+    cluster.whileWaiting = () -> cluster.ring.dead.add(there.id);
     assertThat(here.run("wait 2 100")).isEqualTo(":1\r\n");
   }
 
@@ -124,20 +121,20 @@ final class WaitInClusterTest {
 
   @Test
   void aTransactionIsAWrite() {
-    cluster.dead.add(third.id);
+    cluster.ring.dead.add(third.id);
     here.run("multi");
     here.run("set %s v".formatted(theirs));
     assertThat(here.run("exec")).isEqualTo("*1\r\n+OK\r\n");
-    cluster.dead.remove(third.id);
+    cluster.ring.dead.remove(third.id);
     assertThat(here.run("wait 2 10")).isEqualTo(":1\r\n");
   }
 
   @Test
   void aDeletionIsAWrite() {
     here.run("set %s v".formatted(theirs));
-    cluster.dead.add(third.id);
+    cluster.ring.dead.add(third.id);
     here.run("del " + theirs);
-    cluster.dead.remove(third.id);
+    cluster.ring.dead.remove(third.id);
     assertThat(here.run("wait 2 10")).isEqualTo(":1\r\n");
   }
 
@@ -151,10 +148,10 @@ final class WaitInClusterTest {
   /** The silent one may be the only one that has the write. */
   @Test
   void withTooFewAnswersNothingIsClaimed() {
-    cluster.dead.addAll(List.of(here.id, third.id));
+    cluster.ring.dead.addAll(List.of(here.id, third.id));
     assertThat(there.run("at one set %s v".formatted(theirs))).isEqualTo("+OK\r\n");
-    cluster.dead.clear();
-    cluster.dead.add(there.id);
+    cluster.ring.dead.clear();
+    cluster.ring.dead.add(there.id);
     assertThat(there.session.lastWrite().keys()).hasSize(1);
     here.session.lastWrite(there.session.lastWrite());
     assertThat(here.run("wait 1 50")).isEqualTo(":0\r\n");

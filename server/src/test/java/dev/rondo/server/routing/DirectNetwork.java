@@ -1,0 +1,148 @@
+package dev.rondo.server.routing;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.forward.Forwarder;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.transaction.Transactions;
+import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.transport.ReadMessages;
+import dev.rondo.cluster.transport.Transport;
+import dev.rondo.cluster.transport.WriteMessages;
+import dev.rondo.storage.Completion;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+
+/**
+ * Delivers the messages of {@link FrontEnds} by direct calls, with the faults that a test injects.
+ */
+final class DirectNetwork {
+  /** What becomes of the next forwarded request instead of its success. */
+  enum Fault {
+    /** It never arrives. */
+    UNAVAILABLE,
+    /** Too much waits for the other node already. */
+    OVERLOADED,
+    /** It never arrives, but the sender does not know that. */
+    LOST,
+    /** It runs when the test says so, a second late. */
+    DELAYED,
+    /** It runs, and the answer is lost. */
+    ANSWER_LOST,
+    /** All is well this time. */
+    NONE
+  }
+
+  /** A request that one node handed to another. */
+  record Forwarded(NodeId from, NodeId to) {}
+
+  final List<Forwarded> forwarded = new CopyOnWriteArrayList<>();
+  final Deque<Fault> faults = new ArrayDeque<>();
+
+  /** Runs before the sender learns of {@link Fault#ANSWER_LOST}. */
+  Runnable whileAnswerIsLost = () -> {};
+
+  /** Runs the command of {@link Fault#DELAYED}. */
+  Runnable delayed = () -> {};
+
+  private final FixedRing ring;
+  private final Function<NodeId, FrontEnd> nodes;
+
+  DirectNetwork(FixedRing ring, Function<NodeId, FrontEnd> nodes) {
+    this.ring = ring;
+    this.nodes = nodes;
+  }
+
+  Link linkOf(NodeId sender) {
+    return new Link(sender);
+  }
+
+  /** How one node reaches the others. */
+  final class Link implements Forwarder, Transport {
+    private final NodeId id;
+
+    private Link(NodeId id) {
+      this.id = id;
+    }
+
+    @Override
+    public void forward(NodeId to, byte[] command, Completion<byte[]> done) {
+      if (Transactions.isRequest(command)) {
+        nodes.apply(to).coordinator.transactions().answer(command, done);
+        return;
+      }
+      forwarded.add(new Forwarded(id, to));
+      Fault fault = ring.dead.contains(to) ? Fault.UNAVAILABLE : faults.poll();
+      if (fault == Fault.UNAVAILABLE) {
+        done.failure(new ClusterException(ClusterException.Kind.UNAVAILABLE, "unsent"));
+      } else if (fault == Fault.OVERLOADED) {
+        done.failure(new ClusterException(ClusterException.Kind.OVERLOADED, "too much waits"));
+      } else if (fault == Fault.DELAYED) {
+        delayed = () -> nodes.apply(to).service().run(command, 2000, 1000, unheard());
+        done.failure(new ClusterException(ClusterException.Kind.TIMEOUT, "no answer"));
+      } else if (fault == Fault.LOST) {
+        done.failure(new ClusterException(ClusterException.Kind.TIMEOUT, "no answer"));
+      } else {
+        nodes
+            .apply(to)
+            .service()
+            .run(command, 2000, 0, fault == Fault.ANSWER_LOST ? losing(done) : done);
+      }
+    }
+
+    private static Completion<byte[]> unheard() {
+      return new Completion<>() {
+        @Override
+        public void success(byte[] reply) {}
+
+        @Override
+        public void failure(Throwable cause) {}
+      };
+    }
+
+    private Completion<byte[]> losing(Completion<byte[]> done) {
+      return new Completion<>() {
+        @Override
+        public void success(byte[] reply) {
+          whileAnswerIsLost.run();
+          done.failure(new ClusterException(ClusterException.Kind.TIMEOUT, "no answer"));
+        }
+
+        @Override
+        public void failure(Throwable cause) {
+          done.failure(cause);
+        }
+      };
+    }
+
+    @Override
+    public boolean send(NodeAddress to, ConnectionClass connectionClass, Message message) {
+      FrontEnd other = nodes.apply(ring.nodeAt(to));
+      Requests requests = nodes.apply(id).requests;
+      if (ring.dead.contains(other.id)) {
+        return false;
+      }
+      if (message instanceof ReadMessages.Read read) {
+        other.reads.read(id, read, reply -> requests.replied(other.id, reply));
+      } else if (message instanceof WriteMessages.Batch write) {
+        other.writes.write(id, write, reply -> requests.replied(other.id, reply));
+      } else if (message instanceof WriteMessages.Write write) {
+        other.writes.write(id, write, reply -> requests.replied(other.id, reply));
+      } else {
+        throw new IllegalArgumentException("not expected: " + message);
+      }
+      return true;
+    }
+
+    @Override
+    public void forget(NodeAddress node) {}
+
+    @Override
+    public void reset(NodeAddress node) {}
+  }
+}

@@ -1,0 +1,243 @@
+package dev.rondo.server.routing;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.InFlightLimits;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.quorum.RequestSettings;
+import dev.rondo.cluster.replica.PutListener;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replication.ReadService;
+import dev.rondo.cluster.replication.UnconfirmedKeys;
+import dev.rondo.cluster.replication.WriteService;
+import dev.rondo.cluster.request.ReplicatedKeyspace;
+import dev.rondo.cluster.simulation.HeapStores;
+import dev.rondo.cluster.vectorclock.Deletions;
+import dev.rondo.resp.RequestLimits;
+import dev.rondo.server.admin.logbook.Logbook;
+import dev.rondo.server.admin.logbook.MemoryFile;
+import dev.rondo.server.command.Bytes;
+import dev.rondo.server.command.CommandHarness.SettableClock;
+import dev.rondo.server.command.access.AccessControl;
+import dev.rondo.server.command.consistency.ConsistencyCommands;
+import dev.rondo.server.command.dispatch.DataLimit;
+import dev.rondo.server.command.dispatch.Dispatcher;
+import dev.rondo.server.command.replies.Reply;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.CommandTable;
+import dev.rondo.server.edge.acl.AccessLog;
+import dev.rondo.server.edge.acl.Account;
+import dev.rondo.server.edge.acl.SharedUsers;
+import dev.rondo.server.edge.acl.Users;
+import dev.rondo.server.edge.session.ClientPause;
+import dev.rondo.server.edge.session.Monitors;
+import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.edge.session.Subscriptions;
+import dev.rondo.server.feature.blocking.AwaitedKeys;
+import dev.rondo.server.feature.functions.Libraries;
+import dev.rondo.server.feature.functions.MemoryCatalogStore;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.engine.DiskStore;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.HybridClock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** One node of {@link FrontEnds}, with the session of one client. */
+final class FrontEnd implements AutoCloseable {
+  private static final int CACHE_BYTES = 4 << 20;
+
+  final NodeId id;
+  final Monitors monitors;
+  final ClientPause pause;
+  final RecordingObserver observer = new RecordingObserver();
+  final Subscriptions subscriptions = new Subscriptions();
+  final Session session;
+  final Peers peers;
+  final Replica replica;
+  final Requests requests;
+  final ReplicatedKeyspace coordinator;
+  final ReadService reads;
+  final WriteService writes;
+
+  private final FrontEnds cluster;
+  private final SettableClock clock;
+  private final DiskStore store;
+  private final FanOutKeyspace keyspace;
+  private final Dispatcher dispatcher;
+  private final ForwardService forwardService;
+
+  FrontEnd(FrontEnds cluster, int number, int replicas) {
+    this.cluster = cluster;
+    clock = cluster.clock;
+    monitors = new Monitors(clock);
+    pause = new ClientPause(clock);
+    session = newSession();
+    store = HeapStores.open(CACHE_BYTES, clock, number);
+    id = new NodeId(store.actor());
+    replica = new Replica(store, clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE);
+
+    ClusterState state = cluster.ring.join(id);
+    DirectNetwork.Link link = cluster.network.linkOf(id);
+    Timers timers = new Timers(cluster.nanos::get, () -> {});
+    peers = new Peers(state, link, cluster, cluster.nanos::get, RoutingSettings.DEFAULT);
+    requests = new Requests(link, cluster.nanos::get, InFlightLimits.DEFAULT, () -> {});
+    coordinator =
+        new ReplicatedKeyspace(
+            state,
+            replica,
+            requests,
+            timers,
+            cluster.iterations,
+            link,
+            (target, key, row) -> true,
+            RequestSettings.DEFAULT,
+            replicas,
+            SlotLeases.NONE,
+            new UnconfirmedKeys(SlotLeases.NONE));
+    reads = new ReadService(state, replica, SlotLeases.NONE);
+    writes =
+        new WriteService(
+            state,
+            replica,
+            requests,
+            timers,
+            (target, key, row) -> true,
+            (slot, epoch) -> {},
+            SlotLeases.NONE);
+
+    keyspace = new FanOutKeyspace(peers, coordinator, replica);
+    dispatcher = routingDispatcher(FrontEndCommands.rows(cluster, this));
+    forwardService = newForwardService(number);
+  }
+
+  private Dispatcher routingDispatcher(List<CommandSpec> rows) {
+    return new Dispatcher(
+        new CommandTable(rows),
+        keyspace,
+        observer,
+        monitors,
+        pause,
+        clock,
+        cluster.nanos::get,
+        () -> cluster.policy,
+        new ClusterRouting(peers, replica, () -> true),
+        null,
+        DataLimit.NONE,
+        new AccessControl(new AccessLog(clock, () -> 0), client -> ""));
+  }
+
+  private Dispatcher localDispatcher(Keyspace keys) {
+    return new Dispatcher(
+        table(), keys, observer, monitors, pause, clock, cluster.nanos::get, () -> cluster.policy);
+  }
+
+  private ForwardService newForwardService(int number) {
+    Libraries libraries = new Libraries(new MemoryCatalogStore(), replica::nextHybridTime, number);
+    SharedUsers sharedUsers =
+        new SharedUsers(
+            new Users(() -> "", () -> false),
+            new MemoryCatalogStore(),
+            replica::nextHybridTime,
+            number,
+            Runnable::run);
+    return new ForwardService(
+        localDispatcher(keyspace),
+        localDispatcher(replica.keyspace()),
+        replica,
+        pause,
+        new RemoteTracking(peers, 3, PutListener.NONE, () -> {}),
+        clock,
+        FrontEnds.DATABASES,
+        () -> RequestLimits.DEFAULT,
+        RoutingSettings.DEFAULT,
+        List.of(
+            new KeyspaceService(
+                replica, new AwaitedKeys(cluster, replica), pause, clock, FrontEnds.DATABASES),
+            new SubscriberService(subscriptions),
+            new SharedEventSetting(peers, replica::nextHybridTime, setting -> {}),
+            CatalogExchange.ofLibraries(peers, Runnable::run, libraries),
+            CatalogExchange.ofUsers(peers, Runnable::run, sharedUsers),
+            CatalogExchange.ofLogbook(
+                peers,
+                Runnable::run,
+                new Logbook(new MemoryFile(), replica::nextHybridTime, peers.state().self()))));
+  }
+
+  Session newSession() {
+    return new Session(
+        1, new ForwardedConnection("127.0.0.1:50000"), clock.millis(), Account.unrestricted());
+  }
+
+  CommandTable table() {
+    return dispatcher.table();
+  }
+
+  ForwardService service() {
+    return forwardService;
+  }
+
+  /** Runs a line for the node's client and waits for the reply, as it goes over the wire. */
+  String run(String line) {
+    return runAs(session, line);
+  }
+
+  /** Runs a line on a dispatcher that knows only one command, and AT. */
+  String runWith(CommandSpec spec, String line) {
+    List<CommandSpec> rows = new ArrayList<>(new ConsistencyCommands().rows());
+    rows.add(spec);
+    return DirectClient.run(routingDispatcher(rows), session, line);
+  }
+
+  String runAs(Session client, String line) {
+    return DirectClient.run(dispatcher, client, line);
+  }
+
+  CompletableFuture<Reply> start(Session client, String line) {
+    return DirectClient.start(dispatcher, client, line);
+  }
+
+  /** This node's copy of a key. */
+  Entry localCopy(String key) {
+    CompletableFuture<Entry> copy = new CompletableFuture<>();
+    replica.stored(new Key(0, Bytes.of(key)), true, completing(stored -> copy.complete(stored)));
+    return Objects.requireNonNull(copy.join());
+  }
+
+  /** A copy of a key arrives, from another node or as a hint. */
+  void arrives(String key, Entry copy) {
+    CompletableFuture<Boolean> merged = new CompletableFuture<>();
+    replica.merges().merge(new Key(0, Bytes.of(key)), copy, completing(merged::complete));
+    merged.join();
+  }
+
+  private static <T> Completion<T> completing(Consumer<T> taker) {
+    return new Completion<>() {
+      @Override
+      public void success(T result) {
+        taker.accept(result);
+      }
+
+      @Override
+      public void failure(Throwable cause) {
+        throw new AssertionError(cause);
+      }
+    };
+  }
+
+  long localSize() {
+    return replica.keyspace().size(0);
+  }
+
+  @Override
+  public void close() {
+    store.close();
+  }
+}

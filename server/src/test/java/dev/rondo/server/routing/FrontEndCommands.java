@@ -1,0 +1,71 @@
+package dev.rondo.server.routing;
+
+import dev.rondo.server.command.connection.ConnectionCommands;
+import dev.rondo.server.command.connection.Unblocking;
+import dev.rondo.server.command.consistency.ConsistencyCommands;
+import dev.rondo.server.command.durability.LogSync;
+import dev.rondo.server.command.keys.KeyCommands;
+import dev.rondo.server.command.lists.ListCommands;
+import dev.rondo.server.command.pubsub.PubSubCommands;
+import dev.rondo.server.command.strings.StringCommands;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.transactions.TransactionCommands;
+import dev.rondo.server.edge.acl.Users;
+import dev.rondo.server.edge.session.Sessions;
+import dev.rondo.server.edge.session.Subscriptions;
+import dev.rondo.server.feature.tracking.TrackedKeys;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+
+/** The commands of a {@link FrontEnd}. */
+final class FrontEndCommands {
+  private FrontEndCommands() {}
+
+  static List<CommandSpec> rows(FrontEnds cluster, FrontEnd node) {
+    List<CommandSpec> rows = new ArrayList<>(new StringCommands(() -> 512L << 20).rows());
+    rows.addAll(new TransactionCommands().rows());
+    rows.addAll(new ListCommands().rows());
+    rows.addAll(new ConsistencyCommands().rows());
+    rows.addAll(
+        new PubSubCommands(
+                node.subscriptions, new ClusterBroadcast(node.peers), () -> cluster.countsAllNodes)
+            .rows());
+    rows.addAll(
+        new ConnectionCommands(
+                () -> "7.2.0",
+                true,
+                FrontEnds.DATABASES,
+                new Users(() -> "", () -> false),
+                new Sessions(),
+                new TrackedKeys(new Sessions(), () -> 0),
+                node.monitors,
+                new Subscriptions(),
+                node.pause,
+                Unblocking.NONE,
+                cluster.clock)
+            .rows());
+    rows.addAll(
+        new KeyCommands(
+                FrontEnds.DATABASES,
+                cluster.clock,
+                new Random(1),
+                key -> -1,
+                cluster::after,
+                new NoLog())
+            .rows());
+    return rows;
+  }
+
+  private static final class NoLog implements LogSync {
+    @Override
+    public boolean isSynced() {
+      return true;
+    }
+
+    @Override
+    public void whenSynced(Runnable task) {
+      task.run();
+    }
+  }
+}
