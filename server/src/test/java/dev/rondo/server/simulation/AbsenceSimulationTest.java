@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 
 /** What a request does that needs a node which does not answer. */
 final class AbsenceSimulationTest {
-  private final FormedRings rings = new FormedRings();
   private long commands;
 
   /** All replicas must have it, so none may be unreachable. */
@@ -51,7 +50,7 @@ final class AbsenceSimulationTest {
     Seeds.run(
         Seeds.count(10),
         simulation -> {
-          SimCluster cluster = rings.formed(new SimCluster(simulation, 3, false, 0));
+          SimCluster cluster = FormedRings.formed(new SimCluster(simulation, 3, false, 0));
           SimMember busy = cluster.member(2);
           busy.pause();
           awaitLoss(cluster, busy);
@@ -71,7 +70,7 @@ final class AbsenceSimulationTest {
     Seeds.run(
         Seeds.count(10),
         simulation -> {
-          SimCluster cluster = rings.formed(new SimCluster(simulation, 3, false, 0));
+          SimCluster cluster = FormedRings.formed(new SimCluster(simulation, 3, false, 0));
           SimMember gone = cluster.member(2);
           gone.vanish();
           awaitLoss(cluster, gone);
@@ -88,7 +87,7 @@ final class AbsenceSimulationTest {
     Seeds.run(
         Seeds.count(2),
         simulation -> {
-          SimCluster cluster = rings.formed(new SimCluster(simulation, 5, true, 0));
+          SimCluster cluster = FormedRings.formed(new SimCluster(simulation, 5, true, 0));
           simulation.runFor(Duration.ofSeconds(1));
           Key key = new Key(0, SimCommand.bytes("k"));
           List<SimMember> replicas =

@@ -32,10 +32,8 @@ final class BatchSimulationTest {
   private static final int KEYS = 40;
   private static final int SLOW_PERCENT = 20;
 
-  private final FormedRings rings = new FormedRings();
-
   private SimCluster formed(Simulation simulation, int nodes) {
-    SimCluster cluster = rings.formed(new SimCluster(simulation, nodes, true, SLOW_PERCENT));
+    SimCluster cluster = FormedRings.formed(new SimCluster(simulation, nodes, true, SLOW_PERCENT));
     simulation.runFor(Duration.ofSeconds(2));
     return cluster;
   }

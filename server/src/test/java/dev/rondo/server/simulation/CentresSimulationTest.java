@@ -22,8 +22,6 @@ final class CentresSimulationTest {
   private static final LinkQuality FAR =
       new LinkQuality(ONE_WAY, ONE_WAY.plus(Duration.ofMillis(1)), 0, 0);
 
-  private final FormedRings rings = new FormedRings();
-
   private SimCluster centres(Simulation simulation) {
     SimCluster cluster = SimCluster.inCentres(simulation, 6, List.of(EAST, WEST));
     for (SimMember east : cluster.in(EAST)) {
@@ -32,7 +30,7 @@ final class CentresSimulationTest {
         cluster.network.setQuality(west.machine, east.machine, FAR);
       }
     }
-    return rings.formed(cluster);
+    return FormedRings.formed(cluster);
   }
 
   /** Clients of both centres, on the same keys. */

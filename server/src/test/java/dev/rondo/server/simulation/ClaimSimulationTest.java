@@ -24,7 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Single moments at which a fault, or another client, meets a command over several keys. */
 final class ClaimSimulationTest {
-  private static final FormedRings RINGS = new FormedRings();
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
   /** Three nodes that hold their leases. */
@@ -35,7 +34,7 @@ final class ClaimSimulationTest {
     final SimMember c;
 
     Scene(Simulation simulation, int slowPercent) {
-      cluster = RINGS.formed(new SimCluster(simulation, 3, false, slowPercent));
+      cluster = FormedRings.formed(new SimCluster(simulation, 3, false, slowPercent));
       a = cluster.member(0);
       b = cluster.member(1);
       c = cluster.member(2);

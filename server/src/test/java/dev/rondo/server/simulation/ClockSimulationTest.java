@@ -21,8 +21,6 @@ final class ClockSimulationTest {
   private static final Workload WRITING =
       new Workload(List.of(Kind.SET_EX), SimClient.keys("session", 40), Duration.ofMillis(30));
 
-  private final FormedRings rings = new FormedRings();
-
   /** Runs a scenario with a clock that goes wrong in either direction. */
   private void everySessionStays(int size, BiConsumer<SimCluster, Wrong> scenario) {
     Seeds.run(
@@ -99,7 +97,7 @@ final class ClockSimulationTest {
     everySessionStays(
         3,
         (cluster, wrong) -> {
-          rings.formed(cluster);
+          FormedRings.formed(cluster);
           write(cluster, Duration.ofSeconds(4));
           cluster.simulation.runFor(Duration.ofSeconds(2));
           wrong.jump();
@@ -112,7 +110,7 @@ final class ClockSimulationTest {
     everySessionStays(
         3,
         (cluster, wrong) -> {
-          rings.formed(cluster);
+          FormedRings.formed(cluster);
           write(cluster, Duration.ofSeconds(6));
           cluster.simulation.runFor(Duration.ofSeconds(2));
           wrong.member().crash();
@@ -130,7 +128,7 @@ final class ClockSimulationTest {
     everySessionStays(
         2,
         (cluster, wrong) -> {
-          rings.formed(cluster);
+          FormedRings.formed(cluster);
           write(cluster, Duration.ofSeconds(6));
           cluster.simulation.runFor(Duration.ofSeconds(2));
           wrong.jump();
@@ -149,7 +147,7 @@ final class ClockSimulationTest {
         Seeds.count(3),
         simulation -> {
           SimCluster cluster = new SimCluster(simulation, 3, false, 10);
-          rings.formed(cluster);
+          FormedRings.formed(cluster);
           long flushedAt = cluster.member(0).machine.wallClock().millis();
           cluster.members.forEach(member -> member.flush(flushedAt << 16));
           cluster.members.forEach(SimMember::crash);

@@ -26,7 +26,6 @@ import java.util.stream.Stream;
 final class CommitScene {
   static final int HOP_MILLIS = 5;
 
-  private static final FormedRings RINGS = new FormedRings();
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
   /** The sweep of all ledgers, and the age at which it finishes an entry. */
@@ -46,7 +45,7 @@ final class CommitScene {
   CommitScene(Simulation simulation, int nodes, int replicas) {
     this.simulation = simulation;
     this.cluster =
-        RINGS.formed(
+        FormedRings.formed(
             new SimCluster(simulation, nodes, nodes, true, 0, Stage.REPAIR, List.of(""), replicas));
     List<SimMember> ofLastSlot = replicas(Slots.COUNT - 1);
     this.a = ofLastSlot.get(0);

@@ -42,7 +42,6 @@ final class CopySimulationTest {
 
   private static final int ITEM_BYTES = 500;
   private static final Duration LIMIT = Duration.ofSeconds(30);
-  private static final FormedRings RINGS = new FormedRings();
 
   /** A cluster with a list under the source key. */
   private static final class Scene {
@@ -52,7 +51,7 @@ final class CopySimulationTest {
     long sentBytes;
 
     Scene(Simulation simulation, int nodes) {
-      cluster = RINGS.formed(new SimCluster(simulation, nodes, false, 20));
+      cluster = FormedRings.formed(new SimCluster(simulation, nodes, false, 20));
       await(push(SOURCE, items));
       simulation.runFor(Duration.ofMillis(500));
       cluster.network.addTap(

@@ -30,8 +30,6 @@ final class DamageSimulationTest {
   /** A write recovers its row once, and fails if the row is damaged again before it is applied. */
   private static final Duration SAME_KEY_PAUSE = Duration.ofMillis(50);
 
-  private final FormedRings rings = new FormedRings();
-
   @Test
   void countsAreExactWithDamagedRows() {
     Seeds.run(
@@ -58,7 +56,7 @@ final class DamageSimulationTest {
     RandomGenerator random = simulation.newRandom();
     int size = 3 + random.nextInt(2);
     SimCluster cluster =
-        rings.formed(
+        FormedRings.formed(
             new SimCluster(simulation, size, 1, random.nextBoolean(), random.nextInt(30), NEVER));
     SimClient.start(cluster, workloads, WORK);
     Map<Key, Long> damagedAtNanos = new HashMap<>();

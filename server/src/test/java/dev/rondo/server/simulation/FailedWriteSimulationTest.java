@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Test;
  */
 final class FailedWriteSimulationTest {
   private static final Key ONE = new Key(0, SimCommand.bytes("{k}1"));
-  private static final FormedRings RINGS = new FormedRings();
 
   private static final class Scene {
     final Simulation simulation;
@@ -39,7 +38,7 @@ final class FailedWriteSimulationTest {
 
     Scene(Simulation simulation) {
       this.simulation = simulation;
-      this.cluster = RINGS.formed(new SimCluster(simulation, 3, 3, true, 0));
+      this.cluster = FormedRings.formed(new SimCluster(simulation, 3, 3, true, 0));
       List<SimMember> replicas =
           cluster.member(0).node().state().replicas(ONE.slot()).stream()
               .map(id -> cluster.member((int) id.actor() - 1))

@@ -16,20 +16,22 @@ import java.util.concurrent.ConcurrentHashMap;
 final class FormedRings {
   private record Layout(List<String> centres, int replicas) {}
 
-  private final Map<Layout, byte[]> rings = new ConcurrentHashMap<>();
+  private static final Map<Layout, byte[]> RINGS = new ConcurrentHashMap<>();
+
+  private FormedRings() {}
 
   /** Starts a cluster with a ring of all its nodes, and waits until it serves. */
-  SimCluster formed(SimCluster cluster) {
+  static SimCluster formed(SimCluster cluster) {
     return cluster.formed(encoded(cluster));
   }
 
   /** As {@link #formed}, with one node that coordinates all slots. */
-  SimCluster together(SimCluster cluster) {
+  static SimCluster together(SimCluster cluster) {
     return cluster.formed(RingCodec.encode(RingCodec.decode(encoded(cluster)).withTogether(true)));
   }
 
-  private byte[] encoded(SimCluster cluster) {
-    return rings.computeIfAbsent(
+  private static byte[] encoded(SimCluster cluster) {
+    return RINGS.computeIfAbsent(
         new Layout(cluster.members.stream().map(SimMember::dataCentre).toList(), cluster.replicas),
         layout -> RingCodec.encode(ring(cluster)));
   }

@@ -20,8 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class InterruptionSimulationTest {
   private static final Duration PAUSE = Duration.ofMillis(20);
 
-  private final FormedRings rings = new FormedRings();
-
   @ParameterizedTest
   @CsvSource({"3, false", "3, true", "5, false", "5, true"})
   void deadLinkCostsLessThanOneSecond(int nodes, boolean isOneWay) {
@@ -148,7 +146,7 @@ final class InterruptionSimulationTest {
   }
 
   private SimCluster formed(Simulation simulation, int nodes) {
-    SimCluster cluster = rings.formed(new SimCluster(simulation, nodes, false, 0));
+    SimCluster cluster = FormedRings.formed(new SimCluster(simulation, nodes, false, 0));
     simulation.runFor(Duration.ofSeconds(2));
     return cluster;
   }

@@ -21,8 +21,6 @@ import org.junit.jupiter.api.Test;
 final class LinearizabilitySimulationTest {
   private static final Duration STORM = Duration.ofSeconds(10);
 
-  private final FormedRings rings = new FormedRings();
-
   /** All commands on few keys, from clients that change between the nodes. */
   private static List<Workload> busy() {
     return busy(Level.Named.QUORUM);
@@ -66,7 +64,7 @@ final class LinearizabilitySimulationTest {
 
   private SimCluster formed(Simulation simulation) {
     RandomGenerator random = simulation.newRandom();
-    return rings.formed(
+    return FormedRings.formed(
         new SimCluster(
             simulation, 3 + random.nextInt(3), random.nextBoolean(), random.nextInt(20)));
   }

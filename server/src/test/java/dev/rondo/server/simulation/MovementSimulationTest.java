@@ -39,10 +39,8 @@ final class MovementSimulationTest {
   private static final Workload READS =
       new Workload(List.of(Kind.GET), SimClient.keys("n", 30), Duration.ofMillis(25));
 
-  private final FormedRings rings = new FormedRings();
-
   private SimCluster formed(SimCluster cluster) {
-    return rings.formed(cluster);
+    return FormedRings.formed(cluster);
   }
 
   static List<Workload> counting() {

@@ -1,5 +1,6 @@
 package dev.rondo.server.simulation;
 
+import static dev.rondo.server.simulation.FormedRings.formed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.gossip.MemberState;
@@ -28,12 +29,6 @@ final class NodeSimulationTest {
 
   private static final LinkQuality LOSSY =
       new LinkQuality(Duration.ofNanos(100_000), Duration.ofMillis(100), 0.2, 0);
-
-  private final FormedRings rings = new FormedRings();
-
-  private SimCluster formed(SimCluster cluster) {
-    return rings.formed(cluster);
-  }
 
   private static SimCluster cluster(Simulation simulation) {
     RandomGenerator random = simulation.newRandom();
@@ -81,7 +76,7 @@ final class NodeSimulationTest {
   @Test
   void acknowledgedWritesSurviveFaultsAndReplicasBecomeEqual() {
     Seeds.run(
-        Seeds.count(25),
+        Seeds.count(2, 25),
         simulation -> {
           SimCluster cluster = formed(cluster(simulation));
           storm(cluster, mixed());
@@ -112,7 +107,7 @@ final class NodeSimulationTest {
   @Test
   void collectionsMatchTheirVectorClocks() {
     Seeds.run(
-        Seeds.count(25),
+        Seeds.count(2, 25),
         simulation -> {
           SimCluster cluster = formed(cluster(simulation));
           storm(cluster, collecting());
@@ -145,7 +140,7 @@ final class NodeSimulationTest {
   @Test
   void quorumReadsNeverGoBack() {
     Seeds.run(
-        Seeds.count(40),
+        Seeds.count(3, 40),
         simulation -> {
           int size = 3 + (int) (simulation.seed() % 3);
           SimCluster cluster = formed(new SimCluster(simulation, size, false, 20));

@@ -45,8 +45,6 @@ final class RangeSimulationTest {
   private static final int ITEM_BYTES = 500;
   private static final int WHOLE_BYTES = ITEMS * ITEM_BYTES;
 
-  private static final FormedRings RINGS = new FormedRings();
-
   /** Three replicas of a list; the last one misses a pop and some pushes that no node remembers. */
   private static final class Scene {
     final SimCluster cluster;
@@ -60,7 +58,7 @@ final class RangeSimulationTest {
     Scene(Simulation simulation) {
       RepairSettings onlyWhenAsked =
           new RepairSettings(() -> repairBytesPerSecond, 3_600_000, 3_600_000, 200, 4000, 2000);
-      cluster = RINGS.formed(new SimCluster(simulation, 3, 1, false, 20, onlyWhenAsked));
+      cluster = FormedRings.formed(new SimCluster(simulation, 3, 1, false, 20, onlyWhenAsked));
       List<NodeId> replicas = cluster.member(0).node().state().replicas(KEY.slot());
       coordinator = cluster.member((int) replicas.get(0).actor() - 1);
       stale = cluster.member((int) replicas.get(2).actor() - 1);
@@ -314,7 +312,7 @@ final class RangeSimulationTest {
         simulation -> {
           Duration storm = Duration.ofSeconds(10);
           SimCluster cluster =
-              RINGS.formed(new SimCluster(simulation, 3, simulation.seed() % 2 == 0, 20));
+              FormedRings.formed(new SimCluster(simulation, 3, simulation.seed() % 2 == 0, 20));
           Workload growing =
               new Workload(
                   List.of(Kind.XADD, Kind.XADD, Kind.XTRIM, Kind.XRANGE),

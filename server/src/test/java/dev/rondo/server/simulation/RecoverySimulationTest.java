@@ -23,10 +23,8 @@ final class RecoverySimulationTest {
   private static final RepairSettings ASKED =
       new RepairSettings(() -> 100L << 20, 3_600_000, 3_600_000, 200, 4000, 2000);
 
-  private final FormedRings rings = new FormedRings();
-
   private SimCluster formed(Simulation simulation, int size) {
-    return rings.formed(new SimCluster(simulation, size, size, false, 10, ASKED));
+    return FormedRings.formed(new SimCluster(simulation, size, size, false, 10, ASKED));
   }
 
   /** Keys that the first node coordinates. */

@@ -38,12 +38,11 @@ final class RepairSimulationTest {
 
   private static final List<Faults.Fault> HARMS = Faults.THAT_KEEP_DISKS;
 
-  private final FormedRings rings = new FormedRings();
-
   private SimCluster formed(
       Simulation simulation, int size, boolean sloppy, RepairSettings repair) {
     RandomGenerator random = simulation.newRandom();
-    return rings.formed(new SimCluster(simulation, size, 1, sloppy, random.nextInt(30), repair));
+    return FormedRings.formed(
+        new SimCluster(simulation, size, 1, sloppy, random.nextInt(30), repair));
   }
 
   @Test
@@ -116,7 +115,7 @@ final class RepairSimulationTest {
   @Test
   void deletedKeysNeverReturnAndArePurged() {
     Seeds.run(
-        Seeds.count(20),
+        Seeds.count(2, 20),
         simulation -> {
           RandomGenerator random = simulation.newRandom();
           boolean sloppy = random.nextBoolean();

@@ -22,7 +22,6 @@ final class RequestCostSimulationTest {
   private static final int REQUESTS = 400;
   private static final int PERCENT = 15;
 
-  private final FormedRings rings = new FormedRings();
   private long commands;
 
   /** The average of requests through all nodes in turn, each for a key of its own. */
@@ -46,7 +45,7 @@ final class RequestCostSimulationTest {
     Seeds.run(
         1,
         simulation -> {
-          SimCluster cluster = rings.formed(new SimCluster(simulation, nodes, false, 0));
+          SimCluster cluster = FormedRings.formed(new SimCluster(simulation, nodes, false, 0));
           AtomicInteger sent = new AtomicInteger();
           cluster.network.addTap(
               (from, to, connectionClass, message) -> {

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
 /** Five nodes, three replicas. The holder loses its majority while leased writes are under way. */
 final class RestatementSimulationTest {
   private static final int SLOT = new Key(0, SimCommand.bytes("{k}")).slot();
-  private static final FormedRings RINGS = new FormedRings();
 
   @Test
   void writesThatAFallbackNodeTookSurviveThoseOfTheNextHolder() {
@@ -24,7 +23,7 @@ final class RestatementSimulationTest {
   }
 
   private static void play(Simulation simulation) {
-    SimCluster cluster = RINGS.formed(new SimCluster(simulation, 5, 3, true, 0));
+    SimCluster cluster = FormedRings.formed(new SimCluster(simulation, 5, 3, true, 0));
     ClusterState ring = cluster.member(0).node().state();
     List<NodeId> replicas = ring.replicas(SLOT);
     SimMember holder = memberOf(cluster, replicas.get(0));

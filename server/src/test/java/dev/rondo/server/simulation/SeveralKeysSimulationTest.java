@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 /** Commands and transactions on several keys beside plain ones are strictly serializable. */
 final class SeveralKeysSimulationTest {
   private static final Duration STORM = Duration.ofSeconds(8);
-  private static final FormedRings RINGS = new FormedRings();
 
   /**
    * Commands on the keys {@code <0}, {@code <1} and {@code <2}.
@@ -129,7 +128,7 @@ final class SeveralKeysSimulationTest {
       // with one replica, any fault is the loss of a majority, and fallback nodes would take writes
       boolean sloppy = random.nextBoolean() && replicas > 1;
       cluster =
-          RINGS.formed(
+          FormedRings.formed(
               new SimCluster(
                   simulation,
                   nodes,

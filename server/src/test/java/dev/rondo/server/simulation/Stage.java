@@ -55,8 +55,6 @@ final class Stage {
   private static final LinkQuality LOSSY =
       new LinkQuality(LinkQuality.PERFECT.minDelay(), LinkQuality.PERFECT.maxDelay(), 0.33, 0);
 
-  private static final FormedRings RINGS = new FormedRings();
-
   final SimCluster cluster;
   final Shape shape;
 
@@ -69,7 +67,7 @@ final class Stage {
     int slowPercent = simulation.newRandom().nextInt(20);
     this.shape = shape;
     this.cluster =
-        RINGS.formed(
+        FormedRings.formed(
             new SimCluster(
                 simulation,
                 shape.nodes(),

@@ -17,7 +17,7 @@ final class StoreSimulationTest {
 
   @Test
   void fewRowsReachEveryPartOfTheTableAndComeBack() {
-    SimCluster cluster = new FormedRings().formed(new SimCluster(new Simulation(1), 5, false, 10));
+    SimCluster cluster = FormedRings.formed(new SimCluster(new Simulation(1), 5, false, 10));
     List<Kind> ofStrings = List.of(Kind.GET, Kind.SET_EX);
     List<Kind> ofHashes = List.of(Kind.HGETALL, Kind.HSET);
     SimClient.start(

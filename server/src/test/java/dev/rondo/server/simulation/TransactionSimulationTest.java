@@ -22,8 +22,6 @@ import org.junit.jupiter.api.Test;
 final class TransactionSimulationTest {
   private static final Duration STORM = Duration.ofSeconds(10);
 
-  private final FormedRings rings = new FormedRings();
-
   private static List<Workload> transactions() {
     Workload any =
         new Workload(
@@ -33,7 +31,7 @@ final class TransactionSimulationTest {
 
   private SimCluster together(Simulation simulation) {
     int slowPercent = simulation.newRandom().nextInt(20);
-    return rings.together(new SimCluster(simulation, SimCluster.REPLICAS, true, slowPercent));
+    return FormedRings.together(new SimCluster(simulation, SimCluster.REPLICAS, true, slowPercent));
   }
 
   private static void check(SimCluster cluster) {
@@ -81,7 +79,7 @@ final class TransactionSimulationTest {
         simulation -> {
           RandomGenerator random = simulation.newRandom();
           SimCluster cluster =
-              rings.together(
+              FormedRings.together(
                   new SimCluster(simulation, SimCluster.REPLICAS, 2, true, random.nextInt(20)));
           SimClient.start(cluster, transactions(), STORM);
           simulation.runFor(Duration.ofMillis(random.nextInt(2000)));

@@ -9,10 +9,9 @@ import org.junit.jupiter.api.Test;
 
 /** A node that has just started, and whose code is still slow. */
 final class WarmUpSimulationTest {
-  private final FormedRings rings = new FormedRings();
 
   private SimCluster withColdNode(Simulation simulation) {
-    SimCluster cluster = rings.formed(new SimCluster(simulation, 3, true, 0));
+    SimCluster cluster = FormedRings.formed(new SimCluster(simulation, 3, true, 0));
     simulation.runFor(Duration.ofSeconds(2));
     SimMember cold = cluster.member(1);
     cold.crash();
