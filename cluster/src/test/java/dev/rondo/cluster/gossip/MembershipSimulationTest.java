@@ -34,7 +34,7 @@ final class MembershipSimulationTest {
   @Test
   void noNodeIsDownInHealthyNetwork() {
     Seeds.run(
-        Seeds.count(40),
+        Seeds.count(5, 40),
         simulation -> {
           Cluster cluster = calm(simulation, 3 + (int) (simulation.seed() % 5));
           simulation.always("nobody is down", () -> cluster.downs == 0);
@@ -45,7 +45,7 @@ final class MembershipSimulationTest {
   @Test
   void crashedNodeIsSuspectedAtOnceThenDown() {
     Seeds.run(
-        Seeds.count(40),
+        Seeds.count(5, 40),
         simulation -> {
           Cluster cluster = calm(simulation, 5);
           simulation.runFor(Duration.ofSeconds(4)); // until all are connected with all
@@ -66,7 +66,7 @@ final class MembershipSimulationTest {
   @Test
   void vanishedNodeIsDown() {
     Seeds.run(
-        Seeds.count(40),
+        Seeds.count(5, 40),
         simulation -> {
           Cluster cluster = calm(simulation, 2 + (int) (simulation.seed() % 4));
           simulation.runFor(Duration.ofSeconds(3));
@@ -80,7 +80,7 @@ final class MembershipSimulationTest {
   @Test
   void oneWitnessIsNotEnoughForDown() {
     Seeds.run(
-        Seeds.count(40),
+        Seeds.count(5, 40),
         simulation -> {
           Cluster cluster = calm(simulation, 3 + (int) (simulation.seed() % 3));
           Peer observer = cluster.peer(0);
@@ -98,7 +98,7 @@ final class MembershipSimulationTest {
   @Test
   void pausedNodeReturnsByRefutation() {
     Seeds.run(
-        Seeds.count(40),
+        Seeds.count(5, 40),
         simulation -> {
           Cluster cluster = calm(simulation, 2 + (int) (simulation.seed() % 4));
           simulation.runFor(Duration.ofSeconds(2));
@@ -122,7 +122,7 @@ final class MembershipSimulationTest {
   @Test
   void liveNodeRefutesSuspicionAfterDisconnect() {
     Seeds.run(
-        Seeds.count(40),
+        Seeds.count(5, 40),
         simulation -> {
           Cluster cluster = calm(simulation, 4);
           Peer one = cluster.peer(0);
@@ -145,7 +145,7 @@ final class MembershipSimulationTest {
   @Test
   void restartedNodeIsLiveAgain() {
     Seeds.run(
-        Seeds.count(40),
+        Seeds.count(5, 40),
         simulation -> {
           Cluster cluster = calm(simulation, 3);
           Peer restarted = cluster.peer((int) (simulation.seed() % 3));
@@ -166,7 +166,7 @@ final class MembershipSimulationTest {
   @Test
   void clustersMergeThroughCommonSeed() {
     Seeds.run(
-        Seeds.count(40),
+        Seeds.count(5, 40),
         simulation -> {
           Cluster cluster = new Cluster(simulation, Cluster.CONFIG);
           cluster.network.setQuality(CALM);
@@ -184,7 +184,7 @@ final class MembershipSimulationTest {
   @Test
   void allMembersAreLiveAfterPartition() {
     Seeds.run(
-        Seeds.count(40),
+        Seeds.count(5, 40),
         simulation -> {
           Cluster cluster = calm(simulation, 6);
           int left = 1 + (int) (simulation.seed() % 3);
@@ -208,7 +208,7 @@ final class MembershipSimulationTest {
   @Test
   void viewsConvergeAfterRandomFaults() {
     Seeds.run(
-        Seeds.count(40),
+        Seeds.count(5, 40),
         simulation -> {
           Cluster cluster = Cluster.of(simulation, 5);
           RandomGenerator random = simulation.newRandom();

@@ -35,11 +35,11 @@ public final class Seeds {
   private Seeds() {}
 
   /**
-   * How many seeds to run: so many in a full search, and an eighth in an ordinary build. The system
-   * property {@value #COUNT_PROPERTY} overrides both.
+   * How many seeds to run: so many in a full search, and a sixteenth in an ordinary build. The
+   * system property {@value #COUNT_PROPERTY} overrides both.
    */
   public static int count(int full) {
-    return count((full + 7) / 8, full);
+    return count((full + 15) / 16, full);
   }
 
   /** The same for a scenario whose first seeds choose its variants. */

@@ -24,7 +24,7 @@ final class ClockSimulationTest {
   /** Runs a scenario with a clock that goes wrong in either direction. */
   private void everySessionStays(int size, BiConsumer<SimCluster, Wrong> scenario) {
     Seeds.run(
-        Seeds.count(10),
+        Seeds.count(2, 10),
         simulation -> {
           SimCluster cluster = new SimCluster(simulation, size, false, 10);
           Duration by = Duration.ofHours(simulation.seed() % 2 == 0 ? 2 : -2);

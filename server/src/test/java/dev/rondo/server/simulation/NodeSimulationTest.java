@@ -76,7 +76,7 @@ final class NodeSimulationTest {
   @Test
   void acknowledgedWritesSurviveFaultsAndReplicasBecomeEqual() {
     Seeds.run(
-        Seeds.count(2, 25),
+        Seeds.count(25),
         simulation -> {
           SimCluster cluster = formed(cluster(simulation));
           storm(cluster, mixed());
@@ -107,7 +107,7 @@ final class NodeSimulationTest {
   @Test
   void collectionsMatchTheirVectorClocks() {
     Seeds.run(
-        Seeds.count(2, 25),
+        Seeds.count(25),
         simulation -> {
           SimCluster cluster = formed(cluster(simulation));
           storm(cluster, collecting());
@@ -140,7 +140,7 @@ final class NodeSimulationTest {
   @Test
   void quorumReadsNeverGoBack() {
     Seeds.run(
-        Seeds.count(3, 40),
+        Seeds.count(40),
         simulation -> {
           int size = 3 + (int) (simulation.seed() % 3);
           SimCluster cluster = formed(new SimCluster(simulation, size, false, 20));

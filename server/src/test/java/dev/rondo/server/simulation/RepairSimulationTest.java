@@ -115,7 +115,7 @@ final class RepairSimulationTest {
   @Test
   void deletedKeysNeverReturnAndArePurged() {
     Seeds.run(
-        Seeds.count(2, 20),
+        Seeds.count(20),
         simulation -> {
           RandomGenerator random = simulation.newRandom();
           boolean sloppy = random.nextBoolean();

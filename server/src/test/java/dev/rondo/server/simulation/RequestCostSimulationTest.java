@@ -9,6 +9,7 @@ import dev.rondo.cluster.transport.ForwardMessages;
 import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.server.simulation.SimCommand.Kind;
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.key.Key;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * How many requests between nodes a client's request causes, on which {@code rondo plan} relies.
  */
 final class RequestCostSimulationTest {
-  private static final int REQUESTS = 400;
+  private static final int REQUESTS = Effort.of(110, 400);
   private static final int PERCENT = 15;
 
   private long commands;
