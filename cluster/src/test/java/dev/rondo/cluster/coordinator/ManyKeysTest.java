@@ -1,5 +1,6 @@
 package dev.rondo.cluster.coordinator;
 
+import static dev.rondo.storage.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.Completions;
@@ -25,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,7 +55,7 @@ class ManyKeysTest {
 
   /** Answers the only message that was sent, and returns its rows. */
   private List<KeyedRow> answer(Message.Status status) {
-    List<Sent> sent = Awaitility.await().until(peers::takeSent, taken -> !taken.isEmpty());
+    List<Sent> sent = await().until(peers::takeSent, taken -> !taken.isEmpty());
     assertThat(sent).hasSize(1);
     WriteMessages.Batch write = (WriteMessages.Batch) sent.get(0).message();
     peers.requests.replied(OTHER, new WriteMessages.WriteReply(write.id(), status));

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.hintedhandoff;
 
+import static dev.rondo.storage.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
@@ -12,10 +13,8 @@ import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.HintStore;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.Test;
 /** Hints that do not get through. */
 class HintDeliveryTest {
   private static final NodeId TARGET = new NodeId(1);
-  private static final Duration LIMIT = Duration.ofSeconds(30);
 
   private TestPeers peers;
   private HintStore hints;
@@ -51,8 +49,7 @@ class HintDeliveryTest {
   private void round(int expected, Status refusal) {
     replay.tick();
     List<Sent> sent = new ArrayList<>();
-    Awaitility.await()
-        .atMost(LIMIT)
+    await()
         .until(
             () -> {
               sent.addAll(peers.takeSent());
@@ -86,7 +83,7 @@ class HintDeliveryTest {
     assertThat(hints.overflown(TARGET.actor())).isTrue();
     assertThat(hints.count(TARGET.actor())).isEqualTo(1);
     round(1, Status.FAILED);
-    Awaitility.await().atMost(LIMIT).until(() -> !replay.keepsAnyFor(TARGET));
+    await().until(() -> !replay.keepsAnyFor(TARGET));
   }
 
   @Test
@@ -94,13 +91,13 @@ class HintDeliveryTest {
     add("a");
     for (int i = 0; i < 3 * HintDelivery.MAX_REFUSALS; i++) {
       replay.tick();
-      Awaitility.await().atMost(LIMIT).until(() -> !peers.takeSent().isEmpty());
+      await().until(() -> !peers.takeSent().isEmpty());
       peers.requests.disconnected(TARGET);
     }
     assertThat(hints.count(TARGET.actor())).isEqualTo(1);
     assertThat(hints.overflown(TARGET.actor())).isFalse();
     round(1, Status.OK);
-    Awaitility.await().atMost(LIMIT).until(() -> !replay.keepsAnyFor(TARGET));
+    await().until(() -> !replay.keepsAnyFor(TARGET));
   }
 
   @Test
@@ -108,7 +105,7 @@ class HintDeliveryTest {
     add("bad");
     peers.replicas = List.of(new NodeId(2), new NodeId(3), new NodeId(4));
     round(1, Status.NOT_MINE);
-    Awaitility.await().atMost(LIMIT).until(() -> !replay.keepsAnyFor(TARGET));
+    await().until(() -> !replay.keepsAnyFor(TARGET));
     assertThat(hints.overflown(TARGET.actor())).isFalse();
     for (NodeId node : peers.replicas) {
       assertThat(hints.count(node.actor())).isEqualTo(1);

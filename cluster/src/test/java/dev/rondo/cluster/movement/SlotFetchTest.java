@@ -1,5 +1,6 @@
 package dev.rondo.cluster.movement;
 
+import static dev.rondo.storage.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.KeptInMemory;
@@ -13,7 +14,6 @@ import dev.rondo.storage.store.ScanPage;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,7 +55,7 @@ class SlotFetchTest {
 
   /** Answers the only open request, and returns its node and kind. */
   private String answer(Status status) {
-    List<TestPeers.Sent> sent = Awaitility.await().until(peers::takeSent, some -> !some.isEmpty());
+    List<TestPeers.Sent> sent = await().until(peers::takeSent, some -> !some.isEmpty());
     assertThat(sent).hasSize(1);
     NodeId asked = sent.get(0).to();
     if (sent.get(0).message() instanceof RingMessages.FetchBodies bodies) {
@@ -72,7 +72,7 @@ class SlotFetchTest {
 
   private void assertCompletes() {
     assertThat(peers.takeSent()).isEmpty();
-    Awaitility.await().until(fetch::isComplete);
+    await().until(fetch::isComplete);
   }
 
   @Test

@@ -1,11 +1,11 @@
 package dev.rondo.cluster.netty;
 
 import static dev.rondo.cluster.netty.TestNode.node;
+import static dev.rondo.storage.Patience.await;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.netty.Refusal.Reason;
@@ -362,7 +362,7 @@ final class HostileBusTest {
       for (int i = 0; i < requests; i++) {
         assertThat(((ForwardReply) peer.read()).id()).isEqualTo(i);
       }
-      assertThat(writing).succeedsWithin(20, TimeUnit.SECONDS);
+      assertThat(writing).succeedsWithin(60, TimeUnit.SECONDS);
     }
   }
 

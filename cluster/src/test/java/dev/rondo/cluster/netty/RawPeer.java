@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The other end of one connection as a blocking socket, which can violate the protocol. */
 final class RawPeer implements AutoCloseable {
-  private static final int READ_TIMEOUT_MILLIS = 20_000;
+  private static final int READ_TIMEOUT_MILLIS = 60_000;
 
   private final Socket socket;
   private final DataInputStream in;

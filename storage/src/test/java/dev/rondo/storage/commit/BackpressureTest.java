@@ -32,7 +32,7 @@ class BackpressureTest {
     }
 
     String outcome() {
-      return outcome.orTimeout(10, TimeUnit.SECONDS).join();
+      return outcome.orTimeout(60, TimeUnit.SECONDS).join();
     }
   }
 

@@ -1,8 +1,8 @@
 package dev.rondo.storage.commit;
 
+import static dev.rondo.storage.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.change.RowChange;

@@ -1,9 +1,9 @@
 package dev.rondo.storage.engine;
 
+import static dev.rondo.storage.Patience.await;
 import static dev.rondo.storage.engine.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.commit.ControlledSink;

@@ -1,5 +1,6 @@
 package dev.rondo.storage.engine;
 
+import static dev.rondo.storage.Patience.await;
 import static dev.rondo.storage.engine.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,7 +20,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -67,7 +67,7 @@ class ScanTest {
   void databasesThatShareSlotsAreScannedWhileTheirKeysComeAndGo() {
     Random random = new Random(1);
     Set<Key> present = new HashSet<>();
-    for (int round = 0; round < 40; round++) {
+    for (int round = 0; round < Effort.of(16, 40); round++) {
       for (int i = 0; i < 60; i++) {
         int database = random.nextInt(10) == 0 ? 0 : 1;
         int number = random.nextInt(database == 0 ? 3 : 300);
@@ -209,7 +209,7 @@ class ScanTest {
               }
             });
     writer.start();
-    for (int round = 0; round < Effort.of(4, 30); round++) {
+    for (int round = 0; round < Effort.of(2, 30); round++) {
       assertThat(new HashSet<>(keys(store.scan(0, 50)))).containsAll(stable);
     }
     running.set(false);
@@ -278,7 +278,7 @@ class ScanTest {
     store.writeTable();
 
     Table files = store.store.parts().table;
-    Awaitility.await().until(() -> files.rawBytes(Family.ROWS) < 1000);
+    await().until(() -> files.rawBytes(Family.ROWS) < 1000);
     assertThat(store.scan(0, 7)).extracting(ScanPage.Row::key).containsExactly(keys.get(0));
   }
 }

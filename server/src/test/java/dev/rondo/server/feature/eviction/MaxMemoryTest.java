@@ -1,5 +1,6 @@
 package dev.rondo.server.feature.eviction;
 
+import static dev.rondo.storage.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.keyspace.Change;
@@ -21,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -254,7 +254,7 @@ class MaxMemoryTest {
             List.of(new EvictionRule("cache:*", 0, EvictionPolicy.ALLKEYS_LRU)));
     maxMemory.enforce(limits);
 
-    Awaitility.await().until(() -> maxMemory.refuses(0));
+    await().until(() -> maxMemory.refuses(0));
     assertThat(left(0, "sess:", 0, KEYS)).isEqualTo(KEYS);
     maxMemory.tick();
     clock.advanceMillis(5);

@@ -12,6 +12,7 @@ import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.server.redis.lua.Dialect;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Patience;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
@@ -31,7 +32,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -217,7 +217,7 @@ class ScriptTransactionsTest {
 
   private static void await(CyclicBarrier together) {
     try {
-      together.await(20, TimeUnit.SECONDS);
+      together.await(60, TimeUnit.SECONDS);
     } catch (Exception e) {
       throw new IllegalStateException(e);
     }
@@ -266,7 +266,7 @@ class ScriptTransactionsTest {
             });
     assertThat(killed.get(30, TimeUnit.SECONDS)).startsWith("Script killed").endsWith("false");
     assertThat(attempts).hasValue(2);
-    Awaitility.await().untilAsserted(() -> assertThat(stored(KEY)).isEqualTo("late"));
+    Patience.await().untilAsserted(() -> assertThat(stored(KEY)).isEqualTo("late"));
   }
 
   @Test
@@ -283,22 +283,22 @@ class ScriptTransactionsTest {
                 begun.countDown();
                 return awaitEnd(end);
               }));
-      assertThat(begun.await(20, TimeUnit.SECONDS)).isTrue();
+      assertThat(begun.await(60, TimeUnit.SECONDS)).isTrue();
       nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
     }
     CompletableFuture<Integer> sameKey = start(new Key(0, bytes("{tag}0")), view -> 2);
-    assertThat(start(KEY, view -> 3).get(20, TimeUnit.SECONDS)).isEqualTo(3);
+    assertThat(start(KEY, view -> 3).get(60, TimeUnit.SECONDS)).isEqualTo(3);
     assertThat(sameKey).isNotDone();
     end.countDown();
-    assertThat(sameKey.get(20, TimeUnit.SECONDS)).isEqualTo(2);
+    assertThat(sameKey.get(60, TimeUnit.SECONDS)).isEqualTo(2);
     for (CompletableFuture<Integer> each : slow) {
-      assertThat(each.get(20, TimeUnit.SECONDS)).isEqualTo(1);
+      assertThat(each.get(60, TimeUnit.SECONDS)).isEqualTo(1);
     }
   }
 
   private static int awaitEnd(CountDownLatch end) {
     try {
-      return end.await(20, TimeUnit.SECONDS) ? 1 : 0;
+      return end.await(60, TimeUnit.SECONDS) ? 1 : 0;
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }

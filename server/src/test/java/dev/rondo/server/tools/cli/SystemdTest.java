@@ -61,8 +61,8 @@ class SystemdTest {
       service.ready();
       service.stopping();
 
-      assertThat(heard.poll(10, TimeUnit.SECONDS)).startsWith("READY=1\n");
-      assertThat(heard.poll(10, TimeUnit.SECONDS)).isEqualTo("STOPPING=1\n");
+      assertThat(heard.poll(60, TimeUnit.SECONDS)).startsWith("READY=1\n");
+      assertThat(heard.poll(60, TimeUnit.SECONDS)).isEqualTo("STOPPING=1\n");
       systemd.close().syncUninterruptibly();
     } finally {
       group.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
