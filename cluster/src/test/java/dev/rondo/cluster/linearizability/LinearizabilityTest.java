@@ -15,6 +15,7 @@ import static dev.rondo.cluster.linearizability.Command.setIfNotEqual;
 import static dev.rondo.cluster.linearizability.Command.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.Effort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -299,7 +300,7 @@ final class LinearizabilityTest {
   @Test
   void agreesWithTryingAllOrders() {
     int linearizable = 0;
-    int histories = 5_000;
+    int histories = Effort.of(2_000, 5_000);
     for (int seed = 0; seed < histories; seed++) {
       List<Call> history = randomHistory(new SplittableRandom(seed));
       boolean hasOrder = hasOrder(history, KeyState.ABSENT);

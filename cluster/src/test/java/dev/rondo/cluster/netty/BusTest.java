@@ -13,6 +13,7 @@ import dev.rondo.cluster.transport.Message.Gossip;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.WriteMessages.HintsDelivered;
+import dev.rondo.storage.Effort;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
@@ -164,7 +165,7 @@ final class BusTest {
   @Test
   void threeNodesExchangeManyMessages() {
     List<TestNode> three = List.of(start(node(1)), start(node(2)), start(node(3)));
-    int each = 17_000;
+    int each = Effort.of(4_000, 17_000);
     List<CompletableFuture<Void>> talks = new ArrayList<>();
     for (TestNode from : three) {
       talks.add(CompletableFuture.runAsync(() -> talk(from, three, each)));

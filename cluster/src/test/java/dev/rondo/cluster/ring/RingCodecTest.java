@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.key.Slots;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -80,8 +81,8 @@ class RingCodecTest {
         List.of(
             ALLOCATOR.create(List.of(Rings.equal(0)), 3),
             ALLOCATOR.create(Rings.nodes(3, Rings::equal), 3),
-            ALLOCATOR.create(Rings.nodes(17, Rings::weighted), 2),
-            ALLOCATOR.create(Rings.nodes(12, Rings.inCentres(3, 2)), 3))) {
+            ALLOCATOR.create(Rings.nodes(Effort.of(6, 17), Rings::weighted), 2),
+            ALLOCATOR.create(Rings.nodes(Effort.of(6, 12), Rings.inCentres(3, 2)), 3))) {
       byte[] bytes = RingCodec.encode(ring);
       Ring back = RingCodec.decode(bytes);
       assertThat(back).isEqualTo(ring);
@@ -107,7 +108,7 @@ class RingCodecTest {
     byte[] bytes = RingCodec.encode(ALLOCATOR.create(Rings.nodes(5, Rings.inCentres(2, 2)), 3));
     Random random = new Random(5);
     int refused = 0;
-    for (int i = 0; i < 3_000; i++) {
+    for (int i = 0; i < Effort.of(600, 3_000); i++) {
       byte[] changed = bytes.clone();
       for (int j = 0; j <= i % 4; j++) {
         changed[random.nextInt(Math.min(150, changed.length))] = (byte) random.nextInt();

@@ -92,7 +92,7 @@ class TokenAllocatorTest {
 
   @Test
   void isDeterministic() {
-    List<RingNode> nodes = Rings.nodes(12, Rings.inCentres(2, 3));
+    List<RingNode> nodes = Rings.nodes(Effort.of(7, 12), Rings.inCentres(2, 3));
     Ring ring = ALLOCATOR.create(nodes, 3);
     List<RingNode> reversed = new ArrayList<>();
     nodes.forEach(node -> reversed.add(0, node));
@@ -143,7 +143,7 @@ class TokenAllocatorTest {
   @Test
   void otherReplicationFactors() {
     for (int replicas : new int[] {1, 2, 4, 5}) {
-      Ring ring = ALLOCATOR.create(Rings.nodes(12, Rings::equal), replicas);
+      Ring ring = ALLOCATOR.create(Rings.nodes(Effort.of(8, 12), Rings::equal), replicas);
       check(ring, MOST_HELD);
       assertThat(ring.preferenceList(0)).hasSize(replicas);
     }

@@ -237,7 +237,7 @@ final class MessageCodecTest {
   void malformedBytesAreRefused() {
     Random random = new Random(7);
     int refused = 0;
-    for (int i = 0; i < 50_000; i++) {
+    for (int i = 0; i < Effort.of(10_000, 50_000); i++) {
       Frame frame = MessageCodec.frame(randomMessage(random));
       byte[] head = spoil(frame.head(), random);
       byte[] tail = random.nextBoolean() ? Frames.tailOf(frame) : bytes(random, 4);
@@ -247,7 +247,7 @@ final class MessageCodecTest {
         refused++;
       }
     }
-    assertThat(refused).isGreaterThan(10_000);
+    assertThat(refused).isGreaterThan(Effort.of(2_000, 10_000));
   }
 
   @ParameterizedTest

@@ -4,6 +4,7 @@ import static dev.rondo.storage.engine.TestStore.START_MILLIS;
 import static dev.rondo.storage.engine.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
@@ -262,8 +263,9 @@ class ExpirySweeperTest {
   }
 
   @Test
-  void aHundredThousandExpireAtOnce() {
-    for (int i = 0; i < 100_000; i++) {
+  void manyKeysExpireAtOnce() {
+    int keys = Effort.of(30_000, 100_000);
+    for (int i = 0; i < keys; i++) {
       store.set(key(i % 2, "k" + i), "v", START_MILLIS + SECOND + i % 10);
       if (i % 1000 == 0) {
         store.commit();
@@ -273,15 +275,15 @@ class ExpirySweeperTest {
     store.commit();
     store.clock.advance(2 * SECOND);
     int ticks = 0;
-    while (sweeper.purgedRows() < 100_000 && ticks < 1000) {
+    while (sweeper.purgedRows() < keys && ticks < 1000) {
       sweeper.sweep();
       ticks++;
     }
-    assertThat(ticks).isLessThan(30);
+    assertThat(ticks).isLessThan(Effort.of(10, 30));
     assertThat(store.store.size(0)).isEqualTo(1);
     assertThat(store.store.size(1)).isZero();
     assertThat(store.store.sizeWithExpiry(0)).isZero();
-    assertThat(expired).hasSize(100_000).doesNotHaveDuplicates();
+    assertThat(expired).hasSize(keys).doesNotHaveDuplicates();
     assertThat(indexTimes()).isEmpty();
     assertThat(store.scan(0, 1000)).hasSize(1);
   }

@@ -123,7 +123,7 @@ class FlushTest {
 
   @Test
   void manyFlushesOneAfterTheOther() {
-    for (int i = 0; i < Effort.of(1_000, 10_000); i++) {
+    for (int i = 0; i < Effort.of(300, 10_000); i++) {
       store.set(key(i % 3, "k"), Integer.toString(i));
       if (i % 7 == 0) {
         store.commit();

@@ -2,6 +2,7 @@ package dev.rondo.storage.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.store.StoreSettings;
 import java.io.IOException;
@@ -24,7 +25,7 @@ import org.rocksdb.RocksDBException;
 /** What exists after a crash: the files as they were at that moment are copied and opened. */
 class HintDurabilityTest {
   private static final int COMMITS = 4;
-  private static final int CUTS = 24;
+  private static final int CUTS = Effort.of(12, 24);
 
   @TempDir Path directory;
   @TempDir Path copies;

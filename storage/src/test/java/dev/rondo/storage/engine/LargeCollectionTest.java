@@ -5,6 +5,7 @@ import static dev.rondo.storage.engine.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.change.StripedLocks;
 import dev.rondo.storage.entry.ArrayElements;
@@ -215,7 +216,7 @@ class LargeCollectionTest {
     for (int i = 0; i < 2000; i++) {
       model.put("member" + i, i);
     }
-    for (int round = 0; round < 300; round++) {
+    for (int round = 0; round < Effort.of(110, 300); round++) {
       ElementEdits edits = new ElementEdits();
       for (int i = random.nextInt(20); i >= 0; i--) {
         int number = random.nextInt(4000);

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class SessionModelTest {
   private static final int KEYS = 12;
-  private static final int STEPS = 700;
+  private static final int STEPS = Effort.of(350, 700);
   private static final int[] VALUE_BYTES = {3, 20, 20, 20, 300, 300, 2000, 9000, 300_000};
 
   private record Session(Map<String, String> fields, long expireAtMillis) {}

@@ -3,6 +3,7 @@ package dev.rondo.storage.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.tree.Edit;
@@ -117,7 +118,7 @@ class RangeDifferenceTest {
     Random random = new Random(1);
     Entry[] copies = {ABSENT, ABSENT, ABSENT};
     int conflicts = 0;
-    for (int step = 0; step < 4000; step++) {
+    for (int step = 0; step < Effort.of(1_500, 4000); step++) {
       int at = random.nextInt(copies.length);
       Entry mine = copies[at];
       Entry theirs = copies[random.nextInt(copies.length)];

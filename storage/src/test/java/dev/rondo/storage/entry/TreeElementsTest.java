@@ -3,6 +3,7 @@ package dev.rondo.storage.entry;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.version.Dot;
 import java.util.Random;
 import java.util.Set;
@@ -47,7 +48,7 @@ class TreeElementsTest {
   void behavesAsAnArray(DataType type) {
     Elements array = MapElements.of(edits(type, 3000, 2000), new Dot(1, 1, 10));
     Elements tree = TreeElements.of(type, (ArrayElements) array);
-    for (int round = 2; round < 60; round++) {
+    for (int round = 2; round < Effort.of(15, 60); round++) {
       ElementEdits edits = edits(type, 1 + random.nextInt(50), 2000);
       Dot dot = new Dot(1 + random.nextInt(3), round, 10L * round);
       array = ((MapElements) array).edit(edits, dot);

@@ -264,7 +264,7 @@ class PageTreeTest {
   @Test
   void changeWritesFewPagesInAnyTree() {
     List<Edit> all = new ArrayList<>();
-    for (int i = 0; i < 200_000; i++) {
+    for (int i = 0; i < Effort.of(60_000, 200_000); i++) {
       all.add(put(2 * i, "value"));
     }
     PageTree tree = PageTree.empty(Measure.COUNT).edit(all);

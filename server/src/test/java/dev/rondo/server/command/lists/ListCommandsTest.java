@@ -8,6 +8,7 @@ import dev.rondo.server.command.CommandFacts;
 import dev.rondo.server.command.CommandHarness;
 import dev.rondo.server.command.CommonRows;
 import dev.rondo.server.command.Transcript;
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
 import java.io.IOException;
@@ -100,7 +101,7 @@ final class ListCommandsTest {
   void repeatedInsertsAtOnePosition() {
     harness.runLine("RPUSH l first pivot");
     List<String> expected = new ArrayList<>(List.of("first"));
-    for (int i = 0; i < 3_000; i++) {
+    for (int i = 0; i < Effort.of(1_200, 3_000); i++) {
       harness.run("LINSERT", "l", "BEFORE", "pivot", "v" + i);
       expected.add("v" + i);
     }

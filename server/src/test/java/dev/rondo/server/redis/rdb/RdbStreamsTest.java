@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.redis.rdb.RestoredValue.StreamValue;
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.stream.StreamConsumer;
 import dev.rondo.storage.stream.StreamDelivery;
 import dev.rondo.storage.stream.StreamId;
@@ -79,7 +80,7 @@ class RdbStreamsTest {
     Random random = new Random(seed);
     int read = 0;
     int refused = 0;
-    for (int i = 0; i < 20_000; i++) {
+    for (int i = 0; i < Effort.of(4_000, 20_000); i++) {
       byte[] body = payloads.get(random.nextInt(payloads.size()));
       byte[] damaged = Arrays.copyOf(body, body.length - 10);
       for (int flips = random.nextInt(3); flips >= 0; flips--) {
