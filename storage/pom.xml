@@ -44,6 +44,7 @@
             <configuration>
               <includes>
                 <include>dev/rondo/storage/Effort.class</include>
+                <include>dev/rondo/storage/Patience.class</include>
               </includes>
             </configuration>
           </execution>

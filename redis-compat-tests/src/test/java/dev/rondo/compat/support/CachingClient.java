@@ -63,7 +63,10 @@ public interface CachingClient extends AutoCloseable {
           RedisClient.builder()
               .hostAndPort(address.getHostString(), address.getPort())
               .clientConfig(
-                  DefaultJedisClientConfig.builder().protocol(RedisProtocol.RESP3).build())
+                  DefaultJedisClientConfig.builder()
+                      .protocol(RedisProtocol.RESP3)
+                      .timeoutMillis(30_000)
+                      .build())
               .cache(cache)
               .build();
     }

@@ -7,7 +7,8 @@ import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -15,7 +16,7 @@ import java.util.stream.Collectors;
 public final class EventCollector implements AutoCloseable {
   private final RedisClient client;
   private final StatefulRedisPubSubConnection<String, String> connection;
-  private final List<String> told = new CopyOnWriteArrayList<>();
+  private final Queue<String> told = new ConcurrentLinkedQueue<>();
 
   /** Subscribes to {@code __keyevent@0__:<pattern>} on one server. */
   public static EventCollector on(RedisUnderTest server, String eventPattern) {

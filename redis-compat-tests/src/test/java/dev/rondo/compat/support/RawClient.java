@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  */
 public final class RawClient implements AutoCloseable {
 
-  private static final Duration DEFAULT_LIMIT = Duration.ofSeconds(10);
+  private static final Duration DEFAULT_LIMIT = Duration.ofSeconds(30);
   private static final int BUFFER_BYTES = 64 * 1024;
   private static final int PIPELINE = 100;
 
