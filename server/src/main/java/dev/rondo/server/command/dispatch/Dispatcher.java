@@ -192,8 +192,6 @@ public final class Dispatcher {
     scriptLines = lines;
   }
 
-  
-
   /** The state of CLIENT PAUSE. */
   public ClientPause pause() {
     return pause;

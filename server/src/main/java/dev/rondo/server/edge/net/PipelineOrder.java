@@ -34,7 +34,7 @@ public final class PipelineOrder {
 
   private final Session session;
   private final boolean inCluster;
-  
+
   private final Set<Key> keys = new HashSet<>();
 
   /** The open scripts of the line, the oldest first. */
@@ -45,7 +45,7 @@ public final class PipelineOrder {
   private int writingScripts;
 
   public PipelineOrder(Session session, boolean inCluster) {
-    
+
     this.session = session;
     this.inCluster = inCluster;
   }
@@ -72,7 +72,7 @@ public final class PipelineOrder {
   }
 
   private boolean joinsLine(CommandSpec spec, List<Key> named) {
-    return  spec.isWritingScript()
+    return spec.isWritingScript()
         && !named.isEmpty()
         && writes == line.size()
         && (line.isEmpty() || line.element().keys().get(0).equals(named.get(0)));
