@@ -15,7 +15,7 @@
   <description>Ring, membership, coordinator, repair, and the transport between nodes.</description>
 
   <properties>
-    <rondo.test.jvm>${rondo.simulation.jvm}</rondo.test.jvm>
+    <rondo.test.jvm>${rondo.simulation.jvm} ${rondo.side.by.side}</rondo.test.jvm>
     <!-- seeds use all cores, and a second process would compile the same code again -->
     <forkCount>1</forkCount>
   </properties>

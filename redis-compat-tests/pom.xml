@@ -15,8 +15,8 @@
   <description>Real clients against the packaged server, and against real Redis. Runs after server was packaged.</description>
 
   <properties>
-    <!-- many of these tests wait for timers of the nodes -->
-    <forkCount>3</forkCount>
+    <!-- with more, each test lasts longer, and so do the timers and clients in its background -->
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>
@@ -131,7 +131,6 @@
             <configuration>
               <!-- first, because they wait most, and the checks of scripts/test use that time -->
               <groups>reused-cluster</groups>
-              <forkCount>2</forkCount>
             </configuration>
           </execution>
           <execution>
@@ -142,7 +141,8 @@
             </goals>
             <configuration>
               <groups>shared-servers</groups>
-              <forkCount>2</forkCount>
+              <!-- so that the servers are started and compiled once -->
+              <forkCount>1</forkCount>
             </configuration>
           </execution>
           <execution>

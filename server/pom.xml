@@ -203,7 +203,7 @@
               <test>${rondo.simulations}</test>
               <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
               <forkCount>1</forkCount>
-              <argLine>@{argLine} ${rondo.simulation.jvm} -Djunit.jupiter.execution.parallel.enabled=true -Djunit.jupiter.execution.parallel.mode.classes.default=concurrent</argLine>
+              <argLine>@{argLine} ${rondo.simulation.jvm} ${rondo.side.by.side}</argLine>
             </configuration>
           </execution>
         </executions>

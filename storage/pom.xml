@@ -15,8 +15,9 @@
   <description>One node's data: entries, versions, rows, RocksDB, expiry.</description>
 
   <properties>
-    <!-- these tests often wait for the disk -->
-    <forkCount>3</forkCount>
+    <!-- these tests often wait for the disk, and a second process would compile the same code again -->
+    <rondo.test.jvm>${rondo.short.jvm} ${rondo.side.by.side} -Djunit.jupiter.execution.parallel.config.dynamic.factor=2 -Djunit.jupiter.execution.parallel.config.dynamic.max-pool-size-factor=1</rondo.test.jvm>
+    <forkCount>1</forkCount>
   </properties>
 
   <dependencies>

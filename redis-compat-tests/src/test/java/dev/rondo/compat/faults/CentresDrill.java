@@ -40,6 +40,10 @@ final class CentresDrill implements AutoCloseable {
   private static final int WARM_UP_REQUESTS = Effort.of(50, 2_000);
 
   private static final Duration ONE_WAY = Duration.ofMillis(25);
+
+  /** The line counts in whole milliseconds, so a packet may be a little early. */
+  private static final long FAR_MILLIS = 2 * (ONE_WAY.toMillis() - 2);
+
   private static final Duration CUT =
       Duration.ofSeconds(Integer.getInteger("rondo.faults.seconds", 4));
   private static final Duration LIMIT = Duration.ofSeconds(90);
@@ -137,18 +141,18 @@ final class CentresDrill implements AutoCloseable {
     IntStream.range(WEST, NODES).forEach(i -> namespaces.moveTo(DelayLine.BRIDGE, i));
     double roundTripMillis = roundTripMillis();
     System.out.printf(Locale.ROOT, "round trip between the centres: %.1f ms%n", roundTripMillis);
-    check("the centres are far from each other", roundTripMillis >= 2 * ONE_WAY.toMillis());
+    check("the centres are far from each other", roundTripMillis >= FAR_MILLIS);
     awaitAllUp();
     for (int node : new int[] {EAST, WEST}) {
       LOCAL.forEach(
           (name, kind) ->
               check(
                   name + " does not wait for the other centre",
-                  fastest("far apart", node, name, kind, REQUESTS) < 2 * ONE_WAY.toMillis()));
+                  fastest("far apart", node, name, kind, REQUESTS) < FAR_MILLIS));
       check(
           "EACH_QUORUM hears of the other centre",
           fastest("far apart", node, "EACH_QUORUM SET", EACH_QUORUM_SET, FAR_REQUESTS)
-              >= 2 * ONE_WAY.toMillis());
+              >= FAR_MILLIS);
     }
   }
 

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -27,13 +28,14 @@ final class FailoverCluster implements AutoCloseable {
   private final Namespaces namespaces = new Namespaces(NODES);
   private final List<RondoProcess> nodes;
 
-  FailoverCluster(String... options) {
+  /** The argument gives further options of each node. */
+  FailoverCluster(IntFunction<List<String>> options) {
     Namespaces.run("ip", "addr", "add", "10.84.0.254/24", "dev", "bus");
-    nodes = RondoProcess.startAll(NODES, i -> start(i, options));
+    nodes = RondoProcess.startAll(NODES, i -> start(i, options.apply(i)));
   }
 
-  private RondoProcess start(int i, String... options) {
-    List<String> all = new ArrayList<>(List.of(options));
+  private RondoProcess start(int i, List<String> options) {
+    List<String> all = new ArrayList<>(options);
     all.addAll(List.of("--port", "" + PORT, "--sentinel-port", "" + SENTINEL_PORT));
     all.addAll(List.of("--bind", Namespaces.busHost(i), "--protected-mode", "no"));
     all.addAll(List.of("--admin-port", "9121", "--admin-bind", Namespaces.busHost(i)));

@@ -38,6 +38,9 @@ import redis.clients.jedis.RedisSentinelClient;
 record Libraries(List<String> sentinels, Duration timeout) {
   static final String MASTER = "mymaster";
 
+  /** Redisson may wait out its timeout when its node stops, and then repeats the command. */
+  private static final long REDISSON_MILLIS = 5000;
+
   Library jedis() {
     JedisClientConfig config =
         DefaultJedisClientConfig.builder().timeoutMillis((int) timeout.toMillis()).build();
@@ -114,7 +117,7 @@ record Libraries(List<String> sentinels, Duration timeout) {
         .setMasterConnectionMinimumIdleSize(2) // one thread uses them
         .setConnectTimeout((int) timeout.toMillis())
         .setRetryDelay(new ConstantDelay(Duration.ofMillis(200)))
-        .setTimeout((int) timeout.toMillis())
+        .setTimeout((int) Math.min(timeout.toMillis(), REDISSON_MILLIS))
         .addSentinelAddress(
             sentinels.stream().map(each -> "redis://" + each).toArray(String[]::new));
     RedissonClient client = Redisson.create(config);

@@ -3,6 +3,7 @@ package dev.rondo.compat.faults;
 import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
+import dev.rondo.storage.Effort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,8 +27,7 @@ final class RestartDrill {
   private RestartDrill() {}
 
   public static void main(String[] args) throws IOException {
-    try (FailoverCluster cluster =
-        new FailoverCluster("--handoff-address", "node", "--warm-up-time", "1")) {
+    try (FailoverCluster cluster = new FailoverCluster(RestartDrill::options)) {
       int first = cluster.awaitMaster();
       List<String> one = FailoverCluster.addresses(first, FailoverCluster.PORT).subList(0, 1);
       List<Application> applications = new ArrayList<>(behindHaproxy());
@@ -44,6 +44,11 @@ final class RestartDrill {
       FailoverCluster.checkSessions(applications, first);
     }
     System.exit(0); // the libraries' threads may still try to connect
+  }
+
+  private static List<String> options(int node) {
+    boolean warmsUp = node == 0 || Effort.IS_FULL;
+    return List.of("--handoff-address", "node", "--warm-up-time", warmsUp ? "1" : "0");
   }
 
   private static void restartAll(

@@ -14,7 +14,7 @@ final class SentinelDrill {
   private SentinelDrill() {}
 
   public static void main(String[] args) {
-    try (FailoverCluster cluster = new FailoverCluster()) {
+    try (FailoverCluster cluster = new FailoverCluster(node -> List.of())) {
       cluster.heal(survive(cluster, "cut off", cluster::cutOff));
       cluster.signal(survive(cluster, "paused", node -> cluster.signal(node, "STOP")), "CONT");
       survive(cluster, "killed", node -> cluster.node(node).kill9());
