@@ -18,8 +18,12 @@ import java.util.concurrent.TimeUnit;
  * Lettuce fails a command at a reset, but repeats it after an orderly end.
  */
 final class LingeringClose extends ChannelInboundHandlerAdapter {
-  /** A client that is idle in a pool never closes. */
-  private static final long LIMIT_MILLIS = 500;
+  /**
+   * A client that is idle in a pool never closes. {@link Listener#finish} limits the whole wait.
+   */
+  private static final long SILENCE_MILLIS = 500;
+
+  private boolean hasRead = true;
 
   private LingeringClose() {}
 
@@ -38,20 +42,27 @@ final class LingeringClose extends ChannelInboundHandlerAdapter {
             ChannelFuture unused = socket.shutdownOutput();
           });
       socket.read();
+    }
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext ctx) {
+    closeIfSilent(ctx);
+  }
+
+  private void closeIfSilent(ChannelHandlerContext ctx) {
+    if (hasRead) {
+      hasRead = false;
       var unused =
-          socket
-              .eventLoop()
-              .schedule(
-                  () -> {
-                    ChannelFuture unusedEnd = socket.close();
-                  },
-                  LIMIT_MILLIS,
-                  TimeUnit.MILLISECONDS);
+          ctx.executor().schedule(() -> closeIfSilent(ctx), SILENCE_MILLIS, TimeUnit.MILLISECONDS);
+    } else {
+      ChannelFuture unused = ctx.channel().close();
     }
   }
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
+    hasRead = true;
     ReferenceCountUtil.release(message);
   }
 

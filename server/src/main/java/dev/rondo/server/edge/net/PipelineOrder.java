@@ -34,7 +34,6 @@ public final class PipelineOrder {
 
   private final Session session;
   private final boolean inCluster;
-
   private final Set<Key> keys = new HashSet<>();
 
   /** The open scripts of the line, the oldest first. */
@@ -45,7 +44,6 @@ public final class PipelineOrder {
   private int writingScripts;
 
   public PipelineOrder(Session session, boolean inCluster) {
-
     this.session = session;
     this.inCluster = inCluster;
   }
