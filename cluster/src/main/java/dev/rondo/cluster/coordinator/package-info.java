@@ -1,10 +1,11 @@
 /**
- * What the coordinator of a slot does with a write (Dynamo paper, sections 4.5 and 4.6).
+ * What the coordinator of a slot does with a write (Dynamo paper, sections 4.5 and 4.6). That
+ * includes the sloppy quorum: fallback nodes take the writes of unreachable replicas.
  *
  * <pre>
- *   CoordinatedWrites -> Writes               waits for the slot, its lease and enough replicas
+ *   CoordinatedWrites -> WriteAdmission       waits for the slot, its lease and enough replicas
  *                     -> CoordinatorTakeover  merges what an earlier coordinator wrote
- *                     -> VersionWriter          makes the new version in this node's copy
+ *                     -> VersionWriter        makes the new version in this node's copy
  *                     -> Replication          collects the writes of an iteration until its commit
  *                     -> WriteGroup           sends them, keeps hints and answers the writes
  *                     -> WriteProgress        decides each of these steps: a state machine
