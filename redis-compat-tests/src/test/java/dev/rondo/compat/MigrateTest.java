@@ -10,6 +10,7 @@ import dev.rondo.compat.support.SharedServers;
 import dev.rondo.compat.support.SharesServers;
 import java.util.ArrayList;
 import java.util.List;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,13 +47,18 @@ class MigrateTest {
     }
   }
 
+  /** A cluster refuses it while it suspects a node. */
+  private static void flush(RawClient client, String command) {
+    Awaitility.await().until(() -> !client.call(command).isError());
+  }
+
   private static void assertKeysMove(RedisUnderTest source, RedisUnderTest target) {
     try (RawClient here = source.connect();
         RawClient there = target.connect()) {
-      here.call("FLUSHALL");
+      flush(here, "FLUSHALL");
       there.call("AUTH", "secret");
       there.call("SELECT", "2");
-      there.call("FLUSHDB");
+      flush(there, "FLUSHDB");
       here.call("SET", "string", "v", "EX", "1000");
       here.call("RPUSH", "list", "a", "b");
       here.call("HSET", "hash", "f", "v");

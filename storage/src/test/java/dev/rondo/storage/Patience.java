@@ -9,6 +9,9 @@ public final class Patience {
   private Patience() {}
 
   public static ConditionFactory await() {
-    return Awaitility.await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(10));
+    return Awaitility.await()
+        .dontCatchUncaughtExceptions() // they may be of a test that runs beside
+        .atMost(Duration.ofMinutes(1))
+        .pollInterval(Duration.ofMillis(10));
   }
 }

@@ -17,6 +17,7 @@ import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Patience;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
@@ -24,7 +25,6 @@ import dev.rondo.storage.store.ScanPage;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -98,7 +98,7 @@ class SlotReceiverTest {
     Topology cancelled = planned.cancel(OTHER);
     receiver.follow(WITHOUT, cancelled);
     receiver.hintsAreDelivered(cancelled);
-    Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> rows().isEmpty());
+    Patience.await().atMost(Duration.ofSeconds(30)).until(() -> rows().isEmpty());
   }
 
   /** Another thread may ask between the adoption of a topology and its listeners. */

@@ -14,6 +14,7 @@ import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.WriteMessages.HintsDelivered;
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.Patience;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
@@ -24,7 +25,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
-import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -60,7 +60,7 @@ final class BusTest {
   }
 
   private static ConditionFactory await() {
-    return Awaitility.await().atMost(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+    return Patience.await().atMost(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /** Ends the pause after a failed connection. */

@@ -131,7 +131,7 @@ public final class RondoCluster implements AutoCloseable {
     nodes.remove(i).close();
   }
 
-  /** The nodes, in the order of their start. */
+  /** The nodes, by their numbers. */
   public List<RondoProcess> nodes() {
     return List.copyOf(nodes);
   }

@@ -152,7 +152,7 @@ final class CentresSimulationTest {
         Seeds.count(2),
         simulation -> {
           SimCluster cluster = centres(simulation);
-          Duration cut = Duration.ofSeconds(simulation.seed() == 2 ? 120 : 15);
+          Duration cut = Duration.ofSeconds(simulation.seed() == 1 ? 120 : 15);
           SimClient.start(
               cluster,
               inBoth("k", Level.Named.LOCAL_QUORUM, Duration.ofMillis(200)),

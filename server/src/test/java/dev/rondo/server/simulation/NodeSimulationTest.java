@@ -120,7 +120,7 @@ final class NodeSimulationTest {
   @Test
   void quorumReadsOfCollectionsNeverGoBack() {
     Seeds.run(
-        Seeds.count(15),
+        Seeds.count(2, 15),
         simulation -> {
           int size = 3 + (int) (simulation.seed() % 3);
           SimCluster cluster = formed(new SimCluster(simulation, size, false, 20));
@@ -133,7 +133,7 @@ final class NodeSimulationTest {
   @Test
   void writesHaveUniqueNamesAfterPowerFailures() {
     Seeds.run(
-        Seeds.count(15),
+        Seeds.count(2, 15),
         simulation -> storm(formed(cluster(simulation)), mixed(), List.of(Faults.Fault.values())));
   }
 
@@ -235,7 +235,7 @@ final class NodeSimulationTest {
   @Test
   void countsAndSetNxAreExactWithoutFaults() {
     Seeds.run(
-        Seeds.count(10),
+        Seeds.count(2, 10),
         simulation -> {
           SimCluster cluster = formed(cluster(simulation));
           Workload counting =

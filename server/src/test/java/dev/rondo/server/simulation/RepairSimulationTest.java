@@ -48,7 +48,7 @@ final class RepairSimulationTest {
   @Test
   void onePassRepairsAlteredRows() {
     Seeds.run(
-        Seeds.count(10),
+        Seeds.count(2, 10),
         simulation -> {
           RandomGenerator random = simulation.newRandom();
           SimCluster cluster =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import dev.rondo.storage.Patience;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.commit.ControlledSink;
 import dev.rondo.storage.entry.Body;
@@ -26,7 +27,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -124,7 +124,7 @@ class BodyCollectorTest {
       store.commit();
     }
 
-    Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> diskBytes() < 30 << 20);
+    Patience.await().atMost(Duration.ofSeconds(60)).until(() -> diskBytes() < 30 << 20);
     assertWhole(store, 0);
   }
 

@@ -4,6 +4,7 @@ import static dev.rondo.storage.engine.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.Patience;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.commit.ControlledSink;
 import dev.rondo.storage.commit.OpenBatch;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -239,7 +239,7 @@ class FailureTest {
     Path away = Files.move(directory.resolve("db"), directory.resolve("away"));
     assertThatThrownBy(store::writeTable).isInstanceOf(StoreException.class);
     Files.move(away, directory.resolve("db"));
-    Awaitility.await()
+    Patience.await()
         .atMost(Duration.ofSeconds(60))
         .until(() -> !store.store.statistics().writable());
     assertThat(store.get("k")).isEqualTo("v");

@@ -1,8 +1,8 @@
 package dev.rondo.storage.engine;
 
+import static dev.rondo.storage.Patience.await;
 import static dev.rondo.storage.engine.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.memory.RowMemory;

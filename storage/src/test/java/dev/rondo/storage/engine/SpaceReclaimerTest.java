@@ -2,6 +2,7 @@ package dev.rondo.storage.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.Patience;
 import dev.rondo.storage.writeback.SpaceReclaimer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,7 +40,7 @@ class SpaceReclaimerTest {
       store.writeTable();
       store.clock.advance(2000);
       store.store.pauseExpiry(false);
-      Awaitility.await()
+      Patience.await()
           .atMost(Duration.ofSeconds(60))
           .until(() -> store.store.statistics().expiredRows() == KEYS);
       SpaceReclaimer reclaimer = store.store.parts().reclaimer;
@@ -48,7 +48,7 @@ class SpaceReclaimerTest {
       reclaimer.tick();
       assertThat(usedBytes()).as("while it is busy").isGreaterThan(30 << 20);
       reclaimer.tick();
-      Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> usedBytes() < 1 << 20);
+      Patience.await().atMost(Duration.ofSeconds(60)).until(() -> usedBytes() < 1 << 20);
       assertThat(store.get("kept")).isEqualTo("v");
     }
   }
