@@ -100,6 +100,26 @@ class HostLimitsTest {
     assertThat(result.exitCode()).isEqualTo(1);
   }
 
+  /** Java warns on standard output, for instance of a container's limits. */
+  @Test
+  void theLauncherTakesNoLineOfJavasLogForAnOption() {
+    Program.Result result =
+        Program.run(
+            Duration.ofSeconds(60),
+            "",
+            List.of(
+                "env",
+                "JDK_JAVA_OPTIONS=-Xlog:gc -XX:TieredStopAtLevel=1",
+                "../scripts/rondo",
+                "server",
+                "--port",
+                "0",
+                "--dir",
+                "/dev/null/data"));
+
+    assertThat(result.output()).containsPattern("rondo: .*/dev/null").doesNotContain("main class");
+  }
+
   @Test
   void theEventLoopsLibraryIsPackagedForEveryProcessor() throws IOException {
     try (Stream<Path> packaged = Files.list(RondoProcess.libDirectory())) {

@@ -10,8 +10,8 @@ public final class Launcher {
   private Launcher() {}
 
   /**
-   * Runs a script of the directory {@code scripts} on the jars under test. Each of its Java virtual
-   * machines starts quickly, and prints a line about its options.
+   * Runs one of the project's scripts on the jars under test. Each of its Java virtual machines
+   * starts quickly, and prints a line about its options.
    */
   public static Program.Result run(Duration limit, String script, String... words) {
     String options = QuickStart.options().stream().collect(Collectors.joining("' '", "'", "'"));

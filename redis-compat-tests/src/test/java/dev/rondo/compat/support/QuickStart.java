@@ -62,7 +62,11 @@ public final class QuickStart {
       isPrepared = true;
     }
     List<String> options = new ArrayList<>(ANY_PROGRAM);
-    options.addAll(List.of("-XX:SharedArchiveFile=" + ARCHIVE, "-Djava.library.path=" + DIRECTORY));
+    options.addAll(
+        List.of(
+            "-XX:SharedArchiveFile=" + ARCHIVE,
+            "-Xlog:cds*=off", // it does not suit the jars of other releases
+            "-Djava.library.path=" + DIRECTORY));
     return options;
   }
 
