@@ -1,6 +1,7 @@
 /**
  * Anti-entropy (Dynamo paper, section 4.7): finds and repairs differences between the replicas of a
- * slot, and purges what all of them have deleted.
+ * slot, and purges what all of them have deleted. The store keeps the Merkle trees, in {@code
+ * MerkleLeaves}.
  *
  * <p>The first live replica of each slot starts its comparisons. {@link
  * dev.rondo.cluster.antientropy.AntiEntropy} runs passes over these slots, one {@link
