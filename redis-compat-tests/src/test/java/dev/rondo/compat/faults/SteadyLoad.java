@@ -178,10 +178,15 @@ final class SteadyLoad {
 
   /** Adds a client whose commands have keys of several slots. */
   void addMover(InetSocketAddress node) {
-    String prefix = "move:" + beganNanos + ":" + threads.size() + ":"; // no other load has them
+    String prefix = moverKeys(node) + threads.size() + ":";
     Thread thread = new Thread(() -> move(node, prefix), "mover " + node);
     threads.add(thread);
     thread.start();
+  }
+
+  /** No other load has these keys. */
+  private String moverKeys(InetSocketAddress node) {
+    return "move:" + beganNanos + ":" + node.getPort() + ":";
   }
 
   private void move(InetSocketAddress node, String prefix) {
@@ -234,9 +239,9 @@ final class SteadyLoad {
     return isDone;
   }
 
-  /** The commands of movers that got TIMEOUT. */
-  Set<String> timeouts() {
-    return timeouts;
+  /** The commands of a node's movers that got TIMEOUT. */
+  List<String> timeouts(InetSocketAddress node) {
+    return timeouts.stream().filter(each -> each.contains(moverKeys(node))).toList();
   }
 
   /** The longest time of each command since the last call, in milliseconds. */
