@@ -47,7 +47,7 @@
     <!-- lets the test classes of a process run side by side -->
     <rondo.side.by.side>-Djunit.jupiter.execution.parallel.enabled=true -Djunit.jupiter.execution.parallel.mode.classes.default=concurrent</rondo.side.by.side>
     <!-- tests are too short for the optimizing compiler and a concurrent collector to pay off -->
-    <rondo.short.jvm>-XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=12 -XX:C1MaxInlineLevel=3 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -Xmn256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</rondo.short.jvm>
+    <rondo.short.jvm>-XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=12 -XX:C1MaxInlineLevel=3 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -Xmn256m -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</rondo.short.jvm>
     <rondo.test.jvm>${rondo.short.jvm}</rondo.test.jvm>
     <!-- simulations run long enough for the optimizing compiler, if it inlines little -->
     <rondo.simulation.jvm>-XX:+UseParallelGC -Xmn512m -XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:LoopOptsCount=5 -XX:TypeProfileLevel=0</rondo.simulation.jvm>

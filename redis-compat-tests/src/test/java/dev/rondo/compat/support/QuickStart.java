@@ -46,6 +46,7 @@ public final class QuickStart {
           "-XX:C1MaxInlineSize=12",
           "-XX:C1MaxInlineLevel=2",
           "-XX:-RangeCheckElimination",
+          "-XX:MetaspaceSize=128m", // no full collection, during which others would suspect a node
           "-XX:+UnlockDiagnosticVMOptions",
           "-XX:-BytecodeVerificationRemote",
           "-Dio.netty.jfr.enabled=false",
