@@ -8,11 +8,11 @@ import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
 /** Changes a cluster's ring and queries its nodes' progress and data. */
@@ -35,17 +35,19 @@ final class ChangingRing {
     return cluster.nodes().subList(0, nodes).stream().map(RondoProcess::address).toList();
   }
 
-  /** Writes as many keys of 2 KB. */
+  /** Writes as many keys of 2 KB. Cold nodes on a busy machine may refuse the first ones. */
   void fill(int keys) {
     String value = "x".repeat(VALUE_BYTES);
     try (RawClient client = RawClient.connect(cluster.node(0).address())) {
       for (int from = 0; from < keys; from += BATCH) {
-        List<String> command = new ArrayList<>(List.of("MSET"));
-        for (int i = from; i < Math.min(keys, from + BATCH); i++) {
-          command.add("filled:" + i);
-          command.add(value);
-        }
-        assertThat(client.call(command.toArray(String[]::new))).isEqualTo(Reply.line("+OK"));
+        List<List<String>> writes =
+            IntStream.range(from, Math.min(keys, from + BATCH))
+                .mapToObj(i -> List.of("SET", "filled:" + i, value))
+                .toList();
+        Awaitility.await()
+            .pollInSameThread()
+            .untilAsserted(
+                () -> assertThat(client.callAll(writes.stream())).containsOnly(Reply.line("+OK")));
       }
     }
   }
