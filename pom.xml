@@ -87,7 +87,40 @@
     <error-prone.version>2.42.0</error-prone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <rondo.error.prone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode</rondo.error.prone>
+    <!-- Off are checks for what Rondo does not use, because each looks at all code: Android, AutoValue,
+         Flogger, Guava, Guice, GWT, JNDI, Joda-Time, JUnit 3 and 4, Mockito, Protobuf, RxJava, Truth,
+         comments that name arguments, and the annotations and APIs of Error Prone and javac. -->
+    <rondo.error.prone>
+      -Xplugin:ErrorProne
+      -Xep:ASTHelpersSuggestions:OFF -Xep:AndroidInjectionBeforeSuper:OFF -Xep:AssertEqualsArgumentOrderChecker:OFF
+      -Xep:AssertThrowsMultipleStatements:OFF -Xep:AutoValueSubclassLeaked:OFF -Xep:BanJNDI:OFF -Xep:ChainedAssertionLosesContext:OFF
+      -Xep:CheckNotNullMultipleTimes:OFF -Xep:CompileTimeConstant:OFF -Xep:DirectInvocationOnMock:OFF -Xep:DoNotMock:OFF
+      -Xep:DoNotMockAutoValue:OFF -Xep:ExpensiveLenientFormatString:OFF -Xep:FloatingPointAssertionWithinEpsilon:OFF
+      -Xep:FloggerArgumentToString:OFF -Xep:FloggerFormatString:OFF -Xep:FloggerLogString:OFF -Xep:FloggerLogVarargs:OFF
+      -Xep:FloggerPerWithoutRateLimit:OFF -Xep:FloggerSplitLogStatement:OFF -Xep:FloggerStringConcatenation:OFF -Xep:ForOverride:OFF
+      -Xep:FormatStringAnnotation:OFF -Xep:FutureTransformAsync:OFF -Xep:FuturesGetCheckedIllegalExceptionType:OFF
+      -Xep:FuzzyEqualsShouldNotBeUsedInEqualsMethod:OFF -Xep:GuardedBy:OFF -Xep:GuiceNestedCombine:OFF -Xep:IgnoredPureGetter:OFF
+      -Xep:Immutable:OFF -Xep:IncompatibleArgumentType:OFF -Xep:InlineMeInliner:OFF -Xep:InlineMeValidator:OFF -Xep:IsLoggableTagLength:OFF
+      -Xep:JUnit3FloatingPointComparisonWithoutDelta:OFF -Xep:JUnit3TestNotRun:OFF -Xep:JUnit4ClassUsedInJUnit3:OFF
+      -Xep:JUnit4SetUpNotRun:OFF -Xep:JUnit4TestNotRun:OFF -Xep:JUnit4TestsNotRunWithinEnclosed:OFF -Xep:JUnitAssertSameCheck:OFF
+      -Xep:JUnitIncompatibleType:OFF -Xep:JodaConstructors:OFF -Xep:JodaDateTimeConstants:OFF -Xep:JodaDurationWithMillis:OFF
+      -Xep:JodaInstantWithMillis:OFF -Xep:JodaNewPeriod:OFF -Xep:JodaPlusMinusLong:OFF -Xep:JodaTimeConverterManager:OFF -Xep:JodaToSelf:OFF
+      -Xep:JodaWithDurationAddedLong:OFF -Xep:LenientFormatStringValidation:OFF -Xep:LiteByteStringUtf8:OFF -Xep:LiteEnumValueOf:OFF
+      -Xep:LiteProtoToString:OFF -Xep:MemoizeConstantVisitorStateLookups:OFF -Xep:MisformattedTestData:OFF -Xep:MislabeledAndroidString:OFF
+      -Xep:MisplacedScopeAnnotations:OFF -Xep:MissingRefasterAnnotation:OFF -Xep:MissingSuperCall:OFF -Xep:MissingTestCall:OFF
+      -Xep:MixedDescriptors:OFF -Xep:MockIllegalThrows:OFF -Xep:MockNotUsedInProduction:OFF -Xep:MockitoUsage:OFF -Xep:MultimapKeys:OFF
+      -Xep:MustBeClosedChecker:OFF -Xep:NonFinalCompileTimeConstant:OFF -Xep:OutlineNone:OFF -Xep:OverridesGuiceInjectableMethod:OFF
+      -Xep:OverridesJavaxInjectableMethod:OFF -Xep:ParameterName:OFF -Xep:PreconditionsCheckNotNullRepeated:OFF
+      -Xep:PreconditionsInvalidPlaceholder:OFF -Xep:PreferInstanceofOverGetKind:OFF -Xep:PrivateSecurityContractProtoAccess:OFF
+      -Xep:ProtoBuilderReturnValueIgnored:OFF -Xep:ProtoDurationGetSecondsGetNano:OFF -Xep:ProtoTimestampGetSecondsGetNano:OFF
+      -Xep:ProtoTruthMixedDescriptors:OFF -Xep:ProtocolBufferOrdinal:OFF -Xep:QualifierOrScopeOnInjectMethod:OFF
+      -Xep:RectIntersectReturnValueIgnored:OFF -Xep:RedundantSetterCall:OFF -Xep:RestrictedApi:OFF -Xep:RobolectricShadowDirectlyOn:OFF
+      -Xep:RuleNotRun:OFF -Xep:RxReturnValueIgnored:OFF -Xep:SelfSet:OFF -Xep:SetUnrecognized:OFF -Xep:ShouldHaveEvenArgs:OFF
+      -Xep:ThreadJoinLoop:OFF -Xep:ThrowIfUncheckedKnownChecked:OFF -Xep:ThrowIfUncheckedKnownUnchecked:OFF -Xep:TreeToString:OFF
+      -Xep:TruthAssertExpected:OFF -Xep:TruthConstantAsserts:OFF -Xep:TruthGetOrDefault:OFF -Xep:TruthIncompatibleType:OFF
+      -Xep:TypeEquals:OFF -Xep:UnnecessaryAssignment:OFF -Xep:UnnecessaryCopy:OFF -Xep:UnnecessaryMethodInvocationMatcher:OFF
+      -Xep:UnnecessaryQualifier:OFF -Xep:WakelockReleasedDangerously:OFF -Xep:WithSignatureDiscouraged:OFF
+    </rondo.error.prone>
 
     <!-- build plugins -->
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
