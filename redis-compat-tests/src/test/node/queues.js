@@ -1,6 +1,6 @@
 // Runs a queue of BullMQ and one of Bull, each with a producer and a worker at every node.
 //
-//   node queues.js WORK_MILLIS HOST:PORT...
+//   node queues.js WORK_MILLIS BACKLOG HOST:PORT...
 //
 // Prints "added QUEUE ID" when a job was accepted, "done QUEUE ID" when a worker has run it, and "error TEXT".
 // A line on its standard input ends the producers, which is answered with "stopped". It runs until that input ends.
@@ -9,8 +9,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import Bull from "bull";
 import { Queue, Worker } from "bullmq";
 
-const BACKLOG = 20;
 const WORK_MILLIS = Number(process.argv[2]);
+const BACKLOG = Number(process.argv[3]);
 
 // The job of a worker that has lost its node returns to the queue after seconds, however often that happens.
 const recovery = { lockDuration: 4000, stalledInterval: 2000, maxStalledCount: 1000 };
@@ -52,7 +52,7 @@ const producers = Object.entries(libraries).flatMap(([name, start]) => {
     open.delete(job.id);
     console.log(`done ${name} ${job.id}`);
   };
-  return process.argv.slice(3).map((address, node) => {
+  return process.argv.slice(4).map((address, node) => {
     const [host, port] = address.split(":");
     return produce(name, start({ host, port: Number(port) }, work), `node${node}`, open);
   });

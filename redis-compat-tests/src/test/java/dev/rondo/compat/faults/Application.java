@@ -16,7 +16,7 @@ import org.awaitility.Awaitility;
 
 /** Writes sessions and reads them back with one client library, and records what happened. */
 final class Application implements AutoCloseable {
-  private static final Duration PAUSE = Duration.ofMillis(Effort.of(100, 20));
+  private static final Duration PAUSE = Duration.ofMillis(Effort.of(200, 20));
 
   /** On a busy machine, a library may need several attempts to connect within its timeout. */
   private static final Duration CONNECT_LIMIT = Duration.ofMinutes(1);

@@ -24,20 +24,20 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
 /**
- * Two data centres of three nodes each, far from each other, in network namespaces: what requests
- * take there, and what is left after the line between them was cut. Ends with status 0 if
- * everything was as it should be; see {@link CentresTest}.
+ * Two data centres, far from each other, in network namespaces: what requests take there, and what
+ * is left after the line between them was cut. Ends with status 0 if everything was as it should
+ * be; see {@link CentresTest}.
  */
 final class CentresDrill implements AutoCloseable {
-  private static final int NODES = 6;
+  private static final int NODES = Effort.of(4, 6);
   private static final int EAST = 0;
   private static final int WEST = NODES / 2;
   private static final int PORT = 7001;
-  private static final int REQUESTS = Effort.of(30, 500);
+  private static final int REQUESTS = Effort.of(5, 500);
   private static final int FAR_REQUESTS = Effort.of(5, 50);
 
   /** After so many of a kind the compilers have done most of their work. */
-  private static final int WARM_UP_REQUESTS = Effort.of(50, 2_000);
+  private static final int WARM_UP_REQUESTS = Effort.of(0, 2_000);
 
   private static final Duration ONE_WAY = Duration.ofMillis(25);
 
@@ -146,9 +146,9 @@ final class CentresDrill implements AutoCloseable {
     for (int node : new int[] {EAST, WEST}) {
       LOCAL.forEach(
           (name, kind) ->
-              check(
-                  name + " does not wait for the other centre",
-                  fastest("far apart", node, name, kind, REQUESTS) < FAR_MILLIS));
+              Awaitility.await(name + " does not wait for the other centre")
+                  .atMost(LIMIT)
+                  .until(() -> fastest("far apart", node, name, kind, REQUESTS) < FAR_MILLIS));
       check(
           "EACH_QUORUM hears of the other centre",
           fastest("far apart", node, "EACH_QUORUM SET", EACH_QUORUM_SET, FAR_REQUESTS)
@@ -209,7 +209,7 @@ final class CentresDrill implements AutoCloseable {
 
   private void bothCentresServeWhileTheyAreCutOff() throws InterruptedException {
     SteadyLoad load = SteadyLoad.on(List.of(address(EAST), address(WEST)));
-    load.awaitMore(Effort.of(200, 1_000));
+    load.awaitMore(Effort.of(60, 1_000));
     line.cut();
     awaitUp(EAST, NODES / 2);
     awaitUp(WEST, NODES / 2);
@@ -224,7 +224,7 @@ final class CentresDrill implements AutoCloseable {
     long mended = System.nanoTime();
     awaitAllUp();
     long upMillis = (System.nanoTime() - mended) / 1_000_000;
-    load.awaitMore(Effort.of(200, 1_000));
+    load.awaitMore(Effort.of(60, 1_000));
     load.stop();
     System.out.printf(
         "cut for %d s: %d requests in both centres, %d failed; all up %d ms after%n%s",

@@ -7,6 +7,7 @@ import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.storage.Effort;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,7 +79,7 @@ final class CutDrill implements AutoCloseable {
   private void oneLinkFails() {
     namespaces.cutOneWay(0, 1);
     awaitLogOfLinkEnds("relays the messages");
-    for (int i = 0; i < 30; i++) {
+    for (int i = 0; i < Effort.of(12, 30); i++) {
       for (int node = 0; node < NODES; node++) {
         equal(Reply.line(":" + (node + 1)), call(node, "AT", "ALL", "INCR", "linked:" + i));
       }

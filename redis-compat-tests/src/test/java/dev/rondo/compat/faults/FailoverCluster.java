@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -23,7 +24,7 @@ final class FailoverCluster implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
   /** More than can have been under way when a fault began. */
-  private static final int SESSIONS_OF_PROGRESS = Effort.of(5, 10);
+  private static final int SESSIONS_OF_PROGRESS = Effort.of(3, 10);
 
   private final Namespaces namespaces = new Namespaces(NODES);
   private final List<RondoProcess> nodes;
@@ -104,25 +105,25 @@ final class FailoverCluster implements AutoCloseable {
   }
 
   /**
-   * Starts an application for each client of Sentinel. The variable {@code MORE_SENTINEL_CLIENTS}
-   * may list further programs, separated by commas.
+   * For each client of Sentinel, what starts its application. The variable {@code
+   * MORE_SENTINEL_CLIENTS} may list further programs, separated by commas.
    *
    * @param first the node that they list as their first sentinel
    */
-  static List<Application> sentinelClients(String round, int first, Duration timeout) {
+  static List<Supplier<Application>> sentinelClients(String round, int first, Duration timeout) {
     List<String> sentinels = addresses(first, SENTINEL_PORT);
     Libraries libraries = new Libraries(sentinels, timeout);
-    List<Application> all = new ArrayList<>();
-    all.add(Application.of("Jedis", round + ":jedis", libraries::jedis));
-    all.add(Application.of("Lettuce", round + ":lettuce", libraries::lettuce));
-    all.add(Application.of("Spring Session", round, libraries::springSession));
-    all.add(Application.of("Redisson", round + ":redisson", libraries::redisson));
-    all.add(nodeClient("ioredis", round, sentinels));
-    all.add(nodeClient("node-redis", round, sentinels));
+    List<Supplier<Application>> all = new ArrayList<>();
+    all.add(() -> Application.of("Jedis", round + ":jedis", libraries::jedis));
+    all.add(() -> Application.of("Lettuce", round + ":lettuce", libraries::lettuce));
+    all.add(() -> Application.of("Spring Session", round, libraries::springSession));
+    all.add(() -> Application.of("Redisson", round + ":redisson", libraries::redisson));
+    all.add(() -> nodeClient("ioredis", round, sentinels));
+    all.add(() -> nodeClient("node-redis", round, sentinels));
     for (String line : System.getenv().getOrDefault("MORE_SENTINEL_CLIENTS", "").split(",", -1)) {
       if (!line.isBlank()) {
         List<String> command = List.of(line.strip().split(" +"));
-        all.add(program(command.get(0), command, round, sentinels));
+        all.add(() -> program(command.get(0), command, round, sentinels));
       }
     }
     return all;

@@ -14,12 +14,7 @@ class FailoverTest {
   }
 
   @Test
-  void clientsOfSentinelMoveWhenTheirNodeFails() {
-    Drill.run(SentinelDrill.class);
-  }
-
-  @Test
-  void rollingRestartFailsNoRequest() {
-    Drill.run(RestartDrill.class);
+  void rollingRestartFailsNoRequestAndClientsOfSentinelLeaveAFailedNode() {
+    Drill.run(FailoverDrill.class);
   }
 }

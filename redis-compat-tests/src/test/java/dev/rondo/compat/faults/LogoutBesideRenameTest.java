@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  */
 @ReusesCluster
 class LogoutBesideRenameTest {
-  private static final int RACES = Effort.of(100, 300);
+  private static final int RACES = Effort.of(50, 300);
   private static final String DELETED_FIRST = "RENAME -ERR no such key, DEL :1, old :0, new :0";
 
   @Test

@@ -15,6 +15,9 @@ import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.storage.Effort;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -25,37 +28,55 @@ import org.junit.jupiter.api.Test;
  */
 class MovementTest {
   private static final int KEYS =
-      Integer.getInteger("rondo.movement.keys", Effort.of(1_500, 4_000));
+      Integer.getInteger("rondo.movement.keys", Effort.of(1_000, 4_000));
   private static final int KILLS = 2;
 
-  @Test
-  void theClusterGrowsAndShrinksWhileItServes() throws InterruptedException {
+  private static RondoCluster cluster;
+
+  private final ChangingRing ring = new ChangingRing(cluster);
+
+  @BeforeAll
+  static void start() {
     RondoProcess.requirePackaged();
-    try (RondoCluster cluster = RondoCluster.start(3)) {
-      ChangingRing ring = new ChangingRing(cluster);
-      ring.fill(KEYS);
-      SteadyLoad load = SteadyLoad.whileSlotsMove(ring.addresses(3));
-      load.awaitMore(Effort.of(200, 1_000));
-      cluster.add();
-      ring.awaitNodes(4, load);
-      assertMoved(cluster.node(3), REPLICAS / 4.0);
-      cluster.add();
-      kills(cluster);
-      ring.awaitNodes(5, load);
-      ring.leave(3, load);
-      ring.leave(3, load);
-      Reply refused = call(cluster.node(0), "CLUSTER", "LEAVE", id(cluster.node(2)));
-      assertThat(refused.string()).contains("3 nodes are the minimum");
-      load.awaitMore(Effort.of(200, 1_000));
-      load.stop();
-      load.report("3 -> 4 -> 5 -> 4 -> 3 nodes");
-      assertThat(load.failures()).isEmpty();
-      ring.assertHolds(KEYS, load);
+    cluster = RondoCluster.start(3);
+  }
+
+  @AfterAll
+  static void stop() {
+    if (cluster != null) {
+      cluster.close();
     }
   }
 
+  @BeforeEach
+  void fill() {
+    await("the cluster is empty", () -> !call(cluster.node(0), "FLUSHALL").isError());
+    ring.fill(KEYS);
+  }
+
+  @Test
+  void theClusterGrowsAndShrinksWhileItServes() throws InterruptedException {
+    SteadyLoad load = SteadyLoad.whileSlotsMove(ring.addresses(3));
+    load.awaitMore(Effort.of(60, 1_000));
+    cluster.add();
+    ring.awaitNodes(4, load);
+    assertMoved(cluster.node(3), REPLICAS / 4.0);
+    cluster.add();
+    kills();
+    ring.awaitNodes(5, load);
+    ring.leave(3, load);
+    ring.leave(3, load);
+    Reply refused = call(cluster.node(0), "CLUSTER", "LEAVE", id(cluster.node(2)));
+    assertThat(refused.string()).contains("3 nodes are the minimum");
+    load.awaitMore(Effort.of(60, 1_000));
+    load.stop();
+    load.report("3 -> 4 -> 5 -> 4 -> 3 nodes");
+    assertThat(load.failures()).isEmpty();
+    ring.assertHolds(KEYS, load);
+  }
+
   /** The joining node and one that gives, in turn, while slots move. */
-  private static void kills(RondoCluster cluster) {
+  private static void kills() {
     for (int i = 0; i < KILLS; i++) {
       int victim = i % 2 == 0 ? 4 : 3; // not those whose clients must not notice
       await(
@@ -68,29 +89,24 @@ class MovementTest {
 
   @Test
   void aLostNodeIsReplacedWhileTheOthersServe() throws InterruptedException {
-    RondoProcess.requirePackaged();
-    try (RondoCluster cluster = RondoCluster.start(3)) {
-      ChangingRing ring = new ChangingRing(cluster);
-      ring.fill(KEYS);
-      SteadyLoad load = SteadyLoad.whileSlotsMove(ring.addresses(2));
-      load.awaitMore(Effort.of(200, 1_000));
-      String lost = id(cluster.node(2));
-      cluster.node(2).kill9();
-      RondoProcess fresh = cluster.add();
-      String freshId = id(fresh);
-      await(
-          "the loss is seen, and the new node",
-          () -> begin(cluster.node(0), "REPLACE", lost, freshId).equals("OK"));
-      List<RondoProcess> present = List.of(cluster.node(0), cluster.node(1), fresh);
-      await("it is replaced", () -> present.stream().allMatch(node -> isDone(node, 3)));
-      assertMoved(fresh, 1.0);
-      load.awaitMore(Effort.of(200, 1_000));
-      load.stop();
-      load.report("replaced");
-      assertThat(load.failures()).isEmpty();
-      cluster.remove(2);
-      ring.assertHolds(KEYS, load);
-    }
+    SteadyLoad load = SteadyLoad.whileSlotsMove(ring.addresses(2));
+    load.awaitMore(Effort.of(60, 1_000));
+    String lost = id(cluster.node(2));
+    cluster.node(2).kill9();
+    RondoProcess fresh = cluster.add();
+    String freshId = id(fresh);
+    await(
+        "the loss is seen, and the new node",
+        () -> begin(cluster.node(0), "REPLACE", lost, freshId).equals("OK"));
+    List<RondoProcess> present = List.of(cluster.node(0), cluster.node(1), fresh);
+    await("it is replaced", () -> present.stream().allMatch(node -> isDone(node, 3)));
+    assertMoved(fresh, 1.0);
+    load.awaitMore(Effort.of(60, 1_000));
+    load.stop();
+    load.report("replaced");
+    assertThat(load.failures()).isEmpty();
+    cluster.remove(2);
+    ring.assertHolds(KEYS, load);
   }
 
   /** The rows that a node was given are those that belong to it, but for a tenth. */

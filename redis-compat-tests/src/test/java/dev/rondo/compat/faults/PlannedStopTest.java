@@ -10,6 +10,7 @@ import dev.rondo.compat.support.ReusesCluster;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.compat.support.ThinkTime;
+import dev.rondo.storage.Effort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -31,8 +32,8 @@ import org.junit.jupiter.api.Test;
 /** A planned stop and a start fail no request: closed connections are their only trace. */
 @ReusesCluster
 class PlannedStopTest {
-  private static final int CLIENTS_A_NODE = 4;
-  private static final int STOPPED = 0;
+  private static final int CLIENTS_A_NODE = Effort.of(2, 4);
+  private static final int STOPPED = 2;
   private static final int UNREAD_BYTES = 32_000;
   private static final Duration RECONNECT_PAUSE = Duration.ofMillis(20);
 
@@ -63,6 +64,7 @@ class PlannedStopTest {
       thinks = true;
       cluster.node(STOPPED).restart();
       cluster.awaitAllUp();
+      thinks = false;
       awaitProgress(counters);
     } finally {
       isOver = true;

@@ -18,7 +18,10 @@ final class QueueApplication implements AutoCloseable {
   static final List<String> QUEUES = List.of("bullmq", "bull");
 
   /** With short jobs, the workers take all processors. */
-  private static final int WORK_MILLIS = Effort.of(500, 50);
+  private static final int WORK_MILLIS = Effort.of(1_000, 50);
+
+  /** So many jobs of a queue are open at a time: more than it has workers. */
+  private static final int BACKLOG = Effort.of(7, 20);
 
   private final Process process;
 
@@ -30,7 +33,8 @@ final class QueueApplication implements AutoCloseable {
 
   QueueApplication(Path home, List<InetSocketAddress> nodes) throws IOException {
     List<String> line =
-        new ArrayList<>(List.of("node", "queues.js", Integer.toString(WORK_MILLIS)));
+        new ArrayList<>(
+            List.of("node", "queues.js", Integer.toString(WORK_MILLIS), Integer.toString(BACKLOG)));
     nodes.forEach(node -> line.add(node.getHostString() + ":" + node.getPort()));
     process =
         new ProcessBuilder(line)

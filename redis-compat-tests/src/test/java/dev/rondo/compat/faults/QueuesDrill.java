@@ -23,14 +23,14 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
 /**
- * BullMQ and Bull without hash tags, on five nodes with default settings, while nodes are killed
- * and cut off. At every moment each job must be in exactly one state, and in the end all must be
- * completed. See {@link QueuesTest}.
+ * BullMQ and Bull without hash tags, on nodes with default settings, while nodes are killed and cut
+ * off. At every moment each job must be in exactly one state, and in the end all must be completed.
+ * See {@link QueuesTest}.
  */
 final class QueuesDrill implements AutoCloseable {
-  private static final int NODES = 5;
+  private static final int NODES = Effort.of(3, 5);
   private static final int PORT = 7001;
-  private static final int JOBS_OF_A_PHASE = Effort.of(5, 20);
+  private static final int JOBS_OF_A_PHASE = Effort.of(3, 20);
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final List<String> LISTS = List.of("wait", "active");
   private static final List<String> STATES =
@@ -50,9 +50,11 @@ final class QueuesDrill implements AutoCloseable {
     try (QueuesDrill drill = new QueuesDrill(Path.of(args[0]))) {
       drill.awaitJobs("without a fault");
       // most scripts of a queue run on the holder of this key
-      drill.kill(drill.primaryOf(key("bullmq", "wait")));
       drill.cutOff(drill.primaryOf(key("bull", "wait")));
-      drill.cutOff(drill.primaryOf(key("bullmq", "wait")));
+      drill.kill(drill.primaryOf(key("bullmq", "wait")));
+      if (Effort.IS_FULL) {
+        drill.cutOff(drill.primaryOf(key("bullmq", "wait")));
+      }
       drill.finish();
     }
   }
@@ -135,6 +137,7 @@ final class QueuesDrill implements AutoCloseable {
     Awaitility.await(what)
         .atMost(LIMIT)
         .pollInSameThread()
+        .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(500))
         .until(condition);
   }

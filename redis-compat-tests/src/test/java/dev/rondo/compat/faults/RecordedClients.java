@@ -4,6 +4,7 @@ import dev.rondo.cluster.linearizability.Call;
 import dev.rondo.cluster.linearizability.Command;
 import dev.rondo.cluster.linearizability.Linearizability;
 import dev.rondo.compat.support.Reply;
+import dev.rondo.storage.Effort;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
@@ -22,10 +23,10 @@ import java.util.stream.IntStream;
  * they sent what, and what the reply was. Each key's history must be linearizable.
  */
 final class RecordedClients extends Workload {
-  private static final int CLIENTS = 8;
+  private static final int CLIENTS = Effort.of(4, 8);
 
-  private static final int KEYS = 4;
-  private static final int MIN_CALLS = 500;
+  private static final int KEYS = Effort.of(2, 4);
+  private static final int MIN_CALLS = Effort.of(250, 500);
 
   /** The nodes share a clock, but a node that compares it with others may be busy. */
   private static final Duration EXPIRY_TOLERANCE = Duration.ofMillis(100);

@@ -199,7 +199,7 @@ class RollingUpgradeTest {
     SteadyLoad load = SteadyLoad.on(others);
     others.forEach(load::addMover);
     try {
-      load.awaitMore(Effort.of(100, 500));
+      load.awaitMore(Effort.of(60, 500));
       node.upgrade();
       cluster.awaitAllUp();
       load.addMover(node.address());

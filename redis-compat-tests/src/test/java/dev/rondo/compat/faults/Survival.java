@@ -21,7 +21,7 @@ final class Survival {
   private static final Duration WARM_UP =
       FAULT.toSeconds() >= 10 ? Duration.ofSeconds(10) : Duration.ZERO;
 
-  private static final int WARM_UP_REQUESTS = Effort.of(500, 4_000);
+  private static final int WARM_UP_REQUESTS = Effort.of(120, 4_000);
 
   private Survival() {}
 

@@ -14,39 +14,34 @@ import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
 
-/**
- * A rolling restart fails no request of applications that use Sentinel, MOVING or HAProxy. See
- * {@link FailoverTest}.
- */
-final class RestartDrill {
+/** A rolling restart fails no request of applications that use Sentinel, MOVING or HAProxy. */
+final class RollingRestart {
   private static final String ROUND = "restart";
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Path HAPROXY = Path.of("/usr/sbin/haproxy");
   private static final Path PHP = Path.of("/usr/bin/php");
 
-  private RestartDrill() {}
+  private RollingRestart() {}
 
-  public static void main(String[] args) throws IOException {
-    try (FailoverCluster cluster = new FailoverCluster(RestartDrill::options)) {
-      int first = cluster.awaitMaster();
-      List<String> one = FailoverCluster.addresses(first, FailoverCluster.PORT).subList(0, 1);
-      List<Application> applications = new ArrayList<>(behindHaproxy());
-      applications.addAll(FailoverCluster.sentinelClients(ROUND, first, TIMEOUT));
-      applications.add(
-          Application.of("Lettuce with MOVING", "moving", () -> Libraries.lettuceAt(one.get(0))));
-      applications.add(FailoverCluster.nodeClient("node-redis-one", ROUND, one));
-      try {
-        restartAll(cluster, first, applications);
-      } finally {
-        FailoverCluster.end(ROUND, applications);
-      }
-      applications.forEach(each -> Drill.equal(List.of(), each.failures()));
-      FailoverCluster.checkSessions(applications, first);
+  static void failsNoRequest(FailoverCluster cluster) throws IOException {
+    int first = cluster.awaitMaster();
+    List<String> one = FailoverCluster.addresses(first, FailoverCluster.PORT).subList(0, 1);
+    List<Application> applications = new ArrayList<>(behindHaproxy());
+    FailoverCluster.sentinelClients(ROUND, first, TIMEOUT)
+        .forEach(client -> applications.add(client.get()));
+    applications.add(
+        Application.of("Lettuce with MOVING", "moving", () -> Libraries.lettuceAt(one.get(0))));
+    applications.add(FailoverCluster.nodeClient("node-redis-one", ROUND, one));
+    try {
+      restartAll(cluster, first, applications);
+    } finally {
+      FailoverCluster.end(ROUND, applications);
     }
-    System.exit(0); // the libraries' threads may still try to connect
+    applications.forEach(each -> Drill.equal(List.of(), each.failures()));
+    FailoverCluster.checkSessions(applications, first);
   }
 
-  private static List<String> options(int node) {
+  static List<String> options(int node) {
     boolean warmsUp = node == 0 || Effort.IS_FULL;
     return List.of("--handoff-address", "node", "--warm-up-time", warmsUp ? "1" : "0");
   }
@@ -80,7 +75,7 @@ final class RestartDrill {
     Awaitility.await("HAProxy serves")
         .atMost(TIMEOUT)
         .ignoreExceptions()
-        .until(RestartDrill::isProxyUp);
+        .until(RollingRestart::isProxyUp);
     List<String> proxy = List.of("127.0.0.1:" + FailoverCluster.PORT);
     List<Application> applications = new ArrayList<>();
     applications.add(FailoverCluster.nodeClient("ioredis-one", ROUND, proxy));
