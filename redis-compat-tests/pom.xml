@@ -35,6 +35,21 @@
       </exclusions>
     </dependency>
 
+    <!-- the main class of processes that run one node after another -->
+    <dependency>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-server</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+
     <!-- applications -->
     <dependency>
       <groupId>com.bucket4j</groupId>

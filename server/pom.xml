@@ -236,6 +236,20 @@
         <configuration>
           <outputDirectory>${rondo.lib.directory}</outputDirectory>
         </configuration>
+        <executions>
+          <!-- for redis-compat-tests -->
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+              <includes>
+                <include>dev/rondo/server/RepeatedMain*</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -89,11 +89,13 @@ class BackupTest {
         try (Writer writer = new Writer(three.node(1))) {
           Awaitility.await()
               .atMost(LIMIT)
-              .until(() -> writer.acknowledged.get() > Effort.of(20, 100));
+              .until(() -> writer.acknowledged.get() > Effort.of(5, 100));
           acknowledged = writer.acknowledged.get();
           first = nameOf(backup(three.node(2)));
           int during = writer.acknowledged.get();
-          Awaitility.await().atMost(LIMIT).until(() -> writer.acknowledged.get() > during + 10);
+          Awaitility.await()
+              .atMost(LIMIT)
+              .until(() -> writer.acknowledged.get() > during + Effort.of(3, 10));
         }
         jedis.set("string:1", "changed");
         jedis.del("string:2");

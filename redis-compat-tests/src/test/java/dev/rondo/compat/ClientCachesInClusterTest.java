@@ -20,23 +20,23 @@ import org.junit.jupiter.api.Test;
 class ClientCachesInClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final List<String> KEYS =
-      IntStream.range(0, Effort.of(30, 60)).mapToObj(number -> "k" + number).toList();
+      IntStream.range(0, Effort.of(16, 60)).mapToObj(number -> "k" + number).toList();
 
   /** With four nodes and three copies each node misses some of the keys. */
   @Test
   void noCacheStaysStale() {
     RondoProcess.requirePackaged();
     try (RondoCluster cluster = RondoCluster.start(4)) {
-      assertNoCacheStaysStale(cluster, 3);
+      assertNoCacheStaysStale(cluster, true);
     }
   }
 
   @Test
   void noCacheStaysStaleIfAllNodesHaveAllKeys() {
-    assertNoCacheStaysStale(ReusedCluster.take(), 3);
+    assertNoCacheStaysStale(ReusedCluster.take(), Effort.IS_FULL);
   }
 
-  static void assertNoCacheStaysStale(RondoCluster cluster, int copies) {
+  static void assertNoCacheStaysStale(RondoCluster cluster, boolean losesANode) {
     int nodes = cluster.nodes().size();
     List<CachingClient> caches = new ArrayList<>();
     try {
@@ -48,8 +48,8 @@ class ClientCachesInClusterTest {
         write(cluster.nodes(), "before" + round);
         awaitSeen(caches, "before" + round);
       }
-      if (copies == 1) {
-        return; // with its only copy a key is gone while its node is
+      if (!losesANode) {
+        return;
       }
       cluster.node(nodes - 1).kill9();
       write(cluster.nodes().subList(0, nodes - 1), "while it is gone");

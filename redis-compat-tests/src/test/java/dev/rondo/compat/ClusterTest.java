@@ -249,15 +249,15 @@ class ClusterTest {
             });
     writer.start();
     awaitMore(written, Effort.of(40, 200));
-    cluster().node(1).kill9();
-    awaitMore(written, Effort.of(300, 500));
+    cluster().node(2).kill9();
+    awaitMore(written, Effort.of(100, 500));
     stop.set(true);
     writer.join();
     assertThat(failures).isEmpty();
 
-    cluster().node(1).restart();
+    cluster().node(2).restart();
     cluster().awaitAllUp();
-    try (RawClient own = cluster().node(1).connect()) {
+    try (RawClient own = cluster().node(2).connect()) {
       own.call("CONSISTENCY", "READ", "ONE");
       for (int i = 0; i < written.get(); i++) {
         assertThat(own.call("GET", "steady:" + i).string()).isEqualTo("v" + i);

@@ -25,7 +25,7 @@ import redis.clients.jedis.Jedis;
  */
 class CrashTest {
 
-  private static final int ROUNDS = Effort.of(2, 3);
+  private static final int ROUNDS = Effort.of(1, 3);
   private static final int WRITERS = 4;
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -70,8 +70,8 @@ class HostLimitsTest {
 
     try (RedisUnderTest one = RondoProcess.start(options);
         RedisUnderTest other = RondoProcess.start(options)) {
+      one.restart();
       for (RedisUnderTest node : List.of(one, other)) {
-        node.restart();
         try (RawClient client = node.connect()) {
           assertThat(client.call("EVAL", "return 1", "0").integer()).isEqualTo(1);
         }
@@ -129,9 +129,11 @@ class HostLimitsTest {
     }
   }
 
+  /** The heap gives the node a process of its own, which no later node inherits with its limit. */
   @Test
   void theDoctorFindsAStoreThatCannotWrite() {
-    try (RondoProcess node = RondoProcess.start("--min-free-disk", "1mb");
+    try (RondoProcess node =
+            RondoProcess.start(RondoProcess.jvmOptions("256m"), "--min-free-disk", "1mb");
         RawClient writer = node.connect()) {
       Program.Result limited =
           Program.run(

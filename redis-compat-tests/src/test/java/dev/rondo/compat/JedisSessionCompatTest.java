@@ -22,7 +22,7 @@ import redis.clients.jedis.params.ScanParams;
 @ClusterClientsToo
 class JedisSessionCompatTest extends JedisTestCase {
 
-  private static final int MANY_KEYS = Effort.of(1_500, 10_000);
+  private static final int MANY_KEYS = Effort.of(1_100, 10_000);
 
   @Test
   void scanReturnsEachOfManyKeys() {

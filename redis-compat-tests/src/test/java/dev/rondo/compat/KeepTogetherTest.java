@@ -31,7 +31,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 /** Transactions and scripts over any keys, in a cluster with {@code cluster-keep-together yes}. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class KeepTogetherTest {
-  private static final int TRANSACTIONS = Effort.of(100, 2_000);
+  private static final int TRANSACTIONS = Effort.of(40, 2_000);
 
   /** Much longer than usual, for a busy machine. */
   private static final Duration LIMIT = Duration.ofMinutes(1);

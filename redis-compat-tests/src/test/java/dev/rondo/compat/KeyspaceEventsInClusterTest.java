@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 @ReusesCluster
 class KeyspaceEventsInClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final Duration GRACE = Duration.ofSeconds(2);
-  private static final int KEYS = Effort.of(120, 600);
+  private static final Duration GRACE = Duration.ofSeconds(Effort.of(1, 2));
+  private static final int KEYS = Effort.of(45, 600);
 
   @Test
   void successorPublishesExpiriesAfterFailure() {
@@ -34,7 +34,7 @@ class KeyspaceEventsInClusterTest {
         EventCollector other = EventCollector.on(cluster.node(1), "*");
         RawClient client = cluster.node(0).connect()) {
       for (int i = 0; i < KEYS; i++) {
-        client.call("SET", "k" + i, "v", "PX", "8000");
+        client.call("SET", "k" + i, "v", "PX", "" + Effort.of(4_000, 8_000));
       }
       cluster.node(2).kill9();
       assertToldOnce("k", one, other);

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Test;
 /** Keyspace notifications; on a cluster the clients are connected to different nodes. */
 class KeyspaceEventsTest extends AgainstEachServer {
   private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final int CHANGED_KEYS = Effort.of(21, 60);
+  private static final int RACES = Effort.of(60, 200);
 
   /** Duplicates would arrive within this time. */
   private static final Duration GRACE = Duration.ofSeconds(Effort.of(1, 2));
@@ -121,7 +123,7 @@ class KeyspaceEventsTest extends AgainstEachServer {
     choose("EA");
     List<EventCollector> collectors = collectors("*");
     try {
-      for (int i = 0; i < 60; i++) {
+      for (int i = 0; i < CHANGED_KEYS; i++) {
         try (RawClient client = server().connect()) {
           client.call("SET", "k" + i, "v");
           client.call("EXPIRE", "k" + i, "100");
@@ -132,8 +134,8 @@ class KeyspaceEventsTest extends AgainstEachServer {
       for (EventCollector collector : collectors) {
         Awaitility.await()
             .atMost(LIMIT)
-            .untilAsserted(() -> assertThat(collector.told()).hasSize(5 * 60));
-        for (int i = 0; i < 60; i++) {
+            .untilAsserted(() -> assertThat(collector.told()).hasSize(5 * CHANGED_KEYS));
+        for (int i = 0; i < CHANGED_KEYS; i++) {
           String key = "k" + i;
           assertThat(collector.told().stream().filter(event -> event.endsWith(" " + key)))
               .containsExactlyInAnyOrder("set " + key, "expire " + key, "rename_from " + key);
@@ -207,7 +209,7 @@ class KeyspaceEventsTest extends AgainstEachServer {
     choose("EA");
     try (EventCollector collector = EventCollector.on(server().nodes().get(0), "*");
         RawClient client = server().connect()) {
-      for (int i = 0; i < 200; i++) {
+      for (int i = 0; i < RACES; i++) {
         client.call("SET", "k" + i, "v", "PX", "1");
         client.call("APPEND", "k" + i, "w");
       }
@@ -218,7 +220,7 @@ class KeyspaceEventsTest extends AgainstEachServer {
           .untilAsserted(
               () -> {
                 List<String> told = collector.told();
-                for (int i = 0; i < 200; i++) {
+                for (int i = 0; i < RACES; i++) {
                   String key = " k" + i;
                   List<String> ofKey = told.stream().filter(event -> event.endsWith(key)).toList();
                   assertThat(ofKey)

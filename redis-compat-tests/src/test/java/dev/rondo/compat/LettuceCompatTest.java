@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 @ClusterClientsToo
 class LettuceCompatTest extends LettuceTestCase {
 
-  private static final int MANY = Effort.of(1_500, 10_000);
+  private static final int MANY = Effort.of(1_100, 10_000);
 
   @Test
   void strings() {

@@ -39,7 +39,7 @@ class MembersTest {
 
   @AfterEach
   void stopAll() {
-    nodes.forEach(RondoProcess::close);
+    RondoProcess.closeAll(nodes);
   }
 
   private RondoProcess start(int place, String seeds, String... options) {
@@ -58,6 +58,11 @@ class MembersTest {
   }
 
   private void lose(RondoProcess node) {
+    node.kill9();
+    dismiss(node);
+  }
+
+  private void dismiss(RondoProcess node) {
     nodes.remove(node);
     node.close();
   }
@@ -107,7 +112,7 @@ class MembersTest {
               stranger.outputTail(LOG_BYTES).contains("needs the same password")
                   || upNodes(admin) == 2);
       assertThat(admin.call("CLUSTER", "MEMBERS").children()).hasSize(1);
-      lose(stranger);
+      dismiss(stranger);
 
       RondoProcess second = start(2, seed, "--requirepass", "right");
       await(() -> upNodes(admin) == 2);
@@ -116,7 +121,7 @@ class MembersTest {
       admin.call("ACL", "SETUSER", "default", "off");
       RondoProcess late = start(3, seed, "--requirepass", "right");
       awaitLog(late, "needs cluster-secret or tls-cluster");
-      lose(late);
+      dismiss(late);
 
       second.kill9();
       await(() -> upNodes(admin) == 1);

@@ -44,9 +44,10 @@ class NodesWithoutCopyTest {
     return RawClient.connect(node.address(), LIMIT);
   }
 
+  /** No node is lost, because it would take the only copy of its keys. */
   @Test
   void noCacheStaysStale() {
-    ClientCachesInClusterTest.assertNoCacheStaysStale(cluster, 1);
+    ClientCachesInClusterTest.assertNoCacheStaysStale(cluster, false);
   }
 
   /** The value is larger than a forwarded reply, and than the rows that a transaction fetches. */

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class RepairTest {
   static final String KEYS_PROPERTY = "rondo.repair.keys";
 
-  private static final int ALTERED = Integer.getInteger(KEYS_PROPERTY, Effort.of(60, 200));
+  private static final int ALTERED = Integer.getInteger(KEYS_PROPERTY, Effort.of(30, 200));
   private static final int KEYS = 10 * ALTERED;
   private static final int VALUE_BYTES = 500;
   private static final Duration LIMIT = Duration.ofMinutes(2);

@@ -38,14 +38,20 @@ class TlsClientsTest {
   @TempDir static Path certificates;
 
   private static int port;
+  private static int adminPort;
   private static RondoProcess node;
 
   @BeforeAll
   static void start() {
     RondoProcess.requirePackaged();
     certify("node", "app", "stranger");
-    port = freePort();
-    node = RondoProcess.start(certificateOptions("--tls-port", Integer.toString(port)));
+    List<Integer> ports = RondoCluster.freePorts(2);
+    port = ports.get(0);
+    adminPort = ports.get(1);
+    node =
+        RondoProcess.start(
+            certificateOptions(
+                "--tls-port", "" + port, "--admin-port", "" + adminPort, "--admin-tls", "yes"));
     assertThat(node.port()).isEqualTo(port);
     assertThat(redisCli("PING").output())
         .as("by default, without a certificate")
@@ -78,10 +84,6 @@ class TlsClientsTest {
 
   private static String file(String name) {
     return certificates.resolve(name).toString();
-  }
-
-  private static int freePort() {
-    return RondoCluster.freePorts(1).get(0);
   }
 
   private static Program.Result redisCli(String... words) {
@@ -257,33 +259,22 @@ class TlsClientsTest {
 
   @Test
   void pagesForMonitoringAreEncrypted() {
-    int adminPort = freePort();
-    String[] options =
-        certificateOptions(
-            "--admin-port",
-            Integer.toString(adminPort),
-            "--admin-tls",
-            "yes",
-            "--tls-auth-clients",
-            "no");
-    try (RondoProcess monitored = RondoProcess.start(options)) {
-      assertThat(monitored.port()).isNotEqualTo(adminPort);
-      String page =
-          Program.run(
-                  LIMIT,
-                  "GET /health HTTP/1.0\r\n\r\n",
-                  List.of(
-                      "openssl",
-                      "s_client",
-                      "-quiet",
-                      "-verify_return_error",
-                      "-CAfile",
-                      file("ca.crt"),
-                      "-connect",
-                      "127.0.0.1:" + adminPort))
-              .output();
-      assertThat(page).contains("200 OK").contains("serving");
-    }
+    configure("tls-auth-clients", "no");
+    String page =
+        Program.run(
+                LIMIT,
+                "GET /health HTTP/1.0\r\n\r\n",
+                List.of(
+                    "openssl",
+                    "s_client",
+                    "-quiet",
+                    "-verify_return_error",
+                    "-CAfile",
+                    file("ca.crt"),
+                    "-connect",
+                    "127.0.0.1:" + adminPort))
+            .output();
+    assertThat(page).contains("200 OK").contains("serving");
   }
 
   private static String[] certificateOptions(String... further) {

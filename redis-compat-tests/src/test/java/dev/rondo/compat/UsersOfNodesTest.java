@@ -53,10 +53,10 @@ class UsersOfNodesTest {
               assertThat(reply(cluster.node(2), "AUTH gone old")).isEqualTo(WRONG);
             });
 
-    cluster.node(0).kill9();
-    cluster.node(0).restart();
-    assertThat(reply(cluster.node(0), "AUTH bob new")).as("from its own disk").isEqualTo(OK);
-    assertThat(reply(cluster.node(0), "AUTH gone old")).isEqualTo(WRONG);
+    cluster.node(2).kill9();
+    cluster.node(2).restart();
+    assertThat(reply(cluster.node(2), "AUTH bob new")).as("from its own disk").isEqualTo(OK);
+    assertThat(reply(cluster.node(2), "AUTH gone old")).isEqualTo(WRONG);
   }
 
   @Test

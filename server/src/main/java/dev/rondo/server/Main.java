@@ -1,8 +1,10 @@
 package dev.rondo.server;
 
+import dev.rondo.server.config.Config;
 import dev.rondo.server.node.RondoServer;
 import dev.rondo.server.tools.cli.NodeStarter;
 import dev.rondo.server.tools.cli.RondoCli;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.Security;
 import org.jspecify.annotations.Nullable;
@@ -13,12 +15,19 @@ public final class Main {
 
   /** Runs the command line and ends the process with its exit code. */
   public static void main(String[] arguments) {
+    System.exit(run(Main::start, arguments));
+  }
+
+  static int run(NodeStarter starter, String[] arguments) {
     // Java remembers for ten seconds that a name is unknown: as long as a node waits for its seeds
     Security.setProperty("networkaddress.cache.negative.ttl", "1");
     // by default, Java's HTTP server gives a thread to an incomplete request forever
     System.setProperty("sun.net.httpserver.maxReqTime", "10");
-    NodeStarter starter = config -> new Running(RondoServer.startCold(config));
-    System.exit(RondoCli.execute(starter, System.getenv(), arguments));
+    return RondoCli.execute(starter, System.getenv(), arguments);
+  }
+
+  static NodeStarter.Node start(Config config) throws IOException {
+    return new Running(RondoServer.startCold(config));
   }
 
   private record Running(RondoServer server) implements NodeStarter.Node {

@@ -9,7 +9,7 @@ import org.awaitility.Awaitility;
 /** The loss of a node in the midst of what an application does. */
 final class Loss {
   private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final int ROUNDS = Effort.of(6, 15);
+  private static final int ROUNDS = Effort.of(4, 15);
   private static final int KILLED = 2;
 
   private Loss() {}

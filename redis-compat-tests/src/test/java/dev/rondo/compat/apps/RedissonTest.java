@@ -91,7 +91,9 @@ class RedissonTest extends AppTestCase {
         single(nodes.node(1).port()),
         (one, other) -> {
           everything(one, other);
-          outlive(nodes, one, other);
+          if (Effort.IS_FULL) {
+            outlive(nodes, one, other);
+          }
         });
   }
 

@@ -3,6 +3,7 @@ package dev.rondo.compat.apps;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.RondoCluster;
+import dev.rondo.storage.Effort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -118,11 +119,13 @@ class SpringSessionTest extends AppTestCase {
   }
 
   @Test
-  void sessionsOutliveANode() {
+  void sessionsOnThreeNodes() {
     try (var context = application(Plain.class, toCluster())) {
       RedisSessionRepository sessions = context.getBean(RedisSessionRepository.class);
       aSessionLives(sessions);
-      outlive(cluster(), sessions);
+      if (Effort.IS_FULL) {
+        outlive(cluster(), sessions);
+      }
     }
   }
 

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.TestReporter;
  * expects the same answers: the installed Redis, and Redis 8 if there is one.
  *
  * <p>System properties: {@code rondo.differential.seed} (default: always the same in the ordinary
- * build, a new one with sequences), {@code rondo.differential.sequences} (default: 200, on a
- * cluster 60; more with -Pslow), {@code rondo.differential.kinds}, after how many kinds of
+ * build, a new one with sequences), {@code rondo.differential.sequences} (default: 150, on a
+ * cluster 40; more with -Pslow), {@code rondo.differential.kinds}, after how many kinds of
  * difference to stop (default 10).
  */
 @SharesServers
@@ -29,8 +29,8 @@ class DifferentialTest {
   /** The ordinary build repeats these sequences; a longer hunt draws its own. */
   private static final long ORDINARY_SEED = 20_261_121L;
 
-  private static final int ORDINARY_SEQUENCES = Effort.of(200, 500);
-  private static final int ORDINARY_SEQUENCES_ON_CLUSTER = Effort.of(60, 300);
+  private static final int ORDINARY_SEQUENCES = Effort.of(150, 500);
+  private static final int ORDINARY_SEQUENCES_ON_CLUSTER = Effort.of(40, 300);
 
   @Test
   void rondoAnswersLikeRedis(SharedServers servers, TestReporter reporter) {

@@ -41,6 +41,7 @@ public final class QuickStart {
   public static final List<String> ANY_PROGRAM =
       List.of(
           QUICK_COMPILER,
+          "-XX:CICompilerCount=1",
           "-XX:CompileThresholdScaling=0.5",
           // otherwise compiling takes a quarter of a short life
           "-XX:C1MaxInlineSize=12",
@@ -49,10 +50,11 @@ public final class QuickStart {
           "-XX:MetaspaceSize=128m", // no full collection, during which others would suspect a node
           "-XX:+UnlockDiagnosticVMOptions",
           "-XX:-BytecodeVerificationRemote",
+          "-XX:ArchiveRelocationMode=0",
           "-Dio.netty.jfr.enabled=false",
           "-XX:-UsePerfData");
 
-  private static boolean isPrepared;
+  private static volatile boolean isPrepared;
 
   private QuickStart() {}
 
@@ -66,9 +68,14 @@ public final class QuickStart {
     options.addAll(
         List.of(
             "-XX:SharedArchiveFile=" + ARCHIVE,
-            "-Xlog:cds*=off", // it does not suit the jars of other releases
+            "-Xlog:cds*=off", // its warnings would mix with the output of commands
             "-Djava.library.path=" + DIRECTORY));
     return options;
+  }
+
+  /** It is not while the nodes run from which the archive is made. */
+  static boolean isPrepared() {
+    return isPrepared;
   }
 
   private static void prepare() {

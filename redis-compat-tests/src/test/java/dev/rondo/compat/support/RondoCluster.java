@@ -90,7 +90,8 @@ public final class RondoCluster implements AutoCloseable {
             List.of("--port", Integer.toString(port), "--bind", "127.0.0.1", "--seeds", seeds));
     all.addAll(options);
     all.addAll(own);
-    return RondoProcess.startFrom(lib, List.of(), RondoProcess.jvmOptions("256m"), all);
+    return RondoProcess.startFrom(
+        lib, List.of(), RondoProcess.jvmOptions(RondoProcess.MEMBER_HEAP), all);
   }
 
   /** Starts one more node, which joins by itself; it is not waited for. */
@@ -202,8 +203,6 @@ public final class RondoCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    for (RondoProcess node : nodes) {
-      node.close();
-    }
+    RondoProcess.closeAll(nodes);
   }
 }

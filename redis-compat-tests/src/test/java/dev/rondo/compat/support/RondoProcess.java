@@ -1,5 +1,7 @@
 package dev.rondo.compat.support;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import dev.rondo.storage.Effort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,6 +23,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A Rondo node, run from the directory of jars that the server module packages.
@@ -30,9 +34,16 @@ import java.util.stream.Stream;
  */
 public final class RondoProcess extends ServerProcess {
 
+  static final String MEMBER_HEAP = "256m";
+
+  private static final String HEAP = "512m";
   private static final String MAIN = "dev.rondo.server.Main";
   private static final String HUGE_PAGES = "-XX:+UseTransparentHugePages";
   private static final Pattern READY = Pattern.compile("(?m)^.*\\bready\\b.*$");
+
+  /** A node that takes longer is killed, which only costs its warm process. */
+  private static final Duration RETIRE_LIMIT = Duration.ofSeconds(5);
+
   private static final Duration PLAN_LIMIT = Duration.ofSeconds(60);
   private static final Map<String, List<String>> OPTIONS_BY_MEMORY = new ConcurrentHashMap<>();
   private static final List<String> LOW_PRIORITY = List.of("nice", "-n", "3");
@@ -43,6 +54,7 @@ public final class RondoProcess extends ServerProcess {
   private final List<String> options;
 
   private Path lib;
+  private @Nullable WarmJvm warm;
 
   private RondoProcess(
       Path lib, List<String> prefix, List<String> jvmOptions, List<String> options) {
@@ -60,7 +72,7 @@ public final class RondoProcess extends ServerProcess {
    * @throws IllegalStateException if it isn't packaged or doesn't start
    */
   public static RondoProcess start(String... options) {
-    return start(jvmOptions("512m"), options);
+    return start(jvmOptions(HEAP), options);
   }
 
   /**
@@ -130,6 +142,17 @@ public final class RondoProcess extends ServerProcess {
     }
   }
 
+  /** Closes nodes at the same time, so that none hands its work to another. */
+  public static void closeAll(List<RondoProcess> nodes) {
+    CompletableFuture.allOf(
+            nodes.stream()
+                .map(
+                    node ->
+                        CompletableFuture.runAsync(node::close, task -> new Thread(task).start()))
+                .toArray(CompletableFuture<?>[]::new))
+        .join();
+  }
+
   /** Stops the node as an operator does, and starts the current version on its data. */
   public void upgrade() {
     upgradeTo(libDirectory());
@@ -177,7 +200,22 @@ public final class RondoProcess extends ServerProcess {
 
   /** Runs a command of the command line, such as {@code status}, to its end. */
   public static Program.Result command(Duration limit, String... words) {
-    return Program.run(limit, "", cli("1g", words));
+    if (Effort.IS_FULL) {
+      return command("1g", limit, words);
+    }
+    try {
+      Path output = Files.createTempFile(Path.of("target").toAbsolutePath(), "command-", ".txt");
+      OptionalInt exitCode =
+          WarmJvm.begin(javaOfCommands("1g"), List.of(words), output).awaitEnd(limit);
+      String printed = Files.readString(output, ISO_8859_1);
+      Files.delete(output);
+      return new Program.Result(
+          exitCode.orElseThrow(
+              () -> new IllegalStateException(List.of(words) + " did not end: " + printed)),
+          printed);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** The same with a heap of this size. */
@@ -223,10 +261,15 @@ public final class RondoProcess extends ServerProcess {
         .normalize();
   }
 
-  private static List<String> cli(String heap, String... words) {
+  private static List<String> javaOfCommands(String heap) {
     List<String> line = new ArrayList<>(LOW_PRIORITY);
     line.add(java());
     line.addAll(jvmOptions(heap));
+    return line;
+  }
+
+  private static List<String> cli(String heap, String... words) {
+    List<String> line = javaOfCommands(heap);
     line.addAll(List.of("-cp", classPath(), MAIN));
     line.addAll(List.of(words));
     return line;
@@ -241,16 +284,53 @@ public final class RondoProcess extends ServerProcess {
     return libDirectory().resolve("*").toString();
   }
 
+  /** In an ordinary build, nodes without special needs take over the processes of earlier ones. */
+  @Override
+  Process spawn(Path printed) throws IOException {
+    boolean isUsual =
+        prefix.isEmpty()
+            && lib.equals(libDirectory())
+            && QuickStart.isPrepared()
+            && jvmOptions.equals(jvmOptions(options.contains("--seeds") ? MEMBER_HEAP : HEAP));
+    warm = isUsual && !Effort.IS_FULL ? WarmJvm.begin(javaOfNode(), arguments(), printed) : null;
+    return warm != null ? warm.process() : super.spawn(printed);
+  }
+
+  @Override
+  void retire() throws IOException {
+    if (warm == null) {
+      super.retire();
+    } else {
+      warm.stop();
+      var unused = warm.awaitEnd(RETIRE_LIMIT);
+    }
+  }
+
   @Override
   List<String> commandLine() {
+    List<String> line = javaOfNode();
+    line.addAll(List.of("-cp", lib.resolve("*").toString(), MAIN));
+    line.addAll(arguments());
+    return line;
+  }
+
+  private List<String> javaOfNode() {
     List<String> line = new ArrayList<>(prefix);
     if (!options.contains("--seeds")) {
       line.addAll(LOW_PRIORITY); // the nodes of other tests' clusters would suspect each other
     }
     line.add(java());
     line.addAll(jvmOptions);
+    if (!lib.equals(libDirectory())) {
+      // with an archive of other jars, Java does not use its own either
+      line.removeIf(option -> option.startsWith("-XX:SharedArchiveFile="));
+    }
     line.add("-Dio.netty.leakDetection.level=" + (Effort.IS_FULL ? "advanced" : "simple"));
-    line.addAll(List.of("-cp", lib.resolve("*").toString(), MAIN, "server"));
+    return line;
+  }
+
+  private List<String> arguments() {
+    List<String> line = new ArrayList<>(List.of("server"));
     line.addAll(List.of("--port", "0", "--dir", dataDirectory().toString()));
     if (options.stream()
         .noneMatch(option -> option.equals("--config") || option.endsWith(".conf"))) {

@@ -106,17 +106,31 @@ abstract class ServerProcess implements RedisUnderTest {
     return "";
   }
 
-  private Process launch() {
-    ProcessBuilder builder =
-        new ProcessBuilder(commandLine())
-            .directory(home.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
+  /** A server's process, whose errors go with its output. */
+  static ProcessBuilder builder(List<String> commandLine) {
+    ProcessBuilder builder = new ProcessBuilder(commandLine).redirectErrorStream(true);
     // as scripts/rondo does
     builder.environment().put("MALLOC_ARENA_MAX", "2");
     builder.environment().put("MALLOC_MMAP_THRESHOLD_", "1048576");
+    return builder;
+  }
+
+  /** Begins to run the server, which appends what it prints to a file. */
+  Process spawn(Path printed) throws IOException {
+    return builder(commandLine())
+        .directory(home.toFile())
+        .redirectOutput(ProcessBuilder.Redirect.appendTo(printed.toFile()))
+        .start();
+  }
+
+  /** Ends a living server that no test needs any more. */
+  void retire() throws IOException {
+    kill9();
+  }
+
+  private Process launch() {
     try {
-      Process started = builder.start();
+      Process started = spawn(output);
       Thread atExit = new Thread(started::destroyForcibly, "stop-" + name);
       Runtime.getRuntime().addShutdownHook(atExit);
       process = started;
@@ -227,19 +241,30 @@ abstract class ServerProcess implements RedisUnderTest {
 
   @Override
   public final void close() {
-    kill9();
-    try (Stream<Path> files = Files.walk(dataDirectory())) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(file);
+    try {
+      if (isAlive()) {
+        retire();
       }
+      process = null;
+      forgetHook();
+      deleteData();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+
     complaint(outputTail(MAX_CHECKED_BYTES))
         .ifPresent(
             text -> {
               throw new IllegalStateException(this + ": " + text);
             });
+  }
+
+  private void deleteData() throws IOException {
+    try (Stream<Path> files = Files.walk(dataDirectory())) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.deleteIfExists(file);
+      }
+    }
   }
 
   @Override
