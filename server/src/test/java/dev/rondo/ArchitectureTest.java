@@ -26,7 +26,9 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -118,8 +120,7 @@ final class ArchitectureTest {
           .that()
           .resideOutsideOfPackage(TOOLS)
           .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage("picocli..", "com.moilioncircle..");
+          .dependOnClassesThat(areIn("picocli..", "com.moilioncircle.."));
 
   /** So nothing in the module uses {@code node}, which connects all its parts. */
   @ArchTest
@@ -133,8 +134,7 @@ final class ArchitectureTest {
           .that()
           .resideOutsideOfPackages(RESP, SERVER_NET, TLS, CLUSTER_NETTY, CLIENT)
           .should()
-          .dependOnClassesThat()
-          .resideInAPackage("io.netty..");
+          .dependOnClassesThat(areIn("io.netty.."));
 
   @ArchTest
   static final ArchRule rocksDbStaysInItsPackage =
@@ -142,8 +142,7 @@ final class ArchitectureTest {
           .that()
           .resideOutsideOfPackage(ROCKSDB)
           .should()
-          .dependOnClassesThat()
-          .resideInAPackage("org.rocksdb..");
+          .dependOnClassesThat(areIn("org.rocksdb.."));
 
   @ArchTest
   static final ArchRule clusterLogicIsGivenItsWorld =
@@ -164,7 +163,7 @@ final class ArchitectureTest {
 
   @ArchTest
   static final ArchRule loggingGoesThroughSlf4j =
-      noClasses().should().dependOnClassesThat().resideInAPackage("java.util.logging..");
+      noClasses().should().dependOnClassesThat(areIn("java.util.logging.."));
 
   @ArchTest
   static final ArchRule onlyTheCommandLinePrints =
@@ -211,12 +210,16 @@ final class ArchitectureTest {
   }
 
   private static ArchRule mayNotKnow(String module, String... others) {
-    return noClasses()
-        .that()
-        .resideInAPackage(module)
-        .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage(others);
+    return noClasses().that().resideInAPackage(module).should().dependOnClassesThat(areIn(others));
+  }
+
+  /** Matches the patterns once for each package, instead of once for each dependency. */
+  private static DescribedPredicate<JavaClass> areIn(String... packages) {
+    DescribedPredicate<JavaClass> patterns = resideInAnyPackage(packages);
+    Map<String, Boolean> known = new HashMap<>();
+    return describe(
+        patterns.getDescription(),
+        type -> known.computeIfAbsent(type.getPackageName(), name -> patterns.test(type)));
   }
 
   private static DescribedPredicate<JavaClass> inANullMarkedPackage() {
@@ -246,7 +249,7 @@ final class ArchitectureTest {
             "java.io.RandomAccessFile");
     DescribedPredicate<JavaClass> named =
         describe("threads or files", type -> types.contains(type.getName()));
-    return resideInAnyPackage("java.net..", "java.nio.channels..", "java.nio.file..")
+    return areIn("java.net..", "java.nio.channels..", "java.nio.file..")
         .or(named)
         .as("are threads, sockets or files");
   }

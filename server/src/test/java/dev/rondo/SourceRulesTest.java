@@ -21,19 +21,26 @@ final class SourceRulesTest {
 
   @Test
   void testsDoNotSleep() throws IOException {
-    assertNowhere("\\b(Thread|TimeUnit|(NANO|MICRO|MILLI)?SECONDS|MINUTES)\\.sleep\\(");
+    assertNowhere(
+        "\\b(Thread|TimeUnit|(NANO|MICRO|MILLI)?SECONDS|MINUTES)\\.sleep\\(", List.of(".sleep("));
   }
 
   @Test
   void nothingIsLeftForLater() throws IOException {
-    assertNowhere("\\b(TO" + "DO|FIX" + "ME|X" + "XX)\\b");
+    List<String> marks = List.of("TO" + "DO", "FIX" + "ME", "X" + "XX");
+    assertNowhere("\\b(" + String.join("|", marks) + ")\\b", marks);
   }
 
-  private static void assertNowhere(String regex) throws IOException {
+  /** The pattern is slow, so it searches only the files that contain one of the words. */
+  private static void assertNowhere(String regex, List<String> words) throws IOException {
     Pattern pattern = Pattern.compile(regex);
     List<String> found = new ArrayList<>();
     for (Path file : javaFiles()) {
-      List<String> lines = Files.readAllLines(file);
+      String text = Files.readString(file);
+      if (words.stream().noneMatch(text::contains)) {
+        continue;
+      }
+      List<String> lines = text.lines().toList();
       for (int i = 0; i < lines.size(); i++) {
         if (pattern.matcher(lines.get(i)).find()) {
           found.add(ROOT.relativize(file) + ":" + (i + 1) + ": " + lines.get(i).strip());

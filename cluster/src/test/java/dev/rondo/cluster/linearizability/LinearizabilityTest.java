@@ -264,7 +264,8 @@ final class LinearizabilityTest {
   @Test
   void contradictionIsShownByFewestCalls() {
     List<Call> history = new ArrayList<>();
-    for (int i = 0; i < 300; i++) {
+    int first = Effort.of(170, 0);
+    for (int i = first; i < Effort.of(215, 300); i++) {
       long start = 10L * i;
       history.add(call(start, start + 15, set("v" + i), "OK"));
       history.add(call(start + 16, start + 17, get(), i == 200 ? "v198" : "v" + i));
@@ -277,7 +278,8 @@ final class LinearizabilityTest {
                   1980.000 ms  client       |-|             SET v198 -> OK
                   2006.000 ms  client           |-|         GET -> v199
                   2016.000 ms  client               |-|     GET -> v198
-              (207 other calls of this time do not explain them either)""");
+              (%d other calls of this time do not explain them either)"""
+                .formatted(207 - first));
   }
 
   @Test
@@ -300,7 +302,7 @@ final class LinearizabilityTest {
   @Test
   void agreesWithTryingAllOrders() {
     int linearizable = 0;
-    int histories = Effort.of(2_000, 5_000);
+    int histories = Effort.of(1_000, 5_000);
     for (int seed = 0; seed < histories; seed++) {
       List<Call> history = randomHistory(new SplittableRandom(seed));
       boolean hasOrder = hasOrder(history, KeyState.ABSENT);

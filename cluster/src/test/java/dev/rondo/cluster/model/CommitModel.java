@@ -150,11 +150,17 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
   }
 
   private static int[] keys(String letters) {
-    return letters.chars().map(KEYS::indexOf).toArray();
+    int[] keys = new int[letters.length()];
+    Arrays.setAll(keys, i -> KEYS.indexOf(letters.charAt(i)));
+    return keys;
   }
 
   private static int bits(String letters) {
-    return letters.chars().map(letter -> 1 << KEYS.indexOf(letter)).sum();
+    int bits = 0;
+    for (int key : keys(letters)) {
+      bits |= 1 << key;
+    }
+    return bits;
   }
 
   private boolean has(Cure cure) {

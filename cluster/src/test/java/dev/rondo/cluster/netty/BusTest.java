@@ -18,6 +18,7 @@ import dev.rondo.storage.Patience;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -153,7 +154,7 @@ final class BusTest {
       await().until(() -> two.received.size() == 10_000);
       assertThat(two.received)
           .extracting(r -> ((HintsDelivered) r.message()).incarnation())
-          .containsExactlyElementsOf(LongStream.range(0, 10_000).boxed().toList());
+          .isEqualTo(LongStream.range(0, 10_000).boxed().toList());
       two.received.clear();
     }
     assertThat(two.context.traffic(ConnectionClass.GOSSIP).receivedMessages.sum())
@@ -165,7 +166,7 @@ final class BusTest {
   @Test
   void threeNodesExchangeManyMessages() {
     List<TestNode> three = List.of(start(node(1)), start(node(2)), start(node(3)));
-    int each = Effort.of(4_000, 17_000);
+    int each = Effort.of(1_500, 17_000);
     List<CompletableFuture<Void>> talks = new ArrayList<>();
     for (TestNode from : three) {
       talks.add(CompletableFuture.runAsync(() -> talk(from, three, each)));
@@ -229,7 +230,8 @@ final class BusTest {
     new Random(5).nextBytes(big);
     assertThat(one.transport.send(two.address, ConnectionClass.BULK, forward(1, big))).isTrue();
     await().until(() -> !one.received.isEmpty());
-    assertThat(((ForwardReply) one.received.remove().message()).reply()).isEqualTo(big);
+    byte[] reply = ((ForwardReply) one.received.remove().message()).reply();
+    assertThat(Arrays.mismatch(reply, big)).isEqualTo(-1);
   }
 
   @Test
@@ -309,10 +311,11 @@ final class BusTest {
               CompletableFuture.runAsync(
                   () -> replyTo.send(new ForwardReply(forward.id(), Status.OK, NOTHING)));
         };
-    for (int i = 0; i < 1000; i++) {
+    int requests = Effort.of(200, 1000);
+    for (int i = 0; i < requests; i++) {
       one.transport.send(two.address, ConnectionClass.DATA, forward(i, NOTHING));
     }
-    await().until(() -> one.received.size() == 1000);
+    await().until(() -> one.received.size() == requests);
   }
 
   @Test

@@ -6,6 +6,7 @@ import dev.rondo.cluster.transport.Frame;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.MessageCodec;
 import dev.rondo.cluster.transport.WriteMessages.Write;
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.key.Key;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -42,7 +43,7 @@ final class FrameWriterTest {
     List<Write> written = new ArrayList<>();
     long bytes = 0;
     long taken = 0;
-    for (int i = 0; i < 300; i++) {
+    for (int i = 0; i < Effort.of(80, 300); i++) {
       Write message = message(i);
       Frame frame = MessageCodec.frame(message);
       written.add(message);

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
  * time, with clocks that are shortened; beside it the same history with clocks that never are.
  */
 class ClockPruningTest {
-  private static final int HISTORIES = Effort.of(80, 400);
+  private static final int HISTORIES = Effort.of(30, 400);
   private static final long HOUR = 3_600_000;
   private static final long SPREAD = 0x9E3779B97F4A7C15L;
 

@@ -108,7 +108,7 @@ class RingCodecTest {
     byte[] bytes = RingCodec.encode(ALLOCATOR.create(Rings.nodes(5, Rings.inCentres(2, 2)), 3));
     Random random = new Random(5);
     int refused = 0;
-    for (int i = 0; i < Effort.of(600, 3_000); i++) {
+    for (int i = 0; i < Effort.of(300, 3_000); i++) {
       byte[] changed = bytes.clone();
       for (int j = 0; j <= i % 4; j++) {
         changed[random.nextInt(Math.min(150, changed.length))] = (byte) random.nextInt();

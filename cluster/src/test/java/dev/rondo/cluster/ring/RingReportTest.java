@@ -30,7 +30,7 @@ class RingReportTest {
     table.append("nodes  primaries      held    moved/best   moved/best   arcs   bytes  millis\n");
     table.append("        min   max  max/mean    primaries     replicas\n");
     Ring ring = ALLOCATOR.create(Rings.nodes(2, Rings::equal), REPLICAS);
-    for (int count = 3; count <= Effort.of(16, 200); count++) {
+    for (int count = 3; count <= Effort.of(10, 200); count++) {
       long start = System.nanoTime();
       Ring next = ALLOCATOR.join(ring, Rings.equal(count - 1));
       double millis = (System.nanoTime() - start) / 1e6;

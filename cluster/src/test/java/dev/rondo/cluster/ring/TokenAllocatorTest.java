@@ -68,7 +68,7 @@ class TokenAllocatorTest {
 
   private static void check(Ring ring, double mostHeld) {
     Rings.assertPrimariesInProportion(ring);
-    Rings.assertListsFollowTheRule(ring, 211);
+    Rings.assertListsFollowTheRule(ring, Effort.of(1_499, 211));
     assertThat(Rings.worstLoad(ring)).as(ring.toString()).isLessThanOrEqualTo(mostHeld);
   }
 

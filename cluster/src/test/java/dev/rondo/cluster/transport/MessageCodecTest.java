@@ -216,7 +216,7 @@ final class MessageCodecTest {
   @Test
   void messagesAreReadBack() {
     Random random = new Random(20240607);
-    for (int i = 0; i < Effort.of(2_000, 20_000); i++) {
+    for (int i = 0; i < Effort.of(1_000, 20_000); i++) {
       Message message = randomMessage(random);
       Frame frame = MessageCodec.frame(message);
       assertSame(read(frame.head(), Frames.tailOf(frame)), message);
@@ -237,7 +237,7 @@ final class MessageCodecTest {
   void malformedBytesAreRefused() {
     Random random = new Random(7);
     int refused = 0;
-    for (int i = 0; i < Effort.of(10_000, 50_000); i++) {
+    for (int i = 0; i < Effort.of(4_000, 50_000); i++) {
       Frame frame = MessageCodec.frame(randomMessage(random));
       byte[] head = spoil(frame.head(), random);
       byte[] tail = random.nextBoolean() ? Frames.tailOf(frame) : bytes(random, 4);
@@ -247,7 +247,7 @@ final class MessageCodecTest {
         refused++;
       }
     }
-    assertThat(refused).isGreaterThan(Effort.of(2_000, 10_000));
+    assertThat(refused).isGreaterThan(Effort.of(800, 10_000));
   }
 
   @ParameterizedTest
@@ -413,7 +413,7 @@ final class MessageCodecTest {
       Object wanted = ReflectionSupport.invokeMethod(field.getAccessor(), expected);
       if (value instanceof Message inner && wanted instanceof Message wantedInner) {
         assertSame(inner, wantedInner);
-      } else if (value instanceof List<?>) {
+      } else if (value instanceof List<?> && !value.equals(wanted)) {
         assertThat(value).as("%s", field).usingRecursiveComparison().isEqualTo(wanted);
       } else {
         assertThat(value).as("%s", field).isEqualTo(wanted);

@@ -66,6 +66,10 @@ public final class CommandHarness implements AutoCloseable {
   private static final long CACHE_BYTES = 8 << 20;
   private static final long ANSWER_TIMEOUT_SECONDS = 30;
 
+  /** Only this class handles the buffers, and the leak detector takes a stack trace for each. */
+  private static final UnpooledByteBufAllocator ALLOCATOR =
+      new UnpooledByteBufAllocator(/* preferDirect= */ true, /* disableLeakDetector= */ true);
+
   private final SettableClock clock;
   private final Store store;
   private final Replica replica;
@@ -267,7 +271,7 @@ public final class CommandHarness implements AutoCloseable {
   }
 
   private static byte[] encode(Reply reply, Session client) {
-    ReplyBuffer buffer = new ReplyBuffer(UnpooledByteBufAllocator.DEFAULT);
+    ReplyBuffer buffer = new ReplyBuffer(ALLOCATOR);
     reply.writeTo(new ReplyWriter(buffer, client.respVersion()));
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     for (ByteBuf piece = buffer.poll(); piece != null; piece = buffer.poll()) {

@@ -10,7 +10,9 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated("runs last, because the flight recorder makes the JVM compile code again")
 final class DurableFilesTest {
   @TempDir private Path directory;
 

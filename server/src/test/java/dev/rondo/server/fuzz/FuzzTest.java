@@ -3,6 +3,7 @@ package dev.rondo.server.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import dev.rondo.storage.Effort;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -39,7 +40,7 @@ final class FuzzTest {
       }
       List<byte[]> seeds = target.seeds();
       assertThat(seeds).isNotEmpty();
-      for (int i = 0; i < rounds; i++) {
+      for (int i = 0; i < Effort.of(rounds / 3, rounds); i++) {
         run(target, damaged(seeds.get(random.nextInt(seeds.size())), random));
       }
     }

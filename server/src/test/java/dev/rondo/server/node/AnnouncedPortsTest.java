@@ -1,7 +1,7 @@
 package dev.rondo.server.node;
 
+import static dev.rondo.server.node.LocalNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.rondo.server.admin.status.ClusterWarnings;
 import java.io.IOException;

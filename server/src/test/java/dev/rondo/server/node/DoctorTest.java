@@ -1,7 +1,7 @@
 package dev.rondo.server.node;
 
+import static dev.rondo.server.node.LocalNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.rondo.server.admin.doctor.Check;
 import dev.rondo.server.admin.doctor.Finding;
@@ -32,10 +32,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Provokes the findings on whole nodes, and asks with {@code rondo doctor}. */
+@Order(1) // begins early, because it waits for a long time
 class DoctorTest {
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
@@ -55,7 +57,7 @@ class DoctorTest {
 
   @AfterAll
   static void stopCluster() {
-    CLUSTER.parallelStream().forEach(LocalNode::close);
+    LocalNode.stopAll(CLUSTER);
   }
 
   private final LocalNode first = CLUSTER.get(0);
@@ -84,7 +86,8 @@ class DoctorTest {
 
   /** On a busy machine, other nodes may have the same finding for a moment. */
   private static Finding awaitFinding(LocalNode node, Check check, String text) {
-    return await(check + " " + text)
+    return await()
+        .alias(check + " " + text)
         .atMost(LIMIT)
         .until(
             () ->
@@ -256,7 +259,8 @@ class DoctorTest {
       assertThat(first.rondo("doctor", "--may-stop", "self").status()).isEqualTo(3);
       assertThat(first.rondo("doctor", "--may-stop", third.address(), "--wait").status()).isZero();
       assertThat(third.send("CLUSTER INFO")).contains("cluster_leases_held:0\n");
-      await("writes through the full node")
+      await()
+          .alias("writes through the full node")
           .atMost(LIMIT)
           .until(
               () ->

@@ -1,7 +1,7 @@
 package dev.rondo.server.node;
 
+import static dev.rondo.server.node.LocalNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.rondo.storage.files.Directories;
 import java.io.IOException;
@@ -45,7 +45,7 @@ final class ImpairedNodeTest {
 
   @AfterEach
   void stop() {
-    nodes.parallelStream().forEach(LocalNode::close);
+    LocalNode.stopAll(nodes);
   }
 
   @Test
@@ -76,7 +76,7 @@ final class ImpairedNodeTest {
       assertThat(storedBytes(impaired)).as(lost).isEqualTo(storedBytes(other));
     }
 
-    nodes.subList(1, 3).parallelStream().forEach(LocalNode::stop);
+    LocalNode.stopAll(nodes.subList(1, 3));
     awaitReplies(impaired, "AT ONE GET k%d", SESSION);
   }
 

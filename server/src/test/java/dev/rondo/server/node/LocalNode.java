@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.server.config.ConfigSources;
 import dev.rondo.server.tools.cli.RondoCli;
+import dev.rondo.storage.Patience;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -25,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
@@ -47,6 +49,19 @@ public final class LocalNode implements AutoCloseable {
 
   public LocalNode(Path parent) {
     directory = parent.resolve(Integer.toString(port));
+  }
+
+  /** Polls rarely, because a question to a whole node is expensive. */
+  public static ConditionFactory await() {
+    return Patience.await().pollInterval(Duration.ofMillis(100));
+  }
+
+  /** Stops nodes at the same time. A parallel stream would wait for the threads of other tests. */
+  static void stopAll(List<LocalNode> nodes) {
+    nodes.stream()
+        .map(node -> CompletableFuture.runAsync(node::stop, task -> new Thread(task).start()))
+        .toList()
+        .forEach(CompletableFuture::join);
   }
 
   /** A port that is free, and whose bus port is. */

@@ -1,8 +1,8 @@
 package dev.rondo.server.node;
 
+import static dev.rondo.server.node.LocalNode.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,10 +20,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whole nodes with names, and what they do without an operator. */
+@Order(1) // begins early, because it waits for a long time
 class UnattendedClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
@@ -56,7 +58,7 @@ class UnattendedClusterTest {
 
   @AfterAll
   static void stopCluster() {
-    NODES.parallelStream().forEach(LocalNode::close);
+    LocalNode.stopAll(NODES);
   }
 
   private final LocalNode first = NODES.get(0);

@@ -16,6 +16,7 @@ import dev.rondo.server.edge.session.WatchedKeys;
 import dev.rondo.server.feature.blocking.WaitTarget;
 import dev.rondo.server.feature.events.KeyNotification;
 import dev.rondo.server.routing.ForwardRequest.Caller;
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
@@ -355,7 +356,7 @@ final class ForwardCodecTest {
       byte[] cut = Arrays.copyOf(whole, length);
       assertThatThrownBy(() -> decode(cut)).isInstanceOf(MalformedMessageException.class);
     }
-    for (int i = 0; i < 20_000; i++) {
+    for (int i = 0; i < Effort.of(3_000, 20_000); i++) {
       byte[] broken = whole.clone();
       for (int n = random.nextInt(4); n >= 0; n--) {
         broken[random.nextInt(broken.length)] = (byte) random.nextInt();

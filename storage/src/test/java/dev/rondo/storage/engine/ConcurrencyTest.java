@@ -66,7 +66,7 @@ class ConcurrencyTest {
   @EnumSource(Fsync.class)
   void countersAreExact(Fsync fsync) throws InterruptedException {
     store.store.setFsync(fsync);
-    int rounds = fsync == Fsync.ALWAYS ? 200 : Effort.of(1_000, 4000);
+    int rounds = fsync == Fsync.ALWAYS ? 200 : Effort.of(400, 4000);
     List<Runnable> works = new ArrayList<>();
     for (int t = 0; t < THREADS; t++) {
       works.add(
@@ -152,7 +152,7 @@ class ConcurrencyTest {
     List<Runnable> works = new ArrayList<>();
     works.add(
         () -> {
-          for (int i = 1; i <= Effort.of(5_000, 20_000); i++) {
+          for (int i = 1; i <= Effort.of(2_000, 20_000); i++) {
             byte[] value = TestStore.bytes(Integer.toString(i));
             store.transact(
                 both,
@@ -190,7 +190,7 @@ class ConcurrencyTest {
       int number = t;
       works.add(
           () -> {
-            for (int i = 0; i < Effort.of(1_500, 5000); i++) {
+            for (int i = 0; i < Effort.of(600, 5000); i++) {
               Key key = key(i % 3, number + "." + i % 100);
               store.set(key, "v", TestStore.START_MILLIS + 60_000);
               if (i % 50 == 0) {

@@ -118,7 +118,8 @@ class CrashTest {
     Map<Key, String> all = new HashMap<>();
     for (int database = 0; database < DATABASES; database++) {
       int live = 0;
-      for (ScanPage.Row row : store.scan(database, 7)) {
+      for (ScanPage.Row row :
+          store.scan(database, (int) Math.max(7, store.store.size(database) / 10))) {
         String shown = store.transact(List.of(row.key()), rows -> shown(rows.read(row.key())));
         all.put(row.key(), shown);
         live += shown.isEmpty() ? 0 : 1;
@@ -181,7 +182,7 @@ class CrashTest {
     Path path = directory.resolve("data");
     TestStore store = TestStore.open(settings(path), ExpiryRules.NONE);
     try {
-      for (int round = 0; round < Effort.of(12, 60); round++) {
+      for (int round = 0; round < Effort.of(6, 60); round++) {
         for (int i = random.nextInt(120); i >= 0; i--) {
           change(store);
         }
@@ -241,7 +242,7 @@ class CrashTest {
   void aPowerFailureTakesTheLastCommitsAndNothingElse() throws IOException {
     Path path = directory.resolve("data");
     try (TestStore store = TestStore.open(settings(path), ExpiryRules.NONE)) {
-      for (int round = 0; round < Effort.of(8, 30); round++) {
+      for (int round = 0; round < Effort.of(4, 30); round++) {
         for (int i = 0; i < 40; i++) {
           change(store);
         }

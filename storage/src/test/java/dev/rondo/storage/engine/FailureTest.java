@@ -4,6 +4,7 @@ import static dev.rondo.storage.engine.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.Patience;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.commit.ControlledSink;
@@ -154,12 +155,13 @@ class FailureTest {
   @Test
   void aRowLargerThanTheMemoryForChangedRowsIsStored() {
     byte[] huge = new byte[8 << 20];
-    for (int i = 0; i < 6; i++) {
+    int rounds = Effort.of(3, 6);
+    for (int i = 0; i < rounds; i++) {
       var unused = store.mutate(key("k" + i % 2), store.setting(huge, Entry.NO_EXPIRY));
       store.set("small" + i, "v");
     }
     store.commit();
-    assertThat(store.store.size(0)).isEqualTo(8);
+    assertThat(store.store.size(0)).isEqualTo(rounds + 2);
     assertThat(Objects.requireNonNull(store.read(key("k1"))).stringValue()).hasSize(huge.length);
   }
 

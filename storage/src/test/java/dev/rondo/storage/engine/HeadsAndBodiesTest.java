@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.commit.ControlledSink;
@@ -418,7 +419,7 @@ class HeadsAndBodiesTest {
         CompletableFuture.runAsync(
             () -> {
               Random random = new Random(1);
-              for (int i = 1; i <= 6000; i++) {
+              for (int i = 1; i <= Effort.of(3_000, 6000); i++) {
                 Key key = keys.get(random.nextInt(keys.size()));
                 store.set(key, (key + "-" + i + ";").repeat(1 + random.nextInt(200)));
                 if (i % 1000 == 0) {

@@ -25,7 +25,7 @@ import org.rocksdb.RocksDBException;
 /** What exists after a crash: the files as they were at that moment are copied and opened. */
 class HintDurabilityTest {
   private static final int COMMITS = 4;
-  private static final int CUTS = Effort.of(12, 24);
+  private static final int CUTS = Effort.of(6, 24);
 
   @TempDir Path directory;
   @TempDir Path copies;

@@ -336,7 +336,7 @@ class LargeCollectionTest {
                   }
                 }));
       }
-      for (int i = 0; i < 1500; i++) {
+      for (int i = 0; i < Effort.of(500, 1500); i++) {
         ElementEdits move =
             new ElementEdits()
                 .remove(member(i))

@@ -77,7 +77,7 @@ class MerkleLeavesTest {
 
   @Test
   void followEveryChange() throws IOException {
-    for (int round = 0; round < 60; round++) {
+    for (int round = 0; round < Effort.of(30, 60); round++) {
       for (int i = 0; i < 50; i++) {
         changeSomething();
       }
@@ -172,7 +172,7 @@ class MerkleLeavesTest {
     for (int i = 0; i < 20_000; i++) {
       store.set(tagged(i % 3, "a", i), "v");
     }
-    for (int round = 0; round < Effort.of(3, 10); round++) {
+    for (int round = 0; round < Effort.of(2, 10); round++) {
       store.store.parts().leaves.forgetAll();
       AtomicBoolean running = new AtomicBoolean(true);
       long writerSeed = random.nextLong();

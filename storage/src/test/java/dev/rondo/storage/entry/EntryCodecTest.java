@@ -3,6 +3,7 @@ package dev.rondo.storage.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.version.Dot;
@@ -324,7 +325,7 @@ class EntryCodecTest {
     long seed = System.nanoTime();
     Random random = new Random(seed);
     List<Golden> goldens = goldens();
-    for (int i = 0; i < 50_000; i++) {
+    for (int i = 0; i < Effort.of(8_000, 50_000); i++) {
       byte[] bytes = EntryCodec.encode(goldens.get(random.nextInt(goldens.size())).row());
       for (int damage = random.nextInt(4); damage >= 0; damage--) {
         bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(256);

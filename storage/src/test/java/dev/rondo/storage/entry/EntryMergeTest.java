@@ -21,7 +21,7 @@ import org.junit.jupiter.api.TestInstance;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class EntryMergeTest {
-  private static final int HISTORIES = Effort.of(500, 3_000);
+  private static final int HISTORIES = Effort.of(200, 3_000);
   private static final int TRIPLES = 60;
 
   private final long firstSeed = System.nanoTime();

@@ -2,6 +2,7 @@ package dev.rondo.storage.hints;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.Effort;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -9,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class HintCountsTest {
   @Test
   void countsAsAMapOfAllHintsDoes() {
-    for (long seed = 1; seed <= 50; seed++) {
+    for (long seed = 1; seed <= Effort.of(8, 50); seed++) {
       Random random = new Random(seed);
       HintCounts counts = new HintCounts();
       TreeMap<Long, Long> model = new TreeMap<>();

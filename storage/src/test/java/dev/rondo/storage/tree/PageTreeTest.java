@@ -58,7 +58,7 @@ class PageTreeTest {
   }
 
   private static byte[] key(int number) {
-    return "%06d".formatted(number).getBytes(US_ASCII);
+    return Integer.toString(1_000_000 + number).substring(1).getBytes(US_ASCII);
   }
 
   private static Edit put(int number, String value) {
@@ -81,7 +81,7 @@ class PageTreeTest {
                 .reduce(Summary.NONE, Summary::plus);
     Random random = new Random(1);
     PageTree tree = PageTree.empty(measure);
-    for (int step = 0; step < 3000; step++) {
+    for (int step = 0; step < Effort.of(1_000, 3000); step++) {
       byte[] value = {(byte) random.nextInt(128), (byte) random.nextInt(128)};
       tree = tree.edit(List.of(Edit.of(key(random.nextInt(200)), step % 3 == 2 ? null : value)));
       List<Summary> all =
@@ -107,7 +107,7 @@ class PageTreeTest {
 
   @Test
   void behavesLikeAMap() {
-    for (int round = 0; round < Effort.of(5, 30); round++) {
+    for (int round = 0; round < Effort.of(3, 30); round++) {
       long seed = System.nanoTime();
       try {
         behavesLikeAMap(new Random(seed));

@@ -19,7 +19,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated("runs last, because the flight recorder makes the JVM compile code again")
 final class BackupWriterTest {
   private static final Origin NODE = new Origin("c", "000000000000000a", 1, 3, List.of("a"));
   private static final String FIRST = "20240101T000000000Z";

@@ -20,7 +20,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated("runs last, because the flight recorder makes the JVM compile code again")
 final class CheckpointsTest {
   private final SettableClock clock = new SettableClock();
   private final Queue<Runnable> work = new ArrayDeque<>();

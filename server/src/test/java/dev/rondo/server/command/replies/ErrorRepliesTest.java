@@ -8,8 +8,10 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.rondo.storage.StoreException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
+@Isolated("reads a logger that all tests share")
 class ErrorRepliesTest {
   @Test
   void aFullDiskDoesNotFillTheLogWithRefusedWrites() {

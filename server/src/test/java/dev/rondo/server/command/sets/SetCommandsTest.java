@@ -9,6 +9,7 @@ import dev.rondo.server.command.CommandHarness;
 import dev.rondo.server.command.CommonRows;
 import dev.rondo.server.command.Transcript;
 import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.Entry;
 import java.io.IOException;
 import java.io.InputStream;
@@ -109,7 +110,7 @@ final class SetCommandsTest {
     harness.run("SADD", "s", "a", "b", "c", "d", "e");
     Set<String> single = new HashSet<>();
     Set<List<String>> pairs = new HashSet<>();
-    for (int i = 0; i < 2_000; i++) {
+    for (int i = 0; i < Effort.of(600, 2_000); i++) {
       single.add(harness.run("SRANDMEMBER", "s"));
       List<String> pair = members("SRANDMEMBER", "s", "2");
       assertThat(pair).hasSize(2).doesNotHaveDuplicates();

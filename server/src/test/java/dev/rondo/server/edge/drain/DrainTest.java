@@ -1,7 +1,7 @@
 package dev.rondo.server.edge.drain;
 
+import static dev.rondo.server.node.LocalNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.rondo.server.node.LocalNode;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package dev.rondo.server.edge.net;
 import static dev.rondo.server.edge.net.NetFixture.bulk;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.Effort;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -87,7 +88,7 @@ final class FlowControlTest {
     NetFixture.Client client = net.connect();
     String line = "NOW " + "x".repeat(1000) + "\r\n";
     client.sendRaw(line.substring(0, 500));
-    for (int i = 0; i < 2000; i++) {
+    for (int i = 0; i < Effort.of(200, 2000); i++) {
       client.sendRaw(line.substring(500) + line.repeat(9) + line.substring(0, 500));
       net.endIteration();
       client.received();
@@ -101,7 +102,7 @@ final class FlowControlTest {
     NetFixture.Client client = net.connect();
     String much = "BIG " + (FlowControl.MAX_UNSENT_BYTES - 1000);
     client.send(TOO_MUCH, "NOW first");
-    for (int i = 0; i < 50; i++) {
+    for (int i = 0; i < Effort.of(25, 50); i++) {
       client.send(much, "NOW " + "x".repeat(20_000));
       if (i % 3 == 0) {
         net.endIteration();

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,7 +16,7 @@ class ExpiredFieldsTest {
     try (LocalNode node = new LocalNode(directory).start()) {
       node.send(IntStream.range(0, 100).mapToObj(i -> "HSET h" + i + " stays 1 ends 2"));
       node.send(IntStream.range(0, 100).mapToObj(i -> "HPEXPIRE h" + i + " 50 FIELDS 1 ends"));
-      Awaitility.await()
+      LocalNode.await()
           .atMost(Duration.ofSeconds(60))
           .until(() -> node.send("INFO stats").contains("expired_subkeys:100\n"));
       assertThat(node.send("HKEYS h7")).contains("stays").doesNotContain("ends");

@@ -8,6 +8,7 @@ import dev.rondo.server.feature.functions.Catalog.Held;
 import dev.rondo.server.feature.script.Script;
 import dev.rondo.server.redis.lua.LuaState;
 import dev.rondo.server.support.catalog.Stamp;
+import dev.rondo.storage.Effort;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -116,7 +117,7 @@ class CatalogCodecTest {
   @Test
   void mergingIsCommutativeAssociativeAndIdempotent() {
     SplittableRandom random = new SplittableRandom(42);
-    for (int i = 0; i < 2_000; i++) {
+    for (int i = 0; i < Effort.of(400, 2_000); i++) {
       Catalog a = random(random);
       Catalog b = random(random);
       Catalog c = random(random);

@@ -10,6 +10,7 @@ import dev.rondo.server.redis.rdb.RestoredValue.SetValue;
 import dev.rondo.server.redis.rdb.RestoredValue.SortedSetValue;
 import dev.rondo.server.redis.rdb.RestoredValue.StreamValue;
 import dev.rondo.server.redis.rdb.RestoredValue.StringValue;
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.stream.StreamFigures;
 import dev.rondo.storage.stream.StreamId;
@@ -310,7 +311,7 @@ class RdbPayloadTest {
   @Test
   void damagedBodiesAreRefusedOrRestoredWithinBounds() {
     Random random = new Random(7);
-    for (int i = 0; i < 20_000; i++) {
+    for (int i = 0; i < Effort.of(3_000, 20_000); i++) {
       byte[] dump = version10.dumpString(LzfTest.sample(random));
       byte[] body = Arrays.copyOf(dump, dump.length - 10);
       for (int flips = random.nextInt(4); flips >= 0 && body.length > 1; flips--) {

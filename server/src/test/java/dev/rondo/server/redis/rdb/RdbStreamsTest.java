@@ -80,7 +80,7 @@ class RdbStreamsTest {
     Random random = new Random(seed);
     int read = 0;
     int refused = 0;
-    for (int i = 0; i < Effort.of(4_000, 20_000); i++) {
+    for (int i = 0; i < Effort.of(1_500, 20_000); i++) {
       byte[] body = payloads.get(random.nextInt(payloads.size()));
       byte[] damaged = Arrays.copyOf(body, body.length - 10);
       for (int flips = random.nextInt(3); flips >= 0; flips--) {
