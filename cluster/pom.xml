@@ -15,7 +15,8 @@
   <description>Ring, membership, coordinator, repair, and the transport between nodes.</description>
 
   <properties>
-    <rondo.test.jvm>${rondo.simulation.jvm} ${rondo.side.by.side}</rondo.test.jvm>
+    <!-- rings and models spend their time in a few loops, where inlining pays off -->
+    <rondo.test.jvm>${rondo.short.jvm} -XX:C1MaxInlineSize=35 -XX:C1MaxInlineLevel=9 -Xms1g -Xmn512m ${rondo.side.by.side}</rondo.test.jvm>
     <!-- seeds use all cores, and a second process would compile the same code again -->
     <forkCount>1</forkCount>
   </properties>
@@ -95,4 +96,13 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>slow</id>
+      <properties>
+        <rondo.test.jvm>${rondo.simulation.jvm} ${rondo.side.by.side}</rondo.test.jvm>
+      </properties>
+    </profile>
+  </profiles>
 </project>

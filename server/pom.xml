@@ -18,6 +18,9 @@
     <!-- the same place for every profile -->
     <rondo.lib.directory>${project.basedir}/target/rondo/lib</rondo.lib.directory>
     <rondo.simulations>**/simulation/*Test</rondo.simulations>
+    <!-- whole nodes often wait, and a second process would compile the same code again -->
+    <rondo.test.jvm>${rondo.short.jvm} -Xms1g -Xmn512m ${rondo.side.by.side}</rondo.test.jvm>
+    <forkCount>1</forkCount>
   </properties>
 
   <dependencies>
@@ -190,6 +193,14 @@
                 <exclude>**/simulation/*</exclude>
                 <exclude>**/*$*</exclude>
               </excludes>
+              <systemPropertyVariables>
+                <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
+                <junit.jupiter.execution.parallel.config.fixed.parallelism>4</junit.jupiter.execution.parallel.config.fixed.parallelism>
+                <junit.jupiter.execution.parallel.config.fixed.max-pool-size>4</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
+                <junit.jupiter.testclass.order.default>org.junit.jupiter.api.ClassOrderer$OrderAnnotation</junit.jupiter.testclass.order.default>
+                <!-- each TLS context encrypts its key in memory, by default with 10,000 rounds -->
+                <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
+              </systemPropertyVariables>
             </configuration>
           </execution>
           <!-- in one process with its own options, so that the simulator is compiled once -->

@@ -30,6 +30,8 @@ class RingCodecTest {
           // 11111111111010
           + "170003ffa0";
 
+  private static final Ring FIVE_NODES = ALLOCATOR.create(Rings.nodes(5, Rings.inCentres(2, 2)), 3);
+
   private static Ring small() {
     int[] owners = new int[Slots.COUNT];
     owners[5] = 1;
@@ -92,7 +94,7 @@ class RingCodecTest {
 
   @Test
   void truncatedRingIsRefused() {
-    byte[] bytes = RingCodec.encode(ALLOCATOR.create(Rings.nodes(5, Rings.inCentres(2, 2)), 3));
+    byte[] bytes = RingCodec.encode(FIVE_NODES);
     for (int length = 0; length < bytes.length; length++) {
       byte[] cut = Arrays.copyOf(bytes, length);
       assertThatThrownBy(() -> RingCodec.decode(cut)).isInstanceOf(IllegalArgumentException.class);
@@ -105,7 +107,7 @@ class RingCodecTest {
 
   @Test
   void changedBytesAreRingOrRefused() {
-    byte[] bytes = RingCodec.encode(ALLOCATOR.create(Rings.nodes(5, Rings.inCentres(2, 2)), 3));
+    byte[] bytes = RingCodec.encode(FIVE_NODES);
     Random random = new Random(5);
     int refused = 0;
     for (int i = 0; i < Effort.of(300, 3_000); i++) {

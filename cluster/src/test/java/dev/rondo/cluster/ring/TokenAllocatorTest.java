@@ -49,7 +49,7 @@ class TokenAllocatorTest {
       IntFunction<RingNode> kind) {
     Ring ring = ALLOCATOR.create(Rings.nodes(3, kind), 3);
     check(ring, MOST_HELD);
-    while (ring.nodes().size() < Effort.of(most / 2, most)) {
+    while (ring.nodes().size() < Effort.of(Math.min(9, most / 2), most)) {
       RingNode joining = kind.apply(ring.nodes().size());
       Ring next = ALLOCATOR.join(ring, joining);
       check(next, MOST_HELD);
@@ -92,7 +92,7 @@ class TokenAllocatorTest {
 
   @Test
   void isDeterministic() {
-    List<RingNode> nodes = Rings.nodes(Effort.of(7, 12), Rings.inCentres(2, 3));
+    List<RingNode> nodes = Rings.nodes(Effort.of(5, 12), Rings.inCentres(2, 3));
     Ring ring = ALLOCATOR.create(nodes, 3);
     List<RingNode> reversed = new ArrayList<>();
     nodes.forEach(node -> reversed.add(0, node));

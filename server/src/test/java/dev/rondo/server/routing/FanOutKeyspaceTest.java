@@ -3,6 +3,7 @@ package dev.rondo.server.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.routing.DirectNetwork.Fault;
+import dev.rondo.storage.Effort;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -63,7 +64,10 @@ final class FanOutKeyspaceTest {
     List<String> keys = fill();
     for (FrontEnd node : cluster.nodes) {
       assertThat(node.localSize()).isLessThan(KEYS);
-      assertThat(walk(node, options)).containsExactlyInAnyOrderElementsOf(keys);
+      // every node walks with the default count, and one with each of the others
+      if (Effort.IS_FULL || options.isEmpty() || node.equals(here)) {
+        assertThat(walk(node, options)).containsExactlyInAnyOrderElementsOf(keys);
+      }
     }
   }
 

@@ -3,6 +3,7 @@ package dev.rondo.server.edge.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.Effort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +32,8 @@ class PrivateKeysTest {
       })
   void readsWhatOpenSslWrites(String arguments, String algorithm) throws IOException {
     TestCertificates files = new TestCertificates(directory);
-    files.openssl(arguments);
+    // a short RSA key has the same format, and is found much faster
+    files.openssl(arguments.replace("2048", Integer.toString(Effort.of(1024, 2048))));
     files.openssl("req -x509 -key key -passin pass:secret -out crt -days 2 -subj /CN=self");
     var key = PrivateKeys.read(files.read("key"), arguments.contains("secret") ? "secret" : "");
     assertThat(key.getAlgorithm()).isEqualTo(algorithm);
@@ -62,7 +64,8 @@ class PrivateKeysTest {
         .hasMessage("its private key cannot be read; is a password missing?");
     assertThatThrownBy(() -> PrivateKeys.read(files.read("key"), "wrong"))
         .hasMessage("its private key cannot be read; is the password right?");
-    files.openssl("genrsa -traditional -camellia128 -passout pass:secret -out old 2048");
+    files.openssl(
+        "genrsa -traditional -camellia128 -passout pass:secret -out old " + Effort.of(1024, 2048));
     assertThatThrownBy(() -> PrivateKeys.read(files.read("old"), "secret"))
         .hasMessageContaining("openssl pkcs8 -topk8");
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.redis.lua.LuaState;
+import dev.rondo.storage.Effort;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -184,7 +185,7 @@ class LibrariesTest {
 
   @Test
   void thereAreNotTooMany() {
-    String large = "x".repeat(1 << 20);
+    String large = "x".repeat(Effort.of(8, 1) << 20);
     for (int i = 0; i < CatalogEdit.MAX_BYTES / large.length(); i++) {
       one.make(CatalogEdit.load(library("l" + i, large, "f" + i), false));
     }

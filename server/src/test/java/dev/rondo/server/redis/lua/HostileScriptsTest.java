@@ -2,6 +2,7 @@ package dev.rondo.server.redis.lua;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.Effort;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -115,7 +116,7 @@ final class HostileScriptsTest {
         "while true do coroutine.resume(coroutine.create(function() s = s .. s end)) end",
         "xpcall(error, function() while true do s = s .. s end end)",
         "for n = 200, 190, -1 do deep(n, function() while true do s = s .. s end end) end",
-        "for n = 200, 190, -1 do deep(n, function() for i = 1, 99 do t[i] = redis.call(s, i) end end) end s = s:rep(99)",
+        "for n = 200, 190, -1 do deep(n, function() for i = 1, calls do t[i] = redis.call(s, i) end end) end s = s:rep(99)",
         "for i = 1, 1e4 do t[i] = s:sub(i) end",
         "for i = 1, 1e4 do t[i] = redis.call(s .. i) end",
         "return loadstring('local s = ... return s' .. ('..s'):rep(120))(s)",
@@ -135,8 +136,8 @@ final class HostileScriptsTest {
         "local function f(...) f(...) end f(s:byte(1, 7000))",
       })
   void memoryIsBounded(String script) {
-    assertThat(result(DEEP + "local s, t = ('a'):rep(2^20), {} " + script))
-        .contains("not enough memory");
+    String locals = "local s, t, calls = ('a'):rep(2^20), {}, %d ".formatted(Effort.of(20, 99));
+    assertThat(result(DEEP + locals + script)).contains("not enough memory");
     assertThat(scripts.mostBytes()).isLessThan(4 * MAX_BYTES);
   }
 
