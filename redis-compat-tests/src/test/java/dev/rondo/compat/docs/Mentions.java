@@ -38,8 +38,7 @@ final class Mentions {
       Pattern.compile(
           "\\b(?:jedis\\(\\)|redis\\(\\)|jedis|commands|sync\\(\\)|redis|first|second|third|cluster|client|plain)"
               + "\\s*\\.(?:<[^>]*>)?([a-z][A-Za-z]*)\\(");
-  private static final Pattern LINE =
-      Pattern.compile("(?m)^\\s*([A-Z][A-Z_]+)(?:[ ]([A-Z-]+))?\\b");
+  private static final Pattern LINE = Pattern.compile("(?m)^ *+([A-Z][A-Z_]+)(?:[ ]([A-Z-]+))?\\b");
 
   /** A whole command in quotes. */
   private static final Pattern QUOTED = Pattern.compile("\"([A-Z][A-Z_]+) (?:([A-Z-]+)\\b)?");

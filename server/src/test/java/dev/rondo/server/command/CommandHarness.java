@@ -66,9 +66,9 @@ public final class CommandHarness implements AutoCloseable {
   private static final long CACHE_BYTES = 8 << 20;
   private static final long ANSWER_TIMEOUT_SECONDS = 30;
 
-  /** Only this class handles the buffers, and the leak detector takes a stack trace for each. */
+  /** Without the leak detector, which takes a stack trace for each buffer. */
   private static final UnpooledByteBufAllocator ALLOCATOR =
-      new UnpooledByteBufAllocator(/* preferDirect= */ true, /* disableLeakDetector= */ true);
+      new UnpooledByteBufAllocator(true, true);
 
   private final SettableClock clock;
   private final Store store;

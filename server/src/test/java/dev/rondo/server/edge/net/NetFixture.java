@@ -83,6 +83,7 @@ final class NetFixture implements AutoCloseable {
   final CommitGate gate =
       new CommitGate(store::commit, loop, loop::executeAfterEventLoopIteration, Long.MAX_VALUE);
   private final NetworkContext context;
+  private final List<EmbeddedChannel> channels = new ArrayList<>();
 
   NetFixture() {
     this(Long.MAX_VALUE, Long.MAX_VALUE);
@@ -195,6 +196,7 @@ final class NetFixture implements AutoCloseable {
 
   @Override
   public void close() {
+    channels.forEach(EmbeddedChannel::finishAndReleaseAll);
     loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
   }
 
@@ -210,6 +212,7 @@ final class NetFixture implements AutoCloseable {
 
     Client() {
       channel.pipeline().addLast(connection);
+      channels.add(channel);
     }
 
     /** Sends lines, each a request. */
