@@ -104,7 +104,7 @@ public final class Seeds {
     return """
         seed %d failed after %d events, at %.3f ms: %s
         run it again with:
-          mvn -pl server -am test -Dtest='%s%s' -Dsurefire.failIfNoSpecifiedTests=false -D%s=%d
+          mvn%s -pl server -am test -Dtest='%s%s' -Dsurefire.failIfNoSpecifiedTests=false -D%s=%d
         the last events:
         %s"""
         .formatted(
@@ -112,6 +112,7 @@ public final class Seeds {
             simulation.happened(),
             simulation.nowNanos() / 1e6,
             failure.getMessage(),
+            Effort.IS_FULL ? " -Pslow" : "",
             className,
             method,
             PROPERTY,

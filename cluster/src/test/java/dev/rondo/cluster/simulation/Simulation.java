@@ -150,12 +150,17 @@ public final class Simulation {
    * @throws AssertionError when it is not within the limit
    */
   public void runUntil(String what, Duration limit, BooleanSupplier condition) {
+    runUntil(what, limit, Duration.ofMillis(LOOK_EVERY_MILLIS), condition);
+  }
+
+  /** The same, with another pause between two looks. */
+  public void runUntil(String what, Duration limit, Duration pause, BooleanSupplier condition) {
     long endNanos = nowNanos + limit.toNanos();
     while (!condition.getAsBoolean()) {
       if (nowNanos >= endNanos) {
         throw new AssertionError("not within " + limit.toMillis() + " ms: " + what);
       }
-      runFor(Duration.ofMillis(LOOK_EVERY_MILLIS));
+      runFor(pause);
     }
   }
 

@@ -48,7 +48,7 @@ final class AbsenceSimulationTest {
   @Test
   void requestWaitsForReplicaThatJustFailed() {
     Seeds.run(
-        Seeds.count(2, 10),
+        Seeds.count(10),
         simulation -> {
           SimCluster cluster = FormedRings.formed(new SimCluster(simulation, 3, false, 0));
           SimMember busy = cluster.member(2);
@@ -68,7 +68,7 @@ final class AbsenceSimulationTest {
   @Test
   void requestFailsFastWhenReplicaIsDown() {
     Seeds.run(
-        Seeds.count(2, 10),
+        Seeds.count(10),
         simulation -> {
           SimCluster cluster = FormedRings.formed(new SimCluster(simulation, 3, false, 0));
           SimMember gone = cluster.member(2);

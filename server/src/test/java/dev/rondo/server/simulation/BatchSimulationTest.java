@@ -12,6 +12,7 @@ import dev.rondo.cluster.transport.ForwardMessages;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.RelayMessages;
 import dev.rondo.cluster.transport.WriteMessages;
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
@@ -29,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Pipelines, whose commands share batches, while connections and nodes fail. */
 final class BatchSimulationTest {
   private static final int CLIENTS = 6;
-  private static final int KEYS = 40;
+  private static final int KEYS = Effort.of(15, 40);
   private static final int SLOW_PERCENT = 20;
 
   private SimCluster formed(Simulation simulation, int nodes) {
@@ -208,7 +209,7 @@ final class BatchSimulationTest {
           List<Answer> answers = new ArrayList<>();
           for (int key = 0; key < CLIENTS * KEYS; key++) {
             loader.send(List.of("SET " + key + " v"), answers::add);
-            simulation.runFor(Duration.ofMillis(4));
+            simulation.runFor(Duration.ofMillis(960).dividedBy((long) CLIENTS * KEYS));
           }
 
           assertThat(await(cluster, answers)).containsOnly("OK");

@@ -9,6 +9,7 @@ import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
+import dev.rondo.storage.Effort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,7 +105,7 @@ final class CentresSimulationTest {
         Seeds.count(2),
         simulation -> {
           SimCluster cluster = centres(simulation);
-          Duration time = Duration.ofSeconds(4);
+          Duration time = Duration.ofSeconds(Effort.of(1, 4));
           Duration thinking = Duration.ofMillis(20);
           SimClient.start(cluster, inBoth("near", Level.Named.LOCAL_QUORUM, thinking), time);
           SimClient.start(cluster, inBoth("one", Level.Named.LOCAL_ONE, thinking), time);
@@ -128,7 +129,7 @@ final class CentresSimulationTest {
         Seeds.count(2),
         simulation -> {
           SimCluster cluster = centres(simulation);
-          Duration time = Duration.ofSeconds(2);
+          Duration time = Duration.ofMillis(Effort.of(500, 2000));
           Workload counting =
               new Workload(
                   List.of(Kind.INCR),
@@ -152,23 +153,24 @@ final class CentresSimulationTest {
         Seeds.count(2),
         simulation -> {
           SimCluster cluster = centres(simulation);
-          Duration cut = Duration.ofSeconds(simulation.seed() == 1 ? 120 : 15);
+          Duration cut = Duration.ofSeconds(simulation.seed() == 1 ? Effort.of(15, 120) : 15);
+          Duration afterwards = Duration.ofSeconds(Effort.of(8, 20));
           SimClient.start(
               cluster,
-              inBoth("k", Level.Named.LOCAL_QUORUM, Duration.ofMillis(200)),
-              cut.plusSeconds(20));
+              inBoth("k", Level.Named.LOCAL_QUORUM, SimClient.thinking(200)),
+              cut.plus(afterwards));
           simulation.runFor(Duration.ofSeconds(3));
           cluster.network.isolate(cluster.in(WEST).stream().map(west -> west.machine).toList());
           simulation.runFor(cut);
           SimClient.start(
               cluster,
-              inBoth("busy", Level.Named.LOCAL_QUORUM, Duration.ofMillis(2)),
+              inBoth("busy", Level.Named.LOCAL_QUORUM, Duration.ofMillis(Effort.of(40, 2))),
               Duration.ofSeconds(3));
           simulation.runFor(Duration.ofSeconds(1));
           cluster.network.heal();
           simulation.runFor(Duration.ofMillis(100 * (simulation.seed() % 40)));
           breakConnectionsBetween(cluster);
-          simulation.runFor(Duration.ofSeconds(20));
+          simulation.runFor(afterwards);
           cluster.heal();
           assertLocal(at(cluster, Level.Named.LOCAL_QUORUM));
           cluster.history.checkAllAnswered();
@@ -185,7 +187,7 @@ final class CentresSimulationTest {
         Seeds.count(2),
         simulation -> {
           SimCluster cluster = centres(simulation);
-          Duration thinking = Duration.ofMillis(30);
+          Duration thinking = SimClient.thinking(30);
           SimClient.start(
               cluster, inBoth("k", Level.Named.EACH_QUORUM, thinking), Duration.ofSeconds(5));
           simulation.runFor(Duration.ofSeconds(3));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Sessions of half an hour, on machines of which one has a clock that is hours off. */
 final class ClockSimulationTest {
   private static final Workload WRITING =
-      new Workload(List.of(Kind.SET_EX), SimClient.keys("session", 40), Duration.ofMillis(30));
+      new Workload(List.of(Kind.SET_EX), SimClient.keys("session", 40), SimClient.thinking(30));
 
   /** Runs a scenario with a clock that goes wrong in either direction. */
   private void everySessionStays(int size, BiConsumer<SimCluster, Wrong> scenario) {

@@ -4,6 +4,7 @@ import static dev.rondo.server.simulation.CommitScene.HOP_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.storage.Effort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,9 @@ import org.junit.jupiter.api.Test;
 final class CommitMomentsSimulationTest {
   /** More hops than any of the transactions takes. */
   private static final int MOMENTS = 32;
+
+  /** One in so many cases runs. Five is coprime to the turns of works and readers, so all occur. */
+  private static final int STRIDE = Effort.of(5, 1);
 
   private static final int FAULT_MILLIS = 2500;
 
@@ -89,14 +93,20 @@ final class CommitMomentsSimulationTest {
     return List.of(s.a, s.b, s.c).get(letter - 'A');
   }
 
-  /** Returns when the fault is due. */
-  private static List<Case> begin(CommitScene s) {
+  /**
+   * Returns when the fault is due.
+   *
+   * @param share which of the cases an ordinary build runs; each share has all moments and roles
+   */
+  private static List<Case> begin(CommitScene s, int share) {
     List<Case> cases = new ArrayList<>();
     for (int moment = MOMENTS - 1; moment >= 0; moment--) {
       for (Roles roles : Roles.ALL) {
         long turn = moment + Roles.ALL.indexOf(roles) + s.simulation.seed();
         Work work = Work.ALL.get(Math.floorMod(turn, Work.ALL.size()));
-        cases.add(new Case(s, roles, work, moment, turn % 2 == 0));
+        if ((turn + share) % STRIDE == 0) {
+          cases.add(new Case(s, roles, work, moment, turn % 2 == 0));
+        }
       }
     }
     cases.forEach(each -> each.begin(s.b, each.work.beginning));
@@ -150,13 +160,13 @@ final class CommitMomentsSimulationTest {
   }
 
   /** In turn: three nodes, five with three replicas, and five with five. */
-  private static void faults(int firstTurn, BiConsumer<CommitScene, SimMember> fault) {
+  private static void faults(int firstTurn, int share, BiConsumer<CommitScene, SimMember> fault) {
     Seeds.run(
         Seeds.count(1),
         simulation -> {
           int turn = Math.floorMod(simulation.seed() - 1 + firstTurn, 3);
           CommitScene s = new CommitScene(simulation, turn == 0 ? 3 : 5, turn == 2 ? 5 : 3);
-          List<Case> cases = begin(s);
+          List<Case> cases = begin(s, share);
           fault.accept(s, s.a);
           List<Exchange> reads = readAndWrite(cases, s.c);
           s.pass(FAULT_MILLIS);
@@ -170,17 +180,17 @@ final class CommitMomentsSimulationTest {
 
   @Test
   void crashAtEachMoment() {
-    faults(1, (s, node) -> node.crash());
+    faults(1, 0, (s, node) -> node.crash());
   }
 
   @Test
   void pauseAtEachMoment() {
-    faults(0, (s, node) -> node.pause());
+    faults(0, 1, (s, node) -> node.pause());
   }
 
   @Test
   void cutAtEachMoment() {
-    faults(0, CommitScene::cutOff);
+    faults(0, 2, CommitScene::cutOff);
   }
 
   /** B is killed while it resolves the marks of A, or takes over its slots. */
@@ -190,7 +200,7 @@ final class CommitMomentsSimulationTest {
         Seeds.count(1),
         simulation -> {
           CommitScene s = new CommitScene(simulation, 5, 5);
-          List<Case> cases = begin(s);
+          List<Case> cases = begin(s, 3);
           s.a.crash();
           var unused = readAndWrite(cases, s.c);
           s.pass(simulation.newRandom().nextInt(700));

@@ -7,6 +7,7 @@ import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.MessageCodec;
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.Entry;
 import java.time.Duration;
 import java.util.List;
@@ -102,7 +103,7 @@ final class CommitSimulationTest {
           String many = String.join(" ", SimClient.keys("k", 100));
           Traffic traffic = new Traffic(s.cluster);
           Duration thinking = Duration.ofMillis(10);
-          Duration duration = Duration.ofSeconds(2);
+          Duration duration = Duration.ofMillis(Effort.of(1000, 2000));
           List<String> writes =
               SimClient.keys("k", 100).stream().map("SET %s $"::formatted).toList();
           List<String> payments =
@@ -514,7 +515,7 @@ final class CommitSimulationTest {
               });
           String y = s.keyOf(s.b);
           fill(s, "RPUSH " + y + "short", 2000, CommitSimulationTest::item);
-          fill(s, "RPUSH " + y + "long", 20_000, CommitSimulationTest::item);
+          fill(s, "RPUSH " + y + "long", Effort.of(8000, 20_000), CommitSimulationTest::item);
           fill(s, "ZADD " + y + "scores", 10_000, i -> i + " " + item(i));
           long few = bytesFor(s, sent, "LPUSH " + y + "short new");
           assertThat(few).isBetween(1L, 20_000L);

@@ -7,6 +7,7 @@ import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.time.Duration;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Rows that a node cannot read: the others have them, and clients notice nothing. */
 final class DamageSimulationTest {
-  private static final Duration WORK = Duration.ofSeconds(10);
+  private static final Duration WORK = Duration.ofSeconds(Effort.of(4, 10));
 
   /** So rarely that only what reads and writes meet is found. */
   private static final RepairSettings NEVER =
@@ -42,7 +43,7 @@ final class DamageSimulationTest {
   @Test
   void damagedRowsLoseAndRestoreNothing() {
     List<Kind> kinds = List.of(Kind.SET, Kind.DEL, Kind.GET, Kind.SET_NX);
-    Workload workload = new Workload(kinds, SimClient.keys("k", 60), Duration.ofMillis(20));
+    Workload workload = new Workload(kinds, SimClient.keys("k", 60), SimClient.thinking(20));
     Seeds.run(
         Seeds.count(5),
         simulation ->

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -47,14 +48,14 @@ final class LinearizabilitySimulationTest {
                 Kind.DEL,
                 Kind.PEXPIRE),
             SimClient.keys("k", 4),
-            Duration.ofMillis(40),
+            SimClient.thinking(40),
             level,
             "");
     Workload sessions =
         new Workload(
             List.of(Kind.GET, Kind.GET, Kind.SET_EX, Kind.PEXPIRE, Kind.PEXPIRE),
             SimClient.keys("session", 6),
-            Duration.ofMillis(40),
+            SimClient.thinking(40),
             level,
             "");
     List<Workload> all = new ArrayList<>(Collections.nCopies(8, any));
@@ -75,7 +76,9 @@ final class LinearizabilitySimulationTest {
     cluster.history.checkIsLinearizable();
   }
 
+  /** An ordinary build runs these clients without faults only while slots move. */
   @Test
+  @Tag("slow")
   void historiesAreLinearizableWithoutFaults() {
     Seeds.run(
         Seeds.count(2),
@@ -149,7 +152,7 @@ final class LinearizabilitySimulationTest {
             .filter(harm -> harm != Faults.Fault.CLOCK_JUMP && harm != Faults.Fault.CLOCK_RATE)
             .toList();
     Seeds.run(
-        Seeds.count(2, 10),
+        Seeds.count(10),
         simulation -> {
           SimCluster cluster = formed(simulation);
           SimClient.start(cluster, busy(Level.Named.SERIAL), STORM);

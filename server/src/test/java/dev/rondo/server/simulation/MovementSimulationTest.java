@@ -35,9 +35,9 @@ final class MovementSimulationTest {
   private static final Duration MOVED_WITHIN = Duration.ofSeconds(60);
 
   private static final Workload INCREMENTS =
-      new Workload(List.of(Kind.INCR), SimClient.keys("n", 30), Duration.ofMillis(25));
+      new Workload(List.of(Kind.INCR), SimClient.keys("n", 30), SimClient.thinking(25));
   private static final Workload READS =
-      new Workload(List.of(Kind.GET), SimClient.keys("n", 30), Duration.ofMillis(25));
+      new Workload(List.of(Kind.GET), SimClient.keys("n", 30), SimClient.thinking(25));
 
   private SimCluster formed(SimCluster cluster) {
     return FormedRings.formed(cluster);
@@ -45,10 +45,11 @@ final class MovementSimulationTest {
 
   static List<Workload> counting() {
     Workload counts =
-        new Workload(List.of(Kind.INCR), SimClient.keys("n", 60), Duration.ofMillis(8));
+        new Workload(List.of(Kind.INCR), SimClient.keys("n", 60), SimClient.thinking(8));
     Workload locks =
-        new Workload(List.of(Kind.SET_NX), SimClient.keys("lock", 400), Duration.ofMillis(8));
-    Workload reads = new Workload(List.of(Kind.GET), SimClient.keys("n", 60), Duration.ofMillis(8));
+        new Workload(List.of(Kind.SET_NX), SimClient.keys("lock", 400), SimClient.thinking(8));
+    Workload reads =
+        new Workload(List.of(Kind.GET), SimClient.keys("n", 60), SimClient.thinking(8));
     return List.of(counts, counts, counts, locks, reads, reads);
   }
 
@@ -210,11 +211,11 @@ final class MovementSimulationTest {
         new Workload(
             List.of(Kind.GET, Kind.SET, Kind.SET, Kind.DEL, Kind.SET_NX),
             SimClient.keys("mixed", 40),
-            Duration.ofMillis(30));
+            SimClient.thinking(30));
     Workload reading =
-        new Workload(List.of(Kind.GET), SimClient.keys("mixed", 40), Duration.ofMillis(40));
+        new Workload(List.of(Kind.GET), SimClient.keys("mixed", 40), SimClient.thinking(40));
     Workload counting =
-        new Workload(List.of(Kind.GET, Kind.INCR), SimClient.keys("n", 10), Duration.ofMillis(30));
+        new Workload(List.of(Kind.GET, Kind.INCR), SimClient.keys("n", 10), SimClient.thinking(30));
     return List.of(writing, writing, writing, counting, reading);
   }
 

@@ -12,6 +12,7 @@ import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.time.Duration;
@@ -42,20 +43,20 @@ final class NodeSimulationTest {
         new Workload(
             List.of(Kind.GET, Kind.SET, Kind.SET, Kind.DEL, Kind.SET_NX),
             SimClient.keys("mixed", 8),
-            Duration.ofMillis(40));
+            SimClient.thinking(40));
     Workload reading =
-        new Workload(List.of(Kind.GET), SimClient.keys("mixed", 8), Duration.ofMillis(40));
+        new Workload(List.of(Kind.GET), SimClient.keys("mixed", 8), SimClient.thinking(40));
     Workload counting =
-        new Workload(List.of(Kind.GET, Kind.INCR), SimClient.keys("n", 3), Duration.ofMillis(40));
+        new Workload(List.of(Kind.GET, Kind.INCR), SimClient.keys("n", 3), SimClient.thinking(40));
     return List.of(writing, writing, counting, reading, reading, counting);
   }
 
   /** Few keys that are read much more than written, and never deleted. */
   private static List<Workload> hot() {
     Workload writing =
-        new Workload(List.of(Kind.SET), SimClient.keys("hot", 2), Duration.ofMillis(40));
+        new Workload(List.of(Kind.SET), SimClient.keys("hot", 2), SimClient.thinking(40));
     Workload reading =
-        new Workload(List.of(Kind.GET), SimClient.keys("hot", 2), Duration.ofMillis(20));
+        new Workload(List.of(Kind.GET), SimClient.keys("hot", 2), SimClient.thinking(20));
     return List.of(writing, writing, reading, reading, reading, reading);
   }
 
@@ -87,7 +88,7 @@ final class NodeSimulationTest {
 
   /** Fields, items and members that writes meet on, some of them in collections that are large. */
   private static List<Workload> collecting() {
-    Duration thinking = Duration.ofMillis(30);
+    Duration thinking = SimClient.thinking(30);
     List<Kind> hash = List.of(Kind.HSET, Kind.HSET, Kind.HDEL, Kind.HGETALL);
     List<Kind> list = List.of(Kind.RPUSH, Kind.RPUSH, Kind.LPOP, Kind.LRANGE, Kind.DEL);
     List<Kind> sortedSet = List.of(Kind.ZADD, Kind.ZADD, Kind.ZREM, Kind.ZRANGE);
@@ -120,7 +121,7 @@ final class NodeSimulationTest {
   @Test
   void quorumReadsOfCollectionsNeverGoBack() {
     Seeds.run(
-        Seeds.count(2, 15),
+        Seeds.count(15),
         simulation -> {
           int size = 3 + (int) (simulation.seed() % 3);
           SimCluster cluster = formed(new SimCluster(simulation, size, false, 20));
@@ -159,7 +160,7 @@ final class NodeSimulationTest {
             CatchUpCheck.watch(cluster, member);
           }
           Workload workload =
-              new Workload(List.of(Kind.SET), SimClient.keys("k", 10), Duration.ofMillis(40));
+              new Workload(List.of(Kind.SET), SimClient.keys("k", 10), SimClient.thinking(40));
           SimClient.start(cluster, Collections.nCopies(4, workload), Duration.ofSeconds(60));
           RandomGenerator random = simulation.newRandom();
           for (int i = 0; i < 3; i++) {
@@ -219,7 +220,7 @@ final class NodeSimulationTest {
                   List.of(Kind.SET_NX), SimClient.keys("lock", 200), Duration.ofMillis(20));
           List<Workload> workloads =
               List.of(counting, counting, counting, counting, locking, locking);
-          SimClient.start(cluster, workloads, Duration.ofSeconds(4));
+          SimClient.start(cluster, workloads, Duration.ofSeconds(Effort.of(2, 4)));
           simulation.runFor(Duration.ofMillis(500));
           int leaving = random.nextInt(SimCluster.REPLICAS);
           int lagging = (leaving + 1 + random.nextInt(SimCluster.REPLICAS - 1)) % 3;
@@ -242,8 +243,10 @@ final class NodeSimulationTest {
               new Workload(List.of(Kind.INCR), SimClient.keys("n", 2), Duration.ofMillis(5));
           Workload locking =
               new Workload(List.of(Kind.SET_NX), SimClient.keys("lock", 20), Duration.ofMillis(5));
-          SimClient.start(cluster, Collections.nCopies(4, counting), Duration.ofSeconds(2));
-          SimClient.start(cluster, Collections.nCopies(4, locking), Duration.ofSeconds(2));
+          SimClient.start(
+              cluster, Collections.nCopies(4, counting), Duration.ofMillis(Effort.of(400, 2000)));
+          SimClient.start(
+              cluster, Collections.nCopies(4, locking), Duration.ofMillis(Effort.of(400, 2000)));
           simulation.runFor(Duration.ofSeconds(5));
           cluster.history.checkAllAnswered();
           checkExact(cluster);
@@ -293,7 +296,7 @@ final class NodeSimulationTest {
               new Workload(
                   List.of(Kind.SET, Kind.SET, Kind.DEL),
                   SimClient.keys("k", 60),
-                  Duration.ofMillis(10));
+                  SimClient.thinking(10));
           SimClient.start(cluster, Collections.nCopies(4, filling), Duration.ofSeconds(8));
           simulation.runFor(Duration.ofSeconds(2));
           if (random.nextBoolean()) {
@@ -326,7 +329,7 @@ final class NodeSimulationTest {
               Duration.ofSeconds(10),
               () -> cluster.members.stream().allMatch(member -> member.node().ring() != null));
           Workload workload =
-              new Workload(List.of(Kind.SET), SimClient.keys("k", 20), Duration.ofMillis(20));
+              new Workload(List.of(Kind.SET), SimClient.keys("k", 20), SimClient.thinking(20));
           SimClient.start(cluster, Collections.nCopies(3, workload), Duration.ofSeconds(3));
           simulation.runFor(Duration.ofSeconds(3));
           cluster.heal();
@@ -383,7 +386,7 @@ final class NodeSimulationTest {
           SimCluster cluster = formed(cluster(simulation));
           Workload workload =
               new Workload(
-                  List.of(Kind.SET, Kind.GET), SimClient.keys("k", 20), Duration.ofMillis(20));
+                  List.of(Kind.SET, Kind.GET), SimClient.keys("k", 20), SimClient.thinking(20));
           SimClient.start(cluster, Collections.nCopies(3, workload), Duration.ofSeconds(20));
           simulation.runFor(Duration.ofSeconds(2));
           cluster.members.forEach(SimMember::vanish);
@@ -415,7 +418,7 @@ final class NodeSimulationTest {
               formed(new SimCluster(simulation, 3, random.nextBoolean(), random.nextInt(20)));
           Workload workload =
               new Workload(
-                  List.of(Kind.SET, Kind.GET), SimClient.keys("k", 20), Duration.ofMillis(20));
+                  List.of(Kind.SET, Kind.GET), SimClient.keys("k", 20), SimClient.thinking(20));
           SimClient.start(cluster, Collections.nCopies(3, workload), Duration.ofSeconds(2));
           simulation.runFor(Duration.ofSeconds(5));
           SimMember survivor = cluster.member(random.nextInt(3));
@@ -461,7 +464,7 @@ final class NodeSimulationTest {
               formed(new SimCluster(simulation, 4 + random.nextInt(2), false, random.nextInt(20)));
           Workload workload =
               new Workload(
-                  List.of(Kind.SET, Kind.GET), SimClient.keys("k", 30), Duration.ofMillis(20));
+                  List.of(Kind.SET, Kind.GET), SimClient.keys("k", 30), SimClient.thinking(20));
           SimClient.start(cluster, Collections.nCopies(3, workload), Duration.ofSeconds(12));
           simulation.runFor(Duration.ofSeconds(2));
           SimMember gone = cluster.member(random.nextInt(cluster.members.size()));

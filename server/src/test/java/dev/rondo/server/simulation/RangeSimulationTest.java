@@ -132,7 +132,7 @@ final class RangeSimulationTest {
     }
 
     void awaitEverywhere(Entry expected) {
-      cluster.simulation.runUntil(
+      cluster.awaitRows(
           "all replicas have it",
           Duration.ofSeconds(60),
           () ->

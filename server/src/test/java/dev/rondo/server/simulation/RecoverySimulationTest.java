@@ -169,7 +169,7 @@ final class RecoverySimulationTest {
   private static void purge(SimCluster cluster, List<String> keys) {
     cluster.simulation.runFor(Duration.ofSeconds(5));
     cluster.members.forEach(member -> member.node().repair().begin());
-    cluster.simulation.runUntil(
+    cluster.awaitRows(
         "the tombstones are purged",
         Duration.ofSeconds(30),
         () ->

@@ -8,6 +8,7 @@ import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.SingleElement;
@@ -57,7 +58,7 @@ final class RepairSimulationTest {
               new Workload(
                   List.of(Kind.SET, Kind.SET, Kind.DEL),
                   SimClient.keys("k", 80),
-                  Duration.ofMillis(20));
+                  SimClient.thinking(20));
           SimClient.start(cluster, Collections.nCopies(4, filling), Duration.ofSeconds(4));
           simulation.runFor(Duration.ofSeconds(12));
           if (random.nextBoolean()) {
@@ -139,7 +140,7 @@ final class RepairSimulationTest {
             cluster.history.checkNoReadShowsWhatIsDead();
           }
           cluster.awaitTime();
-          simulation.runUntil(
+          cluster.awaitRows(
               "all tombstones are purged",
               Duration.ofSeconds(60),
               () -> cluster.members.stream().allMatch(RepairSimulationTest::hasNoTombstones));
@@ -164,18 +165,19 @@ final class RepairSimulationTest {
               formed(simulation, 3 + random.nextInt(2), random.nextBoolean(), BUSY);
           List<Kind> kinds = List.of(Kind.SET, Kind.SET_PX, Kind.DEL, Kind.DEL, Kind.SET_NX);
           Workload churning = new Workload(kinds, SimClient.keys("c", 60), Duration.ofMillis(300));
-          SimClient.start(cluster, Collections.nCopies(6, churning), Duration.ofSeconds(40));
-          Faults.start(cluster, HARMS, Duration.ofSeconds(25));
-          for (int i = 0; i < 6; i++) {
+          SimClient.start(
+              cluster, Collections.nCopies(6, churning), Duration.ofSeconds(Effort.of(20, 40)));
+          Faults.start(cluster, HARMS, Duration.ofSeconds(Effort.of(13, 25)));
+          for (int i = 0; i < Effort.of(3, 6); i++) {
             simulation.runFor(Duration.ofMillis(2000 + random.nextInt(5000)));
             MovementSimulationTest.change(cluster, random);
           }
-          simulation.runFor(Duration.ofSeconds(20));
+          simulation.runFor(Duration.ofSeconds(Effort.of(10, 20)));
           cluster.healAndFinishPlans();
           simulation.runFor(History.ANSWER_WITHIN);
           cluster.history.checkAllAnswered();
           cluster.awaitTime();
-          simulation.runUntil(
+          cluster.awaitRows(
               "all tombstones are purged",
               Duration.ofMinutes(2),
               () -> cluster.present().stream().allMatch(RepairSimulationTest::hasNoTombstones));
@@ -226,14 +228,14 @@ final class RepairSimulationTest {
           Workload deleting =
               new Workload(List.of(Kind.DEL), SimClient.keys("k", 10), Duration.ofMillis(20));
           SimClient.start(cluster, List.of(deleting), Duration.ofSeconds(4));
-          simulation.runFor(Duration.ofSeconds(40));
+          simulation.runFor(Duration.ofSeconds(Effort.of(20, 40)));
           for (SimMember member : cluster.running()) {
             assertThat(member.rows().values()).isNotEmpty().allMatch(Entry::isTombstone);
           }
           away.start();
           cluster.heal();
           cluster.awaitTime();
-          simulation.runUntil(
+          cluster.awaitRows(
               "all tombstones are purged",
               Duration.ofSeconds(60),
               () -> cluster.members.stream().allMatch(member -> member.rows().isEmpty()));
@@ -260,12 +262,13 @@ final class RepairSimulationTest {
           cluster.left.add(lost);
           Workload deleting = new Workload(List.of(Kind.DEL), keys, Duration.ofMillis(10));
           SimClient.start(cluster, List.of(deleting, deleting), Duration.ofSeconds(4));
-          simulation.runUntil(
+          cluster.awaitRows(
               "everything is purged",
               Duration.ofSeconds(60),
               () -> cluster.running().stream().allMatch(member -> member.rows().isEmpty()));
-          Workload reading = new Workload(List.of(Kind.GET), keys, Duration.ofMillis(5));
-          SimClient.start(cluster, Collections.nCopies(4, reading), Duration.ofSeconds(25));
+          Workload reading = new Workload(List.of(Kind.GET), keys, SimClient.thinking(5));
+          SimClient.start(
+              cluster, Collections.nCopies(Effort.of(1, 4), reading), Duration.ofSeconds(25));
           // a node that takes slots does not know what the others had settled
           cluster.add().start();
           cluster.awaitService(Duration.ofSeconds(60));

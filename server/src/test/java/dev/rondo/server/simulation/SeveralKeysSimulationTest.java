@@ -3,6 +3,7 @@ package dev.rondo.server.simulation;
 import dev.rondo.cluster.antientropy.RepairSettings;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.storage.Effort;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Commands and transactions on several keys beside plain ones are strictly serializable. */
@@ -160,8 +162,8 @@ final class SeveralKeysSimulationTest {
     }
 
     void checkUnderFaults(Runnable meanwhile) {
-      write(Duration.ofMillis(100), STORM);
-      read(Duration.ofMillis(50), STORM);
+      write(SimClient.thinking(100), STORM);
+      read(SimClient.thinking(50), STORM);
       Faults.startOneAtATime(cluster, Faults.THAT_KEEP_DISKS, STORM);
       meanwhile.run();
       cluster.simulation.runFor(STORM);
@@ -191,7 +193,7 @@ final class SeveralKeysSimulationTest {
     scenes(
         3,
         scene -> {
-          scene.write(Duration.ofMillis(3), Duration.ofMillis(500));
+          scene.write(Duration.ofMillis(3), Duration.ofMillis(Effort.of(200, 500)));
           scene.check(Traffic::checkIsAsOnOneServer);
         });
   }
@@ -201,7 +203,7 @@ final class SeveralKeysSimulationTest {
     scenes(
         2,
         scene -> {
-          scene.write(Duration.ofMillis(40), STORM);
+          scene.write(SimClient.thinking(40), STORM);
           scene.changeRing();
           scene.cluster.simulation.runFor(STORM);
           scene.check(Traffic::checkIsAsOnOneServer);
@@ -213,7 +215,9 @@ final class SeveralKeysSimulationTest {
     scenes(3, scene -> scene.checkUnderFaults(() -> {}));
   }
 
+  /** An ordinary build has the moving slots and the faults in separate scenarios. */
   @Test
+  @Tag("slow")
   void severalKeysActAsOnOneServerWhileSlotsMoveUnderFaults() {
     scenes(2, scene -> scene.checkUnderFaults(scene::changeRing));
   }

@@ -2,6 +2,7 @@ package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.server.simulation.SimCommand.Kind;
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.key.Key;
 import java.time.Duration;
 import java.util.HashMap;
@@ -77,6 +78,11 @@ final class SimClient {
     this.random = cluster.simulation.newRandom();
     this.endNanos = cluster.simulation.nowNanos() + duration.toNanos();
     this.at = anyNode();
+  }
+
+  /** The longest pause of a client that runs for long. It is longer in an ordinary build. */
+  static Duration thinking(int fullMillis) {
+    return Duration.ofMillis(Effort.of(4 * fullMillis, fullMillis));
   }
 
   /** So many names of keys. */

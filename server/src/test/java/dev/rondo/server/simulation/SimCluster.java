@@ -16,6 +16,7 @@ import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.SimNetwork;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
@@ -28,6 +29,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -279,6 +281,13 @@ final class SimCluster {
         Duration.ofSeconds(70),
         () -> present().stream().allMatch(SimMember::isTimeAgreed));
     simulation.runFor(Duration.ofSeconds(1)); // some turns of each sweeper
+  }
+
+  /**
+   * Waits for a condition on stored rows. Each look may open copies of the disks, which is slow.
+   */
+  void awaitRows(String what, Duration limit, BooleanSupplier condition) {
+    simulation.runUntil(what, limit, Duration.ofMillis(Effort.of(500, 10)), condition);
   }
 
   /** Waits until every hint has been delivered. */

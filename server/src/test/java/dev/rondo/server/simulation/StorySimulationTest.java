@@ -24,6 +24,7 @@ import static dev.rondo.server.simulation.Step.Kind.STOP;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.server.simulation.Stage.Shape;
+import dev.rondo.storage.Effort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -40,10 +41,12 @@ final class StorySimulationTest {
   private record Cast(List<Subject> subjects, int stories) {}
 
   private static final List<Cast> OF_ONE_NODE =
-      List.of(new Cast(Subject.OF_ONE_KEY, 200), new Cast(Subject.OF_SEVERAL_KEYS, 50));
-  private static final List<Cast> MERGED = List.of(new Cast(Subject.MERGED, 200));
+      List.of(
+          new Cast(Subject.OF_ONE_KEY, Effort.of(40, 200)),
+          new Cast(Subject.OF_SEVERAL_KEYS, Effort.of(10, 50)));
+  private static final List<Cast> MERGED = List.of(new Cast(Subject.MERGED, Effort.of(50, 200)));
   private static final List<Cast> BANKS =
-      List.of(new Cast(List.of(Subject.BANK, Subject.SPREAD_BANK), 200));
+      List.of(new Cast(List.of(Subject.BANK, Subject.SPREAD_BANK), Effort.of(50, 200)));
 
   /** How many of a seed's failed stories are printed. */
   private static final int SHOWN = Integer.getInteger("rondo.simulation.shown", 3);
@@ -135,7 +138,11 @@ final class StorySimulationTest {
 
   @Test
   void storiesOfTwoCuts() {
-    List<Plot> plots = Plot.all(CUTS, 2, 2);
+    List<Plot> eachNodeFirstAndSecond =
+        Stream.of(CUT_OFF.of("A", "B"), CUT_OFF.of("B", "C"), CUT_OFF.of("C", "A"))
+            .map(Plot::of)
+            .toList();
+    List<Plot> plots = Effort.IS_FULL ? Plot.all(CUTS, 2, 2) : eachNodeFirstAndSecond;
     actAsOneNode(plots.size(), THREE, plots);
   }
 
@@ -155,7 +162,7 @@ final class StorySimulationTest {
         Plot.all(join(CUTS, LOSE_POWER.of("A", "B", "C")), 2, 2).stream()
             .filter(plot -> plot.steps().stream().filter(Step::losesData).count() == 1)
             .toList();
-    actAsOneNode(4, THREE, plots);
+    actAsOneNode(Effort.of(3, 4), THREE, plots);
   }
 
   @Test

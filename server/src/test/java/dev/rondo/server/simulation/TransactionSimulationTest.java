@@ -25,7 +25,9 @@ final class TransactionSimulationTest {
   private static List<Workload> transactions() {
     Workload any =
         new Workload(
-            List.of(Kind.GET_GROUP, Kind.SET_GROUP), SimClient.keys("g", 6), Duration.ofMillis(40));
+            List.of(Kind.GET_GROUP, Kind.SET_GROUP),
+            SimClient.keys("g", 6),
+            SimClient.thinking(40));
     return Collections.nCopies(8, any);
   }
 
@@ -43,7 +45,7 @@ final class TransactionSimulationTest {
   @Test
   void transactionsAreSerializableUnderFaults() {
     Seeds.run(
-        Seeds.count(2, 10),
+        Seeds.count(10),
         simulation -> {
           SimCluster cluster = together(simulation);
           SimClient.start(cluster, transactions(), STORM);
