@@ -110,7 +110,7 @@ final class CentresSimulationTest {
           SimClient.start(cluster, inBoth("near", Level.Named.LOCAL_QUORUM, thinking), time);
           SimClient.start(cluster, inBoth("one", Level.Named.LOCAL_ONE, thinking), time);
           SimClient.start(cluster, inBoth("far", Level.Named.EACH_QUORUM, thinking), time);
-          simulation.runFor(time.plusSeconds(5));
+          simulation.runFor(time.plusSeconds(Effort.of(2, 5)));
           assertLocal(at(cluster, Level.Named.LOCAL_QUORUM));
           assertLocal(at(cluster, Level.Named.LOCAL_ONE));
           assertFar(at(cluster, Level.Named.EACH_QUORUM));
@@ -154,7 +154,7 @@ final class CentresSimulationTest {
         simulation -> {
           SimCluster cluster = centres(simulation);
           Duration cut = Duration.ofSeconds(simulation.seed() == 1 ? Effort.of(15, 120) : 15);
-          Duration afterwards = Duration.ofSeconds(Effort.of(8, 20));
+          Duration afterwards = Duration.ofSeconds(Effort.of(5, 20));
           SimClient.start(
               cluster,
               inBoth("k", Level.Named.LOCAL_QUORUM, SimClient.thinking(200)),

@@ -6,6 +6,7 @@ import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.time.Duration;
@@ -70,7 +71,7 @@ final class ClockSimulationTest {
         assertThat(copy != null && !copy.isTombstone()).as("a copy of %s", key).isTrue();
       }
     }
-    cluster.simulation.runFor(History.ANSWER_WITHIN);
+    cluster.simulation.runFor(Effort.IS_FULL ? History.ANSWER_WITHIN : Duration.ofSeconds(1));
     assertThat(reads)
         .allSatisfy(
             read -> {

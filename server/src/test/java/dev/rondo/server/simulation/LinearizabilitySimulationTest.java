@@ -98,7 +98,7 @@ final class LinearizabilitySimulationTest {
           SimCluster cluster = formed(simulation);
           SimClient.start(cluster, busy(), STORM);
           changeRing(cluster);
-          simulation.runFor(STORM);
+          cluster.runOut(STORM);
           check(cluster);
           assertThat(cluster.history.operations())
               .filteredOn(operation -> operation.at.isServing())
@@ -138,7 +138,7 @@ final class LinearizabilitySimulationTest {
           SimClient.start(cluster, busy(), STORM);
           Faults.startOneAtATime(cluster, Faults.THAT_KEEP_DISKS, STORM);
           changeRing(cluster);
-          simulation.runFor(STORM);
+          cluster.runOut(STORM);
           check(cluster);
         });
   }

@@ -14,6 +14,7 @@ import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.transport.RingMessages;
 import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
@@ -66,7 +67,7 @@ final class MovementSimulationTest {
               formed(
                   new SimCluster(
                       simulation, 3 + random.nextInt(2), random.nextBoolean(), random.nextInt(20)));
-          SimClient.start(cluster, counting(), Duration.ofSeconds(16));
+          SimClient.start(cluster, counting(), Duration.ofSeconds(Effort.of(10, 16)));
           simulation.runFor(Duration.ofMillis(random.nextInt(2000)));
           for (int i = random.nextInt(2); i < 2; i++) {
             cluster.add().start();
@@ -74,7 +75,7 @@ final class MovementSimulationTest {
           cluster.awaitService(MOVED_WITHIN);
           simulation.runFor(Duration.ofMillis(random.nextInt(1000)));
           leave(cluster, cluster.member(random.nextInt(cluster.members.size())), random);
-          simulation.runFor(Duration.ofSeconds(16));
+          simulation.runFor(Duration.ofSeconds(Effort.of(5, 16)));
           cluster.history.checkAllAnswered();
           checkExact(cluster);
           cluster.history.checkNoReaderGoesBack();
@@ -238,7 +239,7 @@ final class MovementSimulationTest {
             change(cluster, random);
             simulation.runFor(Duration.ofMillis(500 + random.nextInt(3500)));
           }
-          simulation.runFor(storm);
+          cluster.runOut(storm);
           cluster.healAndFinishPlans();
           cluster.history.checkAllAnswered();
           cluster.history.checkNothingIsLost(cluster);
@@ -307,7 +308,7 @@ final class MovementSimulationTest {
             case 1 -> away.resume();
             default -> cluster.network.heal();
           }
-          simulation.runFor(Duration.ofSeconds(20));
+          cluster.runOut(Duration.ofSeconds(20));
           cluster.heal();
           cluster.history.checkAllAnswered();
           cluster.history.checkNoWriterWorksOnLess();
@@ -416,7 +417,7 @@ final class MovementSimulationTest {
           cluster.awaitService(MOVED_WITHIN);
           Ring ring = cluster.present().get(0).node().ring();
           assertThat(ring != null && ring.contains(fresh.id())).isTrue();
-          simulation.runFor(Duration.ofSeconds(15));
+          cluster.runOut(Duration.ofSeconds(15));
           cluster.heal();
           cluster.history.checkAllAnswered();
           cluster.history.checkNothingIsLost(cluster);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** What whole nodes promise together, each under many seeds. */
 final class NodeSimulationTest {
-  private static final Duration STORM = Duration.ofSeconds(10);
+  private static final Duration STORM = Duration.ofSeconds(Effort.of(6, 10));
 
   private static final LinkQuality LOSSY =
       new LinkQuality(Duration.ofNanos(100_000), Duration.ofMillis(100), 0.2, 0);
@@ -70,7 +70,7 @@ final class NodeSimulationTest {
     Faults.start(cluster, harms, STORM);
     cluster.simulation.runFor(STORM);
     cluster.heal();
-    cluster.simulation.runFor(History.ANSWER_WITHIN);
+    cluster.runOut(History.ANSWER_WITHIN);
     cluster.history.checkAllAnswered();
   }
 
@@ -108,7 +108,7 @@ final class NodeSimulationTest {
   @Test
   void collectionsMatchTheirVectorClocks() {
     Seeds.run(
-        Seeds.count(25),
+        Seeds.count(1, 25),
         simulation -> {
           SimCluster cluster = formed(cluster(simulation));
           storm(cluster, collecting());
@@ -141,7 +141,7 @@ final class NodeSimulationTest {
   @Test
   void quorumReadsNeverGoBack() {
     Seeds.run(
-        Seeds.count(40),
+        Seeds.count(2, 40),
         simulation -> {
           int size = 3 + (int) (simulation.seed() % 3);
           SimCluster cluster = formed(new SimCluster(simulation, size, false, 20));
@@ -247,7 +247,7 @@ final class NodeSimulationTest {
               cluster, Collections.nCopies(4, counting), Duration.ofMillis(Effort.of(400, 2000)));
           SimClient.start(
               cluster, Collections.nCopies(4, locking), Duration.ofMillis(Effort.of(400, 2000)));
-          simulation.runFor(Duration.ofSeconds(5));
+          simulation.runFor(Duration.ofSeconds(Effort.of(2, 5)));
           cluster.history.checkAllAnswered();
           checkExact(cluster);
           cluster.history.checkNoReaderGoesBack();
@@ -387,7 +387,8 @@ final class NodeSimulationTest {
           Workload workload =
               new Workload(
                   List.of(Kind.SET, Kind.GET), SimClient.keys("k", 20), SimClient.thinking(20));
-          SimClient.start(cluster, Collections.nCopies(3, workload), Duration.ofSeconds(20));
+          SimClient.start(
+              cluster, Collections.nCopies(3, workload), Duration.ofSeconds(Effort.of(12, 20)));
           simulation.runFor(Duration.ofSeconds(2));
           cluster.members.forEach(SimMember::vanish);
           simulation.runFor(Duration.ofMillis(random.nextInt(3000)));
@@ -397,7 +398,7 @@ final class NodeSimulationTest {
             simulation.runFor(Duration.ofMillis(random.nextInt(3000)));
           }
           cluster.awaitService(Duration.ofSeconds(20));
-          simulation.runFor(Duration.ofSeconds(10));
+          cluster.runOut(Duration.ofSeconds(10));
           cluster.heal();
           cluster.history.checkAllAnswered();
           cluster.history.checkNothingIsLost(cluster);

@@ -116,10 +116,11 @@ final class RepairSimulationTest {
   @Test
   void deletedKeysNeverReturnAndArePurged() {
     Seeds.run(
-        Seeds.count(20),
+        Seeds.count(1, 20),
         simulation -> {
           RandomGenerator random = simulation.newRandom();
-          boolean sloppy = random.nextBoolean();
+          // reads are checked only without fallback nodes, so an ordinary build has none
+          boolean sloppy = random.nextBoolean() && Effort.IS_FULL;
           SimCluster cluster = formed(simulation, 3 + random.nextInt(3), sloppy, BUSY);
           List<Kind> kinds =
               List.of(Kind.SET, Kind.SET_PX, Kind.DEL, Kind.DEL, Kind.GET, Kind.SET_NX, Kind.GET);
@@ -134,7 +135,7 @@ final class RepairSimulationTest {
           awayForLong(cluster, random, Duration.ofSeconds(17));
           simulation.runFor(STORM);
           cluster.heal();
-          simulation.runFor(History.ANSWER_WITHIN);
+          cluster.runOut(History.ANSWER_WITHIN);
           cluster.history.checkAllAnswered();
           if (!sloppy) {
             cluster.history.checkNoReadShowsWhatIsDead();
@@ -172,9 +173,9 @@ final class RepairSimulationTest {
             simulation.runFor(Duration.ofMillis(2000 + random.nextInt(5000)));
             MovementSimulationTest.change(cluster, random);
           }
-          simulation.runFor(Duration.ofSeconds(Effort.of(10, 20)));
+          cluster.runOut(Duration.ofSeconds(20));
           cluster.healAndFinishPlans();
-          simulation.runFor(History.ANSWER_WITHIN);
+          cluster.runOut(History.ANSWER_WITHIN);
           cluster.history.checkAllAnswered();
           cluster.awaitTime();
           cluster.awaitRows(
@@ -268,7 +269,9 @@ final class RepairSimulationTest {
               () -> cluster.running().stream().allMatch(member -> member.rows().isEmpty()));
           Workload reading = new Workload(List.of(Kind.GET), keys, SimClient.thinking(5));
           SimClient.start(
-              cluster, Collections.nCopies(Effort.of(1, 4), reading), Duration.ofSeconds(25));
+              cluster,
+              Collections.nCopies(Effort.of(1, 4), reading),
+              Duration.ofSeconds(Effort.of(18, 25)));
           // a node that takes slots does not know what the others had settled
           cluster.add().start();
           cluster.awaitService(Duration.ofSeconds(60));
@@ -279,7 +282,7 @@ final class RepairSimulationTest {
             assertThat(lost.rows().values()).isNotEmpty().noneMatch(Entry::isTombstone);
             lost.crash();
           }
-          simulation.runFor(Duration.ofSeconds(12));
+          simulation.runFor(Duration.ofSeconds(Effort.of(5, 12)));
           cluster.history.checkNoReadShowsWhatIsDead();
           for (SimMember member : cluster.present()) {
             assertThat(member.rows()).isEmpty();

@@ -166,7 +166,7 @@ final class SeveralKeysSimulationTest {
       read(SimClient.thinking(50), STORM);
       Faults.startOneAtATime(cluster, Faults.THAT_KEEP_DISKS, STORM);
       meanwhile.run();
-      cluster.simulation.runFor(STORM);
+      cluster.runOut(STORM);
       check(Traffic::checkIsAsOnOneServerThatFails);
     }
 
@@ -205,7 +205,7 @@ final class SeveralKeysSimulationTest {
         scene -> {
           scene.write(SimClient.thinking(40), STORM);
           scene.changeRing();
-          scene.cluster.simulation.runFor(STORM);
+          scene.cluster.runOut(STORM);
           scene.check(Traffic::checkIsAsOnOneServer);
         });
   }

@@ -76,7 +76,7 @@ final class SimClient {
     this.number = number;
     this.workload = workload;
     this.random = cluster.simulation.newRandom();
-    this.endNanos = cluster.simulation.nowNanos() + duration.toNanos();
+    this.endNanos = cluster.clientEndNanos(duration);
     this.at = anyNode();
   }
 

@@ -50,6 +50,9 @@ final class SimCluster {
   /** Clients that were ever started. */
   int clients;
 
+  /** When the last client stops sending. */
+  private long clientsEndNanos;
+
   /** Of each key, in each data centre. */
   final int replicas;
 
@@ -290,6 +293,20 @@ final class SimCluster {
     simulation.runUntil(what, limit, Duration.ofMillis(Effort.of(500, 10)), condition);
   }
 
+  /** Notes that a client sends for some time from now on, and returns when it stops. */
+  long clientEndNanos(Duration duration) {
+    long endNanos = simulation.nowNanos() + duration.toNanos();
+    clientsEndNanos = Math.max(clientsEndNanos, endNanos);
+    return endNanos;
+  }
+
+  /** Lets time pass. An ordinary build omits the part after the last client has stopped. */
+  void runOut(Duration duration) {
+    long busyNanos =
+        Math.min(duration.toNanos(), Math.max(0, clientsEndNanos - simulation.nowNanos()));
+    simulation.runFor(Effort.IS_FULL ? duration : Duration.ofNanos(busyNanos));
+  }
+
   /** Waits until every hint has been delivered. */
   void awaitHintsDelivered(Duration limit) {
     simulation.runUntil(
@@ -316,7 +333,7 @@ final class SimCluster {
   void heal() {
     endFaults();
     awaitService(Duration.ofSeconds(60));
-    simulation.runFor(Duration.ofSeconds(6)); // until requests of before have ended
+    simulation.runFor(Duration.ofSeconds(Effort.of(3, 6))); // until earlier requests have ended
     awaitHintsDelivered(Duration.ofSeconds(20));
     awaitService(Duration.ofSeconds(60));
     simulation.runFor(Duration.ofSeconds(1));

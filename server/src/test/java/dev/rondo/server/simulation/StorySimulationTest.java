@@ -42,11 +42,11 @@ final class StorySimulationTest {
 
   private static final List<Cast> OF_ONE_NODE =
       List.of(
-          new Cast(Subject.OF_ONE_KEY, Effort.of(40, 200)),
+          new Cast(Subject.OF_ONE_KEY, Effort.of(30, 200)),
           new Cast(Subject.OF_SEVERAL_KEYS, Effort.of(10, 50)));
   private static final List<Cast> MERGED = List.of(new Cast(Subject.MERGED, Effort.of(50, 200)));
   private static final List<Cast> BANKS =
-      List.of(new Cast(List.of(Subject.BANK, Subject.SPREAD_BANK), Effort.of(50, 200)));
+      List.of(new Cast(List.of(Subject.BANK, Subject.SPREAD_BANK), Effort.of(30, 200)));
 
   /** How many of a seed's failed stories are printed. */
   private static final int SHOWN = Integer.getInteger("rondo.simulation.shown", 3);
@@ -148,7 +148,7 @@ final class StorySimulationTest {
 
   @Test
   void storiesOfAnyFaults() {
-    actAsOneNode(2, THREE, Plot.all(THAT_KEEP_DISKS, 1, 3));
+    actAsOneNode(Effort.of(1, 2), THREE, Plot.all(THAT_KEEP_DISKS, 1, 3));
   }
 
   @Test

@@ -39,7 +39,7 @@ final class Traffic {
    * @param thinking the longest pause between an answer and the next command
    */
   Traffic start(int clients, List<String> patterns, Duration thinking, Duration duration) {
-    long endNanos = simulation.nowNanos() + duration.toNanos();
+    long endNanos = cluster.clientEndNanos(duration);
     for (int i = 0; i < clients; i++) {
       think("client " + ++cluster.clients, patterns, thinking, endNanos);
     }

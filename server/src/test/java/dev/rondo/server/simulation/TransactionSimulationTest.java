@@ -8,6 +8,7 @@ import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
+import dev.rondo.storage.Effort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -61,7 +62,7 @@ final class TransactionSimulationTest {
         Seeds.count(5),
         simulation -> {
           SimCluster cluster = together(simulation);
-          SimClient.start(cluster, transactions(), STORM);
+          SimClient.start(cluster, transactions(), Duration.ofSeconds(Effort.of(4, 10)));
           for (int i = 0; i < 6; i++) {
             cluster.member(i % SimCluster.REPLICAS).node().admin().keepTogether(i % 2 != 0);
             simulation.runUntil(
@@ -90,7 +91,7 @@ final class TransactionSimulationTest {
           SimMember fresh = cluster.add();
           fresh.start();
           cluster.replace(cluster.present().get(0), lost, fresh);
-          simulation.runFor(STORM);
+          cluster.runOut(STORM);
           check(cluster);
         });
   }
