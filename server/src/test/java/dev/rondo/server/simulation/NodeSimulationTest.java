@@ -387,8 +387,7 @@ final class NodeSimulationTest {
           Workload workload =
               new Workload(
                   List.of(Kind.SET, Kind.GET), SimClient.keys("k", 20), SimClient.thinking(20));
-          SimClient.start(
-              cluster, Collections.nCopies(3, workload), Duration.ofSeconds(Effort.of(12, 20)));
+          SimClient.start(cluster, Collections.nCopies(3, workload), Duration.ofSeconds(20));
           simulation.runFor(Duration.ofSeconds(2));
           cluster.members.forEach(SimMember::vanish);
           simulation.runFor(Duration.ofMillis(random.nextInt(3000)));

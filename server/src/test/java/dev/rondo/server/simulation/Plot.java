@@ -3,6 +3,7 @@ package dev.rondo.server.simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * The faults that many {@link Story stories} share, one after the other. All is well at the end.
@@ -51,9 +52,7 @@ record Plot(List<Step> steps) {
   }
 
   private static List<Step> with(List<Step> first, Step last) {
-    List<Step> steps = new ArrayList<>(first);
-    steps.add(last);
-    return steps;
+    return Stream.concat(first.stream(), Stream.of(last)).toList();
   }
 
   /** When a step begins, after the first one began. */

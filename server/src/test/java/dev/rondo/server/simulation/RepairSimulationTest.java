@@ -166,10 +166,9 @@ final class RepairSimulationTest {
               formed(simulation, 3 + random.nextInt(2), random.nextBoolean(), BUSY);
           List<Kind> kinds = List.of(Kind.SET, Kind.SET_PX, Kind.DEL, Kind.DEL, Kind.SET_NX);
           Workload churning = new Workload(kinds, SimClient.keys("c", 60), Duration.ofMillis(300));
-          SimClient.start(
-              cluster, Collections.nCopies(6, churning), Duration.ofSeconds(Effort.of(20, 40)));
-          Faults.start(cluster, HARMS, Duration.ofSeconds(Effort.of(13, 25)));
-          for (int i = 0; i < Effort.of(3, 6); i++) {
+          SimClient.start(cluster, Collections.nCopies(6, churning), Duration.ofSeconds(40));
+          Faults.start(cluster, HARMS, Duration.ofSeconds(25));
+          for (int i = 0; i < 6; i++) {
             simulation.runFor(Duration.ofMillis(2000 + random.nextInt(5000)));
             MovementSimulationTest.change(cluster, random);
           }
@@ -271,7 +270,7 @@ final class RepairSimulationTest {
           SimClient.start(
               cluster,
               Collections.nCopies(Effort.of(1, 4), reading),
-              Duration.ofSeconds(Effort.of(18, 25)));
+              Duration.ofSeconds(Effort.of(14, 25)));
           // a node that takes slots does not know what the others had settled
           cluster.add().start();
           cluster.awaitService(Duration.ofSeconds(60));
@@ -282,7 +281,7 @@ final class RepairSimulationTest {
             assertThat(lost.rows().values()).isNotEmpty().noneMatch(Entry::isTombstone);
             lost.crash();
           }
-          simulation.runFor(Duration.ofSeconds(Effort.of(5, 12)));
+          simulation.runFor(Duration.ofSeconds(Effort.of(2, 12)));
           cluster.history.checkNoReadShowsWhatIsDead();
           for (SimMember member : cluster.present()) {
             assertThat(member.rows()).isEmpty();

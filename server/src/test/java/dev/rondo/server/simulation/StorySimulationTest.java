@@ -148,12 +148,15 @@ final class StorySimulationTest {
 
   @Test
   void storiesOfAnyFaults() {
-    actAsOneNode(Effort.of(1, 2), THREE, Plot.all(THAT_KEEP_DISKS, 1, 3));
+    // the kinds of faults that no other plot of an ordinary build has
+    Plot rare = Plot.of(join(SEVER.of("AB"), MUTE.of("A"), DELAY.of("BA"), PAUSE.of("A")));
+    List<Plot> plots = Effort.IS_FULL ? Plot.all(THAT_KEEP_DISKS, 1, 3) : List.of(rare);
+    actAsOneNode(Effort.of(1, 2), THREE, plots);
   }
 
   @Test
   void storiesOfFiveReplicas() {
-    actAsOneNode(1, FIVE, Plot.all(OF_FIVE, 1, 3));
+    actAsOneNode(1, FIVE, Plot.all(OF_FIVE, 1, Effort.of(1, 3)));
   }
 
   @Test
