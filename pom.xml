@@ -49,8 +49,8 @@
     <!-- tests are too short for the optimizing compiler and a concurrent collector to pay off -->
     <rondo.short.jvm>-XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=12 -XX:C1MaxInlineLevel=3 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -Xmn256m -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</rondo.short.jvm>
     <rondo.test.jvm>${rondo.short.jvm}</rondo.test.jvm>
-    <!-- simulations run long enough for the optimizing compiler, if it inlines little -->
-    <rondo.simulation.jvm>-XX:+UseParallelGC -Xmn512m -XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:LoopOptsCount=5 -XX:TypeProfileLevel=0</rondo.simulation.jvm>
+    <!-- simulations run long enough for the optimizing compiler, if it takes only the hottest code and inlines little -->
+    <rondo.simulation.jvm>-XX:+UseParallelGC -Xmn512m -Xms1g -XX:MetaspaceSize=256m -XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:LoopOptsCount=5 -XX:TypeProfileLevel=0 -XX:Tier4InvocationThreshold=40000 -XX:Tier4MinInvocationThreshold=2000 -XX:Tier4CompileThreshold=100000 -XX:Tier4BackEdgeThreshold=200000</rondo.simulation.jvm>
 
     <!-- libraries -->
     <jspecify.version>1.0.0</jspecify.version>
