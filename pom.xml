@@ -42,8 +42,6 @@
     <rondo.slow>false</rondo.slow>
     <!-- set by other build steps (coverage and the like) when they need a word with the test JVM -->
     <argLine></argLine>
-    <!-- test processes: one for each core of a small machine -->
-    <forkCount>2</forkCount>
     <!-- lets the test classes of a process run side by side -->
     <rondo.side.by.side>-Djunit.jupiter.execution.parallel.enabled=true -Djunit.jupiter.execution.parallel.mode.classes.default=concurrent</rondo.side.by.side>
     <!-- tests are too short for the optimizing compiler and a concurrent collector to pay off -->

@@ -17,8 +17,6 @@
   <properties>
     <!-- rings and models spend their time in a few loops, where inlining pays off -->
     <rondo.test.jvm>${rondo.short.jvm} -XX:C1MaxInlineSize=35 -XX:C1MaxInlineLevel=9 -Xms1g -Xmn512m ${rondo.side.by.side}</rondo.test.jvm>
-    <!-- seeds use all cores, and a second process would compile the same code again -->
-    <forkCount>1</forkCount>
   </properties>
 
   <dependencies>

@@ -14,11 +14,6 @@
   <name>Rondo :: redis-compat-tests</name>
   <description>Real clients against the packaged server, and against real Redis. Runs after server was packaged.</description>
 
-  <properties>
-    <!-- with more, each test lasts longer, and so do the timers and clients in its background -->
-    <forkCount>2</forkCount>
-  </properties>
-
   <dependencies>
     <!-- the check of histories, which needs nothing else -->
     <dependency>
@@ -143,39 +138,14 @@
           <execution>
             <id>default-test</id>
             <phase>integration-test</phase>
-            <configuration>
-              <!-- first, because they wait most, and the checks of scripts/test use that time -->
-              <groups>reused-cluster</groups>
-            </configuration>
-          </execution>
-          <execution>
-            <id>shared-servers</id>
-            <phase>integration-test</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <groups>shared-servers</groups>
-              <!-- so that the servers are started and compiled once -->
-              <forkCount>1</forkCount>
-            </configuration>
-          </execution>
-          <execution>
-            <id>own-servers</id>
-            <phase>integration-test</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <groups>!shared-servers &amp; !reused-cluster</groups>
-            </configuration>
           </execution>
         </executions>
         <configuration>
           <!-- no search for leaks in the client libraries' own Netty: it takes most of the time -->
-          <argLine>@{argLine} ${rondo.test.jvm} -Djava.awt.headless=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED</argLine>
+          <argLine>@{argLine} ${rondo.test.jvm} -Xms1g -Djava.awt.headless=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED</argLine>
+          <!-- the same classes meet in each run -->
+          <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
-            <rondo.fork>${surefire.forkNumber}</rondo.fork>
             <rondo.lib>${project.basedir}/../server/target/rondo/lib</rondo.lib>
           </systemPropertyVariables>
         </configuration>

@@ -14,11 +14,6 @@
   <name>Rondo :: resp</name>
   <description>The protocol: bytes to requests, replies to bytes.</description>
 
-  <properties>
-    <!-- a second process would compile the same code again -->
-    <forkCount>1</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.netty</groupId>

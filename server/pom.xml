@@ -20,7 +20,6 @@
     <rondo.simulations>**/simulation/*Test</rondo.simulations>
     <!-- whole nodes often wait, and a second process would compile the same code again -->
     <rondo.test.jvm>${rondo.short.jvm} -Xms1g -Xmn512m ${rondo.side.by.side}</rondo.test.jvm>
-    <forkCount>1</forkCount>
   </properties>
 
   <dependencies>
@@ -213,7 +212,6 @@
               <!-- not -Dtest, which would run the chosen tests in both executions -->
               <test>${rondo.simulations}</test>
               <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
-              <forkCount>1</forkCount>
               <argLine>@{argLine} ${rondo.simulation.jvm} ${rondo.side.by.side}</argLine>
             </configuration>
           </execution>

@@ -17,7 +17,6 @@
   <properties>
     <!-- these tests often wait for the disk, and a second process would compile the same code again -->
     <rondo.test.jvm>${rondo.short.jvm} -Xms768m ${rondo.side.by.side} -Djunit.jupiter.execution.parallel.config.dynamic.factor=2 -Djunit.jupiter.execution.parallel.config.dynamic.max-pool-size-factor=1</rondo.test.jvm>
-    <forkCount>1</forkCount>
   </properties>
 
   <dependencies>

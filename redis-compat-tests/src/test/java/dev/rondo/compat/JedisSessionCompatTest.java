@@ -11,6 +11,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.AbstractPipeline;
@@ -111,7 +114,16 @@ class JedisSessionCompatTest extends JedisTestCase {
 
   @Test
   void manyThreads() {
-    IntStream.range(0, 200).parallel().forEach(i -> jedis().set("key:" + i, "value " + i));
+    ExecutorService threads = Executors.newFixedThreadPool(4);
+    try {
+      IntStream.range(0, 200)
+          .mapToObj(
+              i -> CompletableFuture.runAsync(() -> jedis().set("key:" + i, "value " + i), threads))
+          .toList()
+          .forEach(CompletableFuture::join);
+    } finally {
+      threads.shutdownNow();
+    }
 
     assertThat(IntStream.range(0, 200).mapToObj(i -> jedis().get("key:" + i)))
         .containsExactlyElementsOf(IntStream.range(0, 200).mapToObj(i -> "value " + i).toList());

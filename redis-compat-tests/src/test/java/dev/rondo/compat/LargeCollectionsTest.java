@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import redis.clients.jedis.Jedis;
@@ -32,6 +33,7 @@ import redis.clients.jedis.util.SafeEncoder;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ReusesCluster
+@Order(1) // it kills all nodes, so it runs before they are warm
 class LargeCollectionsTest {
   private static final int ELEMENTS = Effort.of(3_000, 10_000);
   private static final int TIMEOUT_MILLIS = 20_000;

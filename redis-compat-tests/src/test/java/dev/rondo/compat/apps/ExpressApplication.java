@@ -8,12 +8,9 @@ import dev.rondo.compat.support.ServerKind;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,21 +57,12 @@ public final class ExpressApplication implements AutoCloseable {
    *
    * @return the directory to run it in
    */
-  public static Path install() throws IOException {
+  public static synchronized Path install() throws IOException {
     Path home = Files.createDirectories(Path.of("target", "node").toAbsolutePath());
-    // another test process may be installing
-    try (FileChannel lock =
-        FileChannel.open(
-            home.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      FileLock unused = lock.lock(); // until the channel is closed
-      return install(home);
-    }
-  }
 
-  private static Path install(Path home) throws IOException {
     for (String file : FILES) {
       Path copy = home.resolve(file);
-      // a program of another test process may be reading it
+      // a program of another test may be reading it
       if (!Files.exists(copy) || Files.mismatch(SOURCE.resolve(file), copy) >= 0) {
         Files.copy(SOURCE.resolve(file), copy, StandardCopyOption.REPLACE_EXISTING);
       }

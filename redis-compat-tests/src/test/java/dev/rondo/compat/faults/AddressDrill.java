@@ -5,6 +5,7 @@ import static dev.rondo.compat.faults.Drill.check;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.storage.Effort;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,13 +13,12 @@ import java.util.List;
 import org.awaitility.Awaitility;
 
 /**
- * Three machines on which containers run: each has, beside its own address, that of a bridge, the
- * same on all. Nodes that are bound to every address must announce the right one, and with the
- * wrong one they must not say that all is well. Ends with status 0 if that is so; see {@link
- * AddressTest}.
+ * Machines on which containers run: each has, beside its own address, that of a bridge, the same on
+ * all. Nodes that are bound to every address must announce the right one, and with the wrong one
+ * they must not say that all is well. Ends with status 0 if that is so; see {@link AddressTest}.
  */
 final class AddressDrill implements AutoCloseable {
-  private static final int NODES = 3;
+  private static final int NODES = Effort.of(2, 3);
   private static final int PORT = 7001;
 
   /** Before the machines' own addresses in any order. */

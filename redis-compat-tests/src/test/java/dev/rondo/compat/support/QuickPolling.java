@@ -12,6 +12,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 public final class QuickPolling implements BeforeAllCallback {
   @Override
   public void beforeAll(ExtensionContext context) {
+    Awaitility.doNotCatchUncaughtExceptionsByDefault(); // they may be those of another class
     Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
     Awaitility.setDefaultPollDelay(Duration.ZERO);
     Awaitility.setDefaultPollInterval(Duration.ofMillis(25));

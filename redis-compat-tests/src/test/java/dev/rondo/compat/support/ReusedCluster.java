@@ -49,7 +49,7 @@ public final class ReusedCluster implements BeforeAllCallback, TestWatcher {
     }
   }
 
-  private static void stop() {
+  static void stop() {
     RondoCluster used = cluster;
     cluster = null;
     hasFailed = false;

@@ -3,15 +3,18 @@ package dev.rondo.compat.support;
 import java.lang.annotation.Inherited;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * A test class that uses the {@link ReusedCluster}. Such classes run together, so that it does not
- * idle beside other tests.
+ * A test class that uses the {@link ReusedCluster}. Such classes run one after another, before
+ * those that {@linkplain SharesServers share servers}.
  */
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)
-@Tag("reused-cluster")
+@Order(2)
+@Execution(ExecutionMode.SAME_THREAD)
 @ExtendWith(ReusedCluster.class)
 public @interface ReusesCluster {}

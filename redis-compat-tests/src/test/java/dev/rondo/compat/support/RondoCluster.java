@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -31,11 +33,13 @@ public final class RondoCluster implements AutoCloseable {
   private final List<String> options;
   private final String password;
 
-  /** Tests may run in four processes at once; each takes ports of its own. */
-  private static final int PORTS = 2_500;
+  private static final int PORTS = 10_000;
 
   /** With their bus ports they stay below those that the system gives to outgoing connections. */
-  private static final int FIRST_PORT = 11_000 + PORTS * (Integer.getInteger("rondo.fork", 1) % 4);
+  private static final int FIRST_PORT = 11_000;
+
+  /** A port is given out once, because its node may be yet to start, or about to restart. */
+  private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
 
   private RondoCluster(String seeds, List<String> options) {
     this.seeds = seeds;
@@ -112,7 +116,7 @@ public final class RondoCluster implements AutoCloseable {
     List<Integer> ports = new ArrayList<>();
     while (ports.size() < count) {
       int port = random.nextInt(FIRST_PORT, FIRST_PORT + PORTS);
-      if (!ports.contains(port) && isFree(port) && isFree(port + BUS_OFFSET)) {
+      if (GIVEN.add(port) && isFree(port) && isFree(port + BUS_OFFSET)) {
         ports.add(port);
       }
     }

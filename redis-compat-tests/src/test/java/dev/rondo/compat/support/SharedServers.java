@@ -10,13 +10,19 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
  * Servers for the test classes that need no options of their own. Each is started when it is first
- * needed, and stopped after all tests of this process. Tests must leave its settings as they were,
+ * needed, and stopped after the last of these classes. Tests must leave its settings as they were,
  * and share its data.
  */
 public final class SharedServers implements AutoCloseable {
   private final Map<ServerKind, RedisUnderTest> servers = new EnumMap<>(ServerKind.class);
 
   private SharedServers() {}
+
+  static SharedServers of(ExtensionContext context) {
+    return context
+        .getStore(StoreScope.LAUNCHER_SESSION, Namespace.create(SharedServers.class))
+        .getOrComputeIfAbsent(SharedServers.class, key -> new SharedServers(), SharedServers.class);
+  }
 
   /** The server of a kind. Only this object closes it. */
   public synchronized RedisUnderTest get(ServerKind kind) {
@@ -43,10 +49,7 @@ public final class SharedServers implements AutoCloseable {
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-      return context
-          .getStore(StoreScope.LAUNCHER_SESSION, Namespace.create(SharedServers.class))
-          .getOrComputeIfAbsent(
-              SharedServers.class, key -> new SharedServers(), SharedServers.class);
+      return of(context);
     }
   }
 }
