@@ -42,8 +42,8 @@
     <rondo.slow>false</rondo.slow>
     <!-- set by other build steps (coverage and the like) when they need a word with the test JVM -->
     <argLine></argLine>
-    <!-- lets the test classes of a process run side by side -->
-    <rondo.side.by.side>-Djunit.jupiter.execution.parallel.enabled=true -Djunit.jupiter.execution.parallel.mode.classes.default=concurrent</rondo.side.by.side>
+    <!-- lets the test classes of a process run side by side; several may block in the common pool -->
+    <rondo.side.by.side>-Djunit.jupiter.execution.parallel.enabled=true -Djunit.jupiter.execution.parallel.mode.classes.default=concurrent -Djava.util.concurrent.ForkJoinPool.common.parallelism=16</rondo.side.by.side>
     <!-- tests are too short for the optimizing compiler and a concurrent collector to pay off -->
     <rondo.short.jvm>-XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=12 -XX:C1MaxInlineLevel=3 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -Xmn256m -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</rondo.short.jvm>
     <rondo.test.jvm>${rondo.short.jvm}</rondo.test.jvm>
@@ -114,7 +114,7 @@
       -Xep:ProtoTruthMixedDescriptors:OFF -Xep:ProtocolBufferOrdinal:OFF -Xep:QualifierOrScopeOnInjectMethod:OFF
       -Xep:RectIntersectReturnValueIgnored:OFF -Xep:RedundantSetterCall:OFF -Xep:RestrictedApi:OFF -Xep:RobolectricShadowDirectlyOn:OFF
       -Xep:RuleNotRun:OFF -Xep:RxReturnValueIgnored:OFF -Xep:SelfSet:OFF -Xep:SetUnrecognized:OFF -Xep:ShouldHaveEvenArgs:OFF
-      -Xep:ThreadJoinLoop:OFF -Xep:ThrowIfUncheckedKnownChecked:OFF -Xep:ThrowIfUncheckedKnownUnchecked:OFF -Xep:TreeToString:OFF
+      -Xep:ThrowIfUncheckedKnownChecked:OFF -Xep:ThrowIfUncheckedKnownUnchecked:OFF -Xep:TreeToString:OFF
       -Xep:TruthAssertExpected:OFF -Xep:TruthConstantAsserts:OFF -Xep:TruthGetOrDefault:OFF -Xep:TruthIncompatibleType:OFF
       -Xep:TypeEquals:OFF -Xep:UnnecessaryAssignment:OFF -Xep:UnnecessaryCopy:OFF -Xep:UnnecessaryMethodInvocationMatcher:OFF
       -Xep:UnnecessaryQualifier:OFF -Xep:WakelockReleasedDangerously:OFF -Xep:WithSignatureDiscouraged:OFF

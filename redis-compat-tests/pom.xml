@@ -143,7 +143,7 @@
         <configuration>
           <!-- no search for leaks in the client libraries' own Netty: it takes most of the time -->
           <argLine>@{argLine} ${rondo.test.jvm} -Xms1g -Djava.awt.headless=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED</argLine>
-          <!-- the same classes meet in each run -->
+          <!-- the same order on every machine -->
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <rondo.lib>${project.basedir}/../server/target/rondo/lib</rondo.lib>

@@ -129,7 +129,7 @@ class HostLimitsTest {
     }
   }
 
-  /** The heap gives the node a process of its own, which no later node inherits with its limit. */
+  /** An unusual heap forces a new process, so no later node inherits the limit on files. */
   @Test
   void theDoctorFindsAStoreThatCannotWrite() {
     try (RondoProcess node =

@@ -127,7 +127,9 @@ final class KeepTogetherTest {
     for (int node = 0; node < 3; node++) {
       int at = node;
       if (node != coordinator) {
-        clients.add(CompletableFuture.runAsync(() -> increment(at, stop, done, unknown)));
+        clients.add(
+            CompletableFuture.runAsync(
+                () -> increment(at, stop, done, unknown), task -> new Thread(task).start()));
       }
     }
     try {

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.AgainstEachServer;
 import dev.rondo.compat.support.RawClient;
+import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.Reply;
+import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.compat.support.ServerKind;
 import dev.rondo.storage.Effort;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -214,6 +217,14 @@ class RobustnessTest extends AgainstEachServer {
     try (RawClient client = server().connect()) {
       return client.call("CLIENT", "LIST").string().lines().toList();
     }
+  }
+
+  /** An unusual heap forces a new process. In one that has grown before, growth would not show. */
+  @Override
+  protected RedisUnderTest start(ServerKind kind) {
+    return kind == ServerKind.RONDO && RondoProcess.isPackaged()
+        ? RondoProcess.start(RondoProcess.jvmOptions("520m"))
+        : super.start(kind);
   }
 
   @Override

@@ -32,26 +32,36 @@ public final class RepeatedMain {
 
   public static void main(String[] none) throws IOException {
     BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+    Thread.currentThread().setUncaughtExceptionHandler(RepeatedMain::fail);
     System.setIn(InputStream.nullInputStream());
     Run run = null;
     for (String line = input.readLine(); line != null; line = input.readLine()) {
       if (line.isEmpty()) {
-        new Thread(run::stop).start();
+        run.stop();
       } else {
         run = new Run(line.split(SEPARATOR, -1));
-        new Thread(run::execute, "main").start();
+        Thread thread = new Thread(run::execute, "main");
+        thread.setUncaughtExceptionHandler(RepeatedMain::fail);
+        thread.start();
       }
     }
     Runtime.getRuntime().halt(0);
   }
 
-  /** It stands for its node and forgets it in the end, because a shutdown hook keeps it. */
+  private static void fail(Thread thread, Throwable cause) {
+    thread.getThreadGroup().uncaughtException(thread, cause); // prints it
+    Runtime.getRuntime().halt(1);
+  }
+
+  /**
+   * Delegates to the node, and drops it after the run, because a shutdown hook keeps this object.
+   */
   private static final class Run implements NodeStarter.Node {
 
     private final PrintStream output;
     private final String[] arguments;
     private volatile NodeStarter.Node node;
-    private volatile boolean isStopped;
+    private boolean isStopped;
 
     Run(String[] words) throws IOException {
       output = new PrintStream(new FileOutputStream(words[0], true), true, UTF_8);
@@ -62,7 +72,7 @@ public final class RepeatedMain {
       System.setOut(output);
       System.setErr(output);
       int exitCode = Main.run(this::start, arguments);
-      if (arguments[0].equals("server") && !isStopped) {
+      if (arguments[0].equals("server") && !isStopped()) {
         System.exit(exitCode);
       }
       node = null;
@@ -75,9 +85,14 @@ public final class RepeatedMain {
       return this;
     }
 
-    void stop() {
-      isStopped = true;
+    synchronized void stop() {
       shutdown();
+      isStopped = true;
+    }
+
+    /** Waits for a stop that is under way. False if that has failed. */
+    private synchronized boolean isStopped() {
+      return isStopped;
     }
 
     @Override

@@ -7,7 +7,6 @@ import dev.rondo.cluster.keyspace.WritePermit;
 import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Effort;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
@@ -58,17 +57,15 @@ class TransactionDeltaTest {
     return done.get(60, TimeUnit.SECONDS);
   }
 
-  /** At the full size, it would take minutes if each change copied those before it. */
+  /** Would take minutes if each change copied those before it. */
   @Test
   void manyChangesOfAKeyAreOneDelta() throws Exception {
     InstantSource clock = InstantSource.system();
     try (DiskStore store = HeapStores.open(1 << 24, clock, 1)) {
       Replica replica = new Replica(store, clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE);
-      int old = Effort.of(2_000, 50_000);
-      int added = Effort.of(5_000, 20_000);
-      add(replica, 0, old);
-      EntryDelta delta = Objects.requireNonNull(add(replica, old, old + added).deltas().get(KEY));
-      assertThat(delta.changed()).hasSize(added);
+      add(replica, 0, 50_000);
+      EntryDelta delta = Objects.requireNonNull(add(replica, 50_000, 70_000).deltas().get(KEY));
+      assertThat(delta.changed()).hasSize(20_000);
     }
   }
 }

@@ -57,7 +57,7 @@ final class FailoverDrill {
     return master;
   }
 
-  /** In an ordinary build, each client meets one of the faults. */
+  /** In an ordinary build, each client goes through one of the faults. */
   private List<Application> start(List<Supplier<Application>> clients) {
     return IntStream.range(0, clients.size())
         .filter(i -> Effort.IS_FULL || i % FAULTS == faultsBefore)

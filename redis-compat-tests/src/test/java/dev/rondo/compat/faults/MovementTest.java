@@ -16,6 +16,7 @@ import dev.rondo.storage.Effort;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,7 @@ class MovementTest {
   private static RondoCluster cluster;
 
   private final ChangingRing ring = new ChangingRing(cluster);
+  private SteadyLoad load;
 
   @BeforeAll
   static void start() {
@@ -54,9 +56,16 @@ class MovementTest {
     ring.fill(KEYS);
   }
 
+  @AfterEach
+  void stopLoad() throws InterruptedException {
+    if (load != null) {
+      load.stop();
+    }
+  }
+
   @Test
   void theClusterGrowsAndShrinksWhileItServes() throws InterruptedException {
-    SteadyLoad load = SteadyLoad.whileSlotsMove(ring.addresses(3));
+    load = SteadyLoad.whileSlotsMove(ring.addresses(3));
     load.awaitMore(Effort.of(60, 1_000));
     cluster.add();
     ring.awaitNodes(4, load);
@@ -89,7 +98,7 @@ class MovementTest {
 
   @Test
   void aLostNodeIsReplacedWhileTheOthersServe() throws InterruptedException {
-    SteadyLoad load = SteadyLoad.whileSlotsMove(ring.addresses(2));
+    load = SteadyLoad.whileSlotsMove(ring.addresses(2));
     load.awaitMore(Effort.of(60, 1_000));
     String lost = id(cluster.node(2));
     cluster.node(2).kill9();

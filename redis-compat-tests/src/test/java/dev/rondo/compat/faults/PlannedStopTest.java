@@ -109,7 +109,8 @@ class PlannedStopTest {
       target.setSoTimeout((int) LIMIT.toMillis());
       try (Socket migration = target.accept()) {
         client.send("PING"); // it waits, so the node reads no further
-        CompletableFuture<Void> stop = CompletableFuture.runAsync(node::terminate);
+        CompletableFuture<Void> stop =
+            CompletableFuture.runAsync(node::terminate, task -> new Thread(task).start());
         assertThat(stop).failsWithin(USUAL_STOP).withThrowableOfType(TimeoutException.class);
         client.send("GET", "x".repeat(UNREAD_BYTES)); // unread input must not reset the connection
         migration.getOutputStream().write("+OK\r\n+OK\r\n".getBytes(US_ASCII));

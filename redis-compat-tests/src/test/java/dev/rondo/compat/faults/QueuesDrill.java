@@ -28,7 +28,7 @@ import org.awaitility.Awaitility;
  * See {@link QueuesTest}.
  */
 final class QueuesDrill implements AutoCloseable {
-  private static final int NODES = Effort.of(3, 5);
+  private static final int NODES = Effort.of(4, 5);
   private static final int PORT = 7001;
   private static final int JOBS_OF_A_PHASE = Effort.of(3, 20);
   private static final Duration LIMIT = Duration.ofMinutes(2);

@@ -47,6 +47,11 @@ public abstract class AgainstEachServer {
     return new String[0];
   }
 
+  /** Starts a server that is not shared. */
+  protected RedisUnderTest start(ServerKind kind) {
+    return kind.start(options());
+  }
+
   /** Whether single servers are shared; the cluster always is. */
   protected boolean sharesServers() {
     return true;
@@ -110,7 +115,7 @@ public abstract class AgainstEachServer {
         Assumptions.assumeTrue(notForACluster().isEmpty(), notForACluster());
       }
       boolean ofItsOwn = !(isCluster() || sharesServers()) || options().length > 0;
-      server = ofItsOwn ? started.server().start(options()) : shared.get(started.server());
+      server = ofItsOwn ? start(started.server()) : shared.get(started.server());
     } catch (TestAbortedException e) {
       absence = e; // Thrown again for each test, so that each is reported as skipped.
     }

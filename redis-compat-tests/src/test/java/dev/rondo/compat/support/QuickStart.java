@@ -73,7 +73,7 @@ public final class QuickStart {
     return options;
   }
 
-  /** It is not while the nodes run from which the archive is made. */
+  /** False while the archive is being made. */
   static boolean isPrepared() {
     return isPrepared;
   }

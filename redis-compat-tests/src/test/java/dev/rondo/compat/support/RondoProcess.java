@@ -41,8 +41,7 @@ public final class RondoProcess extends ServerProcess {
   private static final String HUGE_PAGES = "-XX:+UseTransparentHugePages";
   private static final Pattern READY = Pattern.compile("(?m)^.*\\bready\\b.*$");
 
-  /** A node that takes longer is killed, which only costs its warm process. */
-  private static final Duration RETIRE_LIMIT = Duration.ofSeconds(5);
+  private static final Duration RETIRE_LIMIT = Duration.ofSeconds(60);
 
   private static final Duration PLAN_LIMIT = Duration.ofSeconds(60);
   private static final Map<String, List<String>> OPTIONS_BY_MEMORY = new ConcurrentHashMap<>();
@@ -289,6 +288,7 @@ public final class RondoProcess extends ServerProcess {
   Process spawn(Path printed) throws IOException {
     boolean isUsual =
         prefix.isEmpty()
+            && !options.contains("--logfile")
             && lib.equals(libDirectory())
             && QuickStart.isPrepared()
             && jvmOptions.equals(jvmOptions(options.contains("--seeds") ? MEMBER_HEAP : HEAP));
@@ -302,7 +302,9 @@ public final class RondoProcess extends ServerProcess {
       super.retire();
     } else {
       warm.stop();
-      var unused = warm.awaitEnd(RETIRE_LIMIT);
+      if (warm.awaitEnd(RETIRE_LIMIT).isEmpty()) {
+        throw new IllegalStateException(this + " did not stop in order");
+      }
     }
   }
 

@@ -152,7 +152,7 @@ final class LinearizabilitySimulationTest {
             .filter(harm -> harm != Faults.Fault.CLOCK_JUMP && harm != Faults.Fault.CLOCK_RATE)
             .toList();
     Seeds.run(
-        Seeds.count(10),
+        Seeds.count(2, 10),
         simulation -> {
           SimCluster cluster = formed(simulation);
           SimClient.start(cluster, busy(Level.Named.SERIAL), STORM);

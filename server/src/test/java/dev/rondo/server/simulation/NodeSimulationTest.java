@@ -70,7 +70,7 @@ final class NodeSimulationTest {
     Faults.start(cluster, harms, STORM);
     cluster.simulation.runFor(STORM);
     cluster.heal();
-    cluster.runOut(History.ANSWER_WITHIN);
+    cluster.simulation.runFor(History.ANSWER_WITHIN);
     cluster.history.checkAllAnswered();
   }
 
@@ -108,7 +108,7 @@ final class NodeSimulationTest {
   @Test
   void collectionsMatchTheirVectorClocks() {
     Seeds.run(
-        Seeds.count(1, 25),
+        Seeds.count(25),
         simulation -> {
           SimCluster cluster = formed(cluster(simulation));
           storm(cluster, collecting());
@@ -141,7 +141,7 @@ final class NodeSimulationTest {
   @Test
   void quorumReadsNeverGoBack() {
     Seeds.run(
-        Seeds.count(2, 40),
+        Seeds.count(40),
         simulation -> {
           int size = 3 + (int) (simulation.seed() % 3);
           SimCluster cluster = formed(new SimCluster(simulation, size, false, 20));

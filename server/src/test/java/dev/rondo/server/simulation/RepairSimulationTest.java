@@ -135,7 +135,7 @@ final class RepairSimulationTest {
           awayForLong(cluster, random, Duration.ofSeconds(17));
           simulation.runFor(STORM);
           cluster.heal();
-          cluster.runOut(History.ANSWER_WITHIN);
+          simulation.runFor(History.ANSWER_WITHIN);
           cluster.history.checkAllAnswered();
           if (!sloppy) {
             cluster.history.checkNoReadShowsWhatIsDead();
@@ -174,7 +174,7 @@ final class RepairSimulationTest {
           }
           cluster.runOut(Duration.ofSeconds(20));
           cluster.healAndFinishPlans();
-          cluster.runOut(History.ANSWER_WITHIN);
+          simulation.runFor(History.ANSWER_WITHIN);
           cluster.history.checkAllAnswered();
           cluster.awaitTime();
           cluster.awaitRows(
@@ -268,9 +268,7 @@ final class RepairSimulationTest {
               () -> cluster.running().stream().allMatch(member -> member.rows().isEmpty()));
           Workload reading = new Workload(List.of(Kind.GET), keys, SimClient.thinking(5));
           SimClient.start(
-              cluster,
-              Collections.nCopies(Effort.of(1, 4), reading),
-              Duration.ofSeconds(Effort.of(14, 25)));
+              cluster, Collections.nCopies(Effort.of(1, 4), reading), Duration.ofSeconds(25));
           // a node that takes slots does not know what the others had settled
           cluster.add().start();
           cluster.awaitService(Duration.ofSeconds(60));
@@ -281,7 +279,7 @@ final class RepairSimulationTest {
             assertThat(lost.rows().values()).isNotEmpty().noneMatch(Entry::isTombstone);
             lost.crash();
           }
-          simulation.runFor(Duration.ofSeconds(Effort.of(2, 12)));
+          simulation.runFor(Duration.ofSeconds(12));
           cluster.history.checkNoReadShowsWhatIsDead();
           for (SimMember member : cluster.present()) {
             assertThat(member.rows()).isEmpty();

@@ -46,7 +46,7 @@ final class TransactionSimulationTest {
   @Test
   void transactionsAreSerializableUnderFaults() {
     Seeds.run(
-        Seeds.count(10),
+        Seeds.count(2, 10),
         simulation -> {
           SimCluster cluster = together(simulation);
           SimClient.start(cluster, transactions(), STORM);

@@ -12,7 +12,6 @@ import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.server.redis.lua.Dialect;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Effort;
 import dev.rondo.storage.Patience;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.DataType;
@@ -322,12 +321,10 @@ class ScriptTransactionsTest {
     assertThat(replica.keyspace().sizeWithExpiry(0)).isEqualTo(1);
   }
 
-  /**
-   * At the full size, it would take minutes if each change or key cost more than the one before.
-   */
+  /** Would take minutes if each change or key cost more than the one before. */
   @Test
   void manyChangesAndKeysEndInTime() throws Exception {
-    int count = Effort.of(5_000, 40_000);
+    int count = 40_000;
     long size =
         transact(
             view -> {
