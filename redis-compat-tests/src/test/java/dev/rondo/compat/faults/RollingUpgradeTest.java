@@ -26,6 +26,7 @@ class RollingUpgradeTest {
   private static final int NODES = 3;
   private static final int FIELDS = 1000;
   private static final int HEAVY_FIELDS = 3000;
+  private static final int FIELDS_AT_ONCE = 100;
   private static final String REFUSAL =
       "Upgrade all nodes to release 6e2e7f4b first, or stop the whole cluster";
   private static final String COMPLETE = "the upgrade is complete: the ring has the lease name ";
@@ -33,9 +34,11 @@ class RollingUpgradeTest {
 
   /**
    * The previous release has this fault among its own nodes, too: if a claimed key's coordinator
-   * changes, it sends the write to the new one, while the claim keeps the lease at the old one.
+   * changes, it sends the write to the new one, while the claim keeps the lease at the old one. The
+   * error names the lease, or the node that waited for it.
    */
-  private static final String OLD_FAULT = "was not granted in time";
+  private static final String OLD_FAULT =
+      ".*(was not granted in time|may be half done: node \\w+ did not answer).*";
 
   @TempDir Path backups;
 
@@ -220,7 +223,7 @@ class RollingUpgradeTest {
     assertThat(all.subList(0, upgraded)).flatMap(load::timeouts).isEmpty();
     assertThat(all.subList(upgraded, NODES))
         .flatMap(load::timeouts)
-        .allMatch(timeout -> timeout.contains(OLD_FAULT));
+        .allMatch(timeout -> timeout.matches(OLD_FAULT));
     assertThat(history.errors()).isEmpty();
     assertThat(history.violations()).isEmpty();
     Equality.await(all, load.acknowledged());
@@ -231,9 +234,13 @@ class RollingUpgradeTest {
       Stream<String> fields = IntStream.range(0, 2 * FIELDS).mapToObj(i -> "f" + i);
       client.call(Stream.concat(Stream.of("HSET", "large"), fields).toArray(String[]::new));
       client.call("SET", "session", "ada", "EX", "3600");
-      client.callAll(
-          IntStream.range(0, HEAVY_FIELDS)
-              .mapToObj(i -> List.of("HSET", "heavy", "f" + i, "x".repeat(1000))));
+      for (int first = 0; first < HEAVY_FIELDS; first += FIELDS_AT_ONCE) {
+        Stream<String> pairs =
+            IntStream.range(first, first + FIELDS_AT_ONCE)
+                .boxed()
+                .flatMap(i -> Stream.of("f" + i, "x".repeat(1000)));
+        client.call(Stream.concat(Stream.of("HSET", "heavy"), pairs).toArray(String[]::new));
+      }
     }
   }
 
