@@ -121,6 +121,7 @@ final class ChangingRing {
    */
   void assertHolds(int filled, SteadyLoad load) {
     assertThat(cluster.nodes()).hasSize(REPLICAS);
+    Equality.repairAfterKill(addresses(REPLICAS), load.acknowledged());
     Equality.await(addresses(REPLICAS), load.acknowledged());
     long keys = (long) filled + load.acknowledged().size();
     assertThat(cluster.nodes().stream().map(ChangingRing::rows)).containsOnly(keys);

@@ -9,12 +9,17 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
 /** Whether every node itself has what was acknowledged. */
 final class Equality {
   private static final Duration LIMIT = Duration.ofSeconds(60);
+
+  /** About two writes of each client. */
+  private static final int MOST_UNDER_WAY = 8;
 
   private Equality() {}
 
@@ -30,22 +35,45 @@ final class Equality {
       Awaitility.await(node + " has all")
           .atMost(LIMIT)
           .pollInterval(Duration.ofMillis(100))
+          .ignoreException(UncheckedIOException.class)
           .untilAsserted(() -> assertThat(differences(node, expected)).isEmpty());
     }
     return (System.nanoTime() - before) / 1_000_000;
   }
 
-  private static List<String> differences(InetSocketAddress node, Map<String, String> expected) {
+  /**
+   * A killed coordinator leaves no hint for a replica that its last writes have not reached. This
+   * demands that few keys differ, each on one node, and lets a read of all replicas repair them.
+   */
+  static void repairAfterKill(List<InetSocketAddress> nodes, Map<String, String> expected) {
+
+    List<String> missed =
+        Awaitility.await("a majority has each value")
+            .atMost(LIMIT)
+            .until(
+                () ->
+                    nodes.stream()
+                        .flatMap(node -> differences(node, expected).keySet().stream())
+                        .toList(),
+                keys -> keys.size() <= MOST_UNDER_WAY && Set.copyOf(keys).size() == keys.size());
+    try (RawClient client = RawClient.connect(nodes.get(0))) {
+      for (String key : missed) {
+        assertThat(client.call("AT", "ALL", "GET", key)).isEqualTo(Reply.bulk(expected.get(key)));
+      }
+    }
+  }
+
+  /** The keys of which a node has another value, with that value. */
+  private static Map<String, Reply> differences(
+      InetSocketAddress node, Map<String, String> expected) {
     try (RawClient client = RawClient.connect(node)) {
       List<Map.Entry<String, String>> all = List.copyOf(expected.entrySet());
       List<Reply> replies =
           client.callAll(all.stream().map(each -> List.of("AT", "ONE", "GET", each.getKey())));
       return IntStream.range(0, all.size())
           .filter(i -> !replies.get(i).equals(Reply.bulk(all.get(i).getValue())))
-          .mapToObj(i -> all.get(i).getKey() + " is " + replies.get(i))
-          .toList();
-    } catch (UncheckedIOException e) {
-      return List.of(e.toString());
+          .boxed()
+          .collect(Collectors.toMap(i -> all.get(i).getKey(), replies::get));
     }
   }
 }

@@ -42,7 +42,7 @@ class FaultTest {
   @Test
   void aNodeIsKilled() throws InterruptedException {
     survive(
-        "kill -9",
+        Survival.KILL,
         (cluster, node) -> cluster.node(node).kill9(),
         (cluster, node) -> cluster.node(node).restart());
   }

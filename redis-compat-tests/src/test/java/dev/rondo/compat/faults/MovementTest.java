@@ -115,6 +115,7 @@ class MovementTest {
     load.report("replaced");
     assertThat(load.failures()).isEmpty();
     cluster.remove(2);
+    Equality.await(List.of(fresh.address()), load.acknowledged());
     ring.assertHolds(KEYS, load);
   }
 

@@ -12,6 +12,9 @@ import java.util.List;
  * equal. Prints how long requests took.
  */
 final class Survival {
+  /** The name of the fault after which a replica may lack the last writes. */
+  static final String KILL = "kill -9";
+
   private static final Duration FAULT =
       Duration.ofSeconds(Integer.getInteger("rondo.faults.seconds", Effort.of(2, 4)));
 
@@ -54,7 +57,11 @@ final class Survival {
         load.failures().size(),
         load.latencies().report());
     assertThat(load.failures()).isEmpty();
-    long equalMillis = Equality.await(nodes, load.acknowledged());
+    long equalMillis = Equality.await(List.of(nodes.get(nodes.size() - 1)), load.acknowledged());
+    if (what.equals(KILL)) {
+      Equality.repairAfterKill(nodes, load.acknowledged());
+    }
+    equalMillis += Equality.await(nodes, load.acknowledged());
     System.out.printf("  equal %d ms after the load%n", equalMillis);
   }
 }

@@ -388,6 +388,34 @@ final class MovementSimulationTest {
         });
   }
 
+  /** No hint exists for the third replica, so only anti-entropy or a read brings it the write. */
+  @Test
+  void lastWriteOfALostCoordinatorHasAMajorityAfterItsReplacement() {
+    Seeds.run(
+        Seeds.count(2, 4),
+        simulation -> {
+          SimCluster cluster = formed(new SimCluster(simulation, 3, true, 0));
+          SimMember lost = cluster.member(2);
+          SimMember lagging = cluster.member(Math.floorMod(simulation.seed(), 2));
+          String name = cluster.keyOf(lost, "k");
+          Key key = new Key(0, SimCommand.bytes(name));
+          cluster.awaitTime();
+          cluster.network.drop(
+              (from, to, message) -> from.equals(lost.machine) && to.equals(lagging.machine));
+          assertThat(cluster.ask(lost, "SET " + name + " v").text()).isEqualTo("OK");
+          cluster.lose(lost);
+          SimMember fresh = cluster.add();
+          fresh.start();
+          cluster.replace(lagging, lost, fresh);
+          cluster.heal();
+
+          assertThat(cluster.copies(key)).filteredOn(Objects::nonNull).hasSizeGreaterThan(1);
+          cluster.repair();
+          assertThat(cluster.copies(key)).doesNotContainNull();
+          assertThat(cluster.ask(lagging, "GET " + name).text()).isEqualTo("v");
+        });
+  }
+
   /** A node's disk burns; a new one takes its place while clients go on. */
   @Test
   void replacementNodeGetsAllRows() {
