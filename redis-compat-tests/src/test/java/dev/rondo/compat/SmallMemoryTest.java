@@ -276,26 +276,40 @@ class SmallMemoryTest {
   @Tag("slow")
   @Test
   void aMillionKeysThatExpireInTheSameSecond() {
-    int keys = 1_000_000;
-    int pipelined = 1_000;
-    String value = "v".repeat(100);
-    String moment = Long.toString(InstantSource.system().millis() + 90_000);
     try (RawClient client = RawClient.connect(server.address(), LIMIT)) {
-      for (int i = 0; i < keys; i += pipelined) {
-        StringBuilder requests = new StringBuilder();
-        for (int k = i; k < i + pipelined; k++) {
-          requests.append(RawClient.encode(List.of("SET", "session:" + k, value, "PXAT", moment)));
-        }
-        client.sendRaw(requests.toString());
-        assertThat(client.readExactly(5 * pipelined))
-            .isEqualTo("+OK\r\n".repeat(pipelined).getBytes(ISO_8859_1));
+      Duration life = Duration.ofSeconds(90);
+      while (!writesMillionKeysWithin(life, client)) {
+        life = life.multipliedBy(2); // the machine is busy
+        assertThat(life).isLessThan(Duration.ofMinutes(10));
       }
-      assertThat(client.call("DBSIZE").integer()).isEqualTo(keys + 1L);
       Awaitility.await()
-          .atMost(LIMIT)
+          .atMost(life.plus(LIMIT))
           .until(() -> client.call("EXISTS", "session:1").integer() == 0);
       bystander.assertServed();
       Awaitility.await().atMost(LIMIT).until(() -> client.call("DBSIZE").integer() == 1);
     }
+  }
+
+  /** All keys expire at the end of this time. */
+  private static boolean writesMillionKeysWithin(Duration life, RawClient client) {
+    int keys = 1_000_000;
+    int pipelined = 1_000;
+    String value = "v".repeat(100);
+    long end = InstantSource.system().millis() + life.toMillis();
+    for (int i = 0; i < keys; i += pipelined) {
+      StringBuilder requests = new StringBuilder();
+      for (int k = i; k < i + pipelined; k++) {
+        requests.append(RawClient.encode(List.of("SET", "session:" + k, value, "PXAT", "" + end)));
+      }
+      client.sendRaw(requests.toString());
+      assertThat(client.readExactly(5 * pipelined))
+          .isEqualTo("+OK\r\n".repeat(pipelined).getBytes(ISO_8859_1));
+    }
+    long size = client.call("DBSIZE").integer();
+    if (InstantSource.system().millis() >= end) {
+      return false;
+    }
+    assertThat(size).isEqualTo(keys + 1L);
+    return true;
   }
 }

@@ -36,7 +36,7 @@ public final class RawClient implements AutoCloseable {
     this.in = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
   }
 
-  /** Connects, with a limit of ten seconds on each wait. */
+  /** Connects, with a limit of 30 seconds on each wait. */
   public static RawClient connect(InetSocketAddress address) {
     return connect(address, DEFAULT_LIMIT);
   }
