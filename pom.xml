@@ -42,6 +42,8 @@
     <rondo.slow>false</rondo.slow>
     <!-- set by other build steps (coverage and the like) when they need a word with the test JVM -->
     <argLine></argLine>
+    <!-- what scripts/test adds for this machine; Surefire would ignore -DargLine here -->
+    <rondo.machine.jvm></rondo.machine.jvm>
     <!-- lets the test classes of a process run side by side; several may block in the common pool -->
     <rondo.side.by.side>-Djunit.jupiter.execution.parallel.enabled=true -Djunit.jupiter.execution.parallel.mode.classes.default=concurrent -Djava.util.concurrent.ForkJoinPool.common.parallelism=16</rondo.side.by.side>
     <!-- tests are too short for the optimizing compiler and a concurrent collector to pay off -->
@@ -467,7 +469,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${maven-surefire-plugin.version}</version>
         <configuration>
-          <argLine>@{argLine} ${rondo.test.jvm} -Djava.awt.headless=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</argLine>
+          <argLine>@{argLine} ${rondo.machine.jvm} ${rondo.test.jvm} -Djava.awt.headless=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</argLine>
           <excludedGroups>${rondo.excluded.tags}</excludedGroups>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <reportsDirectory>${project.basedir}/target/surefire-reports</reportsDirectory>

@@ -142,7 +142,7 @@
         </executions>
         <configuration>
           <!-- no search for leaks in the client libraries' own Netty: it takes most of the time -->
-          <argLine>@{argLine} ${rondo.test.jvm} -Xms1g -Djava.awt.headless=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED</argLine>
+          <argLine>@{argLine} ${rondo.machine.jvm} ${rondo.test.jvm} -Xms1g -Djava.awt.headless=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED</argLine>
           <!-- the same order on every machine -->
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>

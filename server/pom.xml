@@ -212,7 +212,7 @@
               <!-- not -Dtest, which would run the chosen tests in both executions -->
               <test>${rondo.simulations}</test>
               <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
-              <argLine>@{argLine} ${rondo.simulation.jvm} ${rondo.side.by.side}</argLine>
+              <argLine>@{argLine} ${rondo.machine.jvm} ${rondo.simulation.jvm} ${rondo.side.by.side}</argLine>
             </configuration>
           </execution>
         </executions>

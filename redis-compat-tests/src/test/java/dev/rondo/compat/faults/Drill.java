@@ -35,6 +35,7 @@ final class Drill {
                 UNSHARE,
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()),
                 QuickStart.ANY_PROGRAM,
+                QuickStart.HUGE_PAGES,
                 List.of(
                     "-XX:+UseSerialGC",
                     "-Drondo.faults.thinking=" + ThinkTime.LONGEST.toMillis(),

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.rondo.storage.Effort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,7 +37,6 @@ public final class RondoProcess extends ServerProcess {
 
   private static final String HEAP = "512m";
   private static final String MAIN = "dev.rondo.server.Main";
-  private static final String HUGE_PAGES = "-XX:+UseTransparentHugePages";
   private static final Pattern READY = Pattern.compile("(?m)^.*\\bready\\b.*$");
 
   private static final Duration RETIRE_LIMIT = Duration.ofSeconds(60);
@@ -81,9 +79,7 @@ public final class RondoProcess extends ServerProcess {
   public static List<String> jvmOptions(String heap) {
     // a small young generation touches few new pages
     List<String> options = new ArrayList<>(List.of("-Xmx" + heap, "-Xmn16m", "-XX:+UseSerialGC"));
-    if (ManagementFactory.getRuntimeMXBean().getInputArguments().contains(HUGE_PAGES)) {
-      options.add(HUGE_PAGES);
-    }
+    options.addAll(QuickStart.HUGE_PAGES);
     return withQuickStart(options);
   }
 
