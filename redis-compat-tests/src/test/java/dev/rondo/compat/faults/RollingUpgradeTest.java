@@ -17,13 +17,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clusters of earlier versions become clusters of this one. */
-@Order(0) // it builds a release while other tests would wait for QuickStart
 class RollingUpgradeTest {
   private static final int NODES = 3;
   private static final int FIELDS = 1000;
