@@ -142,7 +142,7 @@ class ClusterTest {
   void levelsDifferWhenNodeIsDown() {
     try (Jedis client = connect(0)) {
       client.set("level", "v");
-      cluster().node(2).kill9();
+      cluster().node(2).stop();
       Awaitility.await()
           .atMost(LIMIT)
           .until(() -> RondoCluster.upNodes(cluster().node(0)) >= 2 && isAllRefused(client));
@@ -316,7 +316,7 @@ class ClusterTest {
             awaitAllValues("lettuce:", commands::get);
             assertThat(redisCli(i -> "GET cli:" + i)).isEqualTo(values());
           };
-      cluster().node(1).kill9();
+      cluster().node(1).stop();
       allAreServed.run();
       cluster().node(1).restart();
       cluster().awaitAllUp();

@@ -134,7 +134,7 @@ class EvictionTest {
         client.call("CONFIG", "SET", "maxmemory", "0");
       }
       write(node, "k", 2_000);
-      node.kill9();
+      node.stop();
       Files.delete(node.dataDirectory().resolve("MAXMEMORY"));
       node.restart();
 
@@ -142,6 +142,7 @@ class EvictionTest {
       assertThat(info(node, "maxmemory_in_force")).isZero();
       write(node, "more", 500);
       assertThat(keys(node)).isEqualTo(2_500);
+      node.stop();
       node.restart();
       assertThat(info(node, "maxmemory_in_force")).isZero();
 
@@ -149,6 +150,7 @@ class EvictionTest {
         assertThat(client.call("CONFIG", "SET", "maxmemory", "1mb")).isEqualTo(Reply.line("+OK"));
       }
       Awaitility.await().atMost(LIMIT).until(() -> info(node, "maxmemory_used") <= 1L << 20);
+      node.stop();
       node.restart();
       assertThat(info(node, "maxmemory_in_force")).isEqualTo(1);
     }

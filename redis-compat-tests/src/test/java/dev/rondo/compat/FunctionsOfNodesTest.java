@@ -69,7 +69,7 @@ class FunctionsOfNodesTest {
       assertThat(call(node, "second")).isEqualTo(answer("b"));
     }
 
-    cluster.node(2).kill9();
+    cluster.node(2).stop();
     load(cluster.node(0), "first", "c");
     load(cluster.node(0), "third", "d");
     try (RawClient client = cluster.node(1).connect()) {

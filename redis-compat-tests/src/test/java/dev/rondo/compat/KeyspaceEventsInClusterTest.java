@@ -47,7 +47,7 @@ class KeyspaceEventsInClusterTest {
   @Test
   void returningNodeReceivesLatestSetting() {
     RondoCluster cluster = ReusedCluster.take();
-    cluster.node(2).kill9();
+    cluster.node(2).stop();
     choose(cluster.node(0), "E$x");
     cluster.node(2).restart();
     cluster.awaitAllUp();

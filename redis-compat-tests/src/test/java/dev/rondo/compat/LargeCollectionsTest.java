@@ -33,7 +33,7 @@ import redis.clients.jedis.util.SafeEncoder;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ReusesCluster
-@Order(1) // it kills all nodes, so it runs before they are warm
+@Order(2) // it kills all nodes, so it runs before they are warm
 class LargeCollectionsTest {
   private static final int ELEMENTS = Effort.of(3_000, 10_000);
   private static final int TIMEOUT_MILLIS = 20_000;
@@ -63,7 +63,7 @@ class LargeCollectionsTest {
     Random random = new Random(3);
     try (Jedis jedis = connect(0)) {
       fill(jedis, hash, scores);
-      cluster().node(2).kill9();
+      cluster().node(2).stop();
       change(jedis, hash, scores, random);
     }
     cluster().node(2).restart();

@@ -57,11 +57,6 @@ class MembersTest {
     return node;
   }
 
-  private void lose(RondoProcess node) {
-    node.kill9();
-    dismiss(node);
-  }
-
   private void dismiss(RondoProcess node) {
     nodes.remove(node);
     node.close();
@@ -123,7 +118,7 @@ class MembersTest {
       awaitLog(late, "needs cluster-secret or tls-cluster");
       dismiss(late);
 
-      second.kill9();
+      second.stop();
       await(() -> upNodes(admin) == 1);
       second.restart();
       await(() -> upNodes(admin) == 2);
@@ -186,7 +181,7 @@ class MembersTest {
     assertThat(probe("/ready")).isEqualTo(200);
     assertHasMonitoredMetrics(watched);
 
-    lose(other);
+    dismiss(other);
     await(() -> RondoCluster.upNodes(watched) == 1);
     assertServesNothing(watched);
 
@@ -206,7 +201,7 @@ class MembersTest {
     assertThat(call(first, "CLUSTER", "SLOTS").children()).hasSize(3);
     call(first, "CONFIG", "SET", "notify-keyspace-events", "Ex");
     String lostId = call(lost, "CLUSTER", "MYID").string();
-    lose(lost);
+    dismiss(lost);
 
     RondoProcess empty = start(2, seeds);
     String emptyId = call(empty, "CLUSTER", "MYID").string();

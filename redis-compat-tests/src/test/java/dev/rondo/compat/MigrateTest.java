@@ -102,7 +102,7 @@ class MigrateTest {
       there.call("CONFIG", "SET", "maxmemory", "1");
       assertThat(here.call("MIGRATE", "127.0.0.1", port, "k", "1", "1000").string())
           .startsWith("ERR Target instance replied with error: OOM command not allowed");
-      target.kill9();
+      target.stop();
       assertThat(here.call("MIGRATE", "127.0.0.1", port, "k", "0", "1000").string())
           .startsWith("IOERR error or timeout ");
       assertThat(here.call("GET", "k").string()).isEqualTo("v");

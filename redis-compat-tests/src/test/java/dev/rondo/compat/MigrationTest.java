@@ -478,7 +478,7 @@ class MigrationTest {
           assertThat(there.call("FCALL", "f", "0").integer()).isEqualTo(7);
           run(there, "FLUSHALL");
         }
-        node.kill9();
+        node.stop();
         node.restart();
         try (RawClient there = node.connect()) {
           assertThat(contents(there)).isEmpty();
@@ -486,7 +486,7 @@ class MigrationTest {
         assertThat(dump).hasSameBinaryContentAs(original);
 
         // as after a load that was interrupted
-        node.kill9();
+        node.stop();
         Files.createFile(directory.resolve("LOADING"));
         node.restart();
         try (RawClient there = node.connect()) {

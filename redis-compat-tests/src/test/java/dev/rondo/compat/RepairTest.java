@@ -38,7 +38,7 @@ class RepairTest {
       fill(cluster.node(0));
       cluster.nodes().forEach(node -> assertThat(wrong(node)).isZero());
       RondoProcess victim = cluster.node(2);
-      victim.kill9();
+      victim.stop();
       alter(victim.dataDirectory());
       victim.restart();
       cluster.awaitAllUp();

@@ -39,7 +39,7 @@ class UsersOfNodesTest {
       assertThat(reply(node, "AUTH bob old")).isEqualTo(OK);
     }
 
-    cluster.node(2).kill9();
+    cluster.node(2).stop();
     assertThat(reply(cluster.node(0), "ACL SETUSER bob <old >new")).isEqualTo(OK);
     assertThat(reply(cluster.node(1), "ACL DELUSER gone")).isEqualTo(":1\r\n");
     cluster.node(2).restart();
@@ -71,7 +71,7 @@ class UsersOfNodesTest {
       reply(node, "ACL SETUSER unsaved on >pw");
       assertThat(Files.readString(file)).contains("user saved on #").doesNotContain(">pw");
 
-      node.kill9();
+      node.stop();
       node.restart();
 
       assertThat(reply(node, "ACL USERS"))

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** connect-redis, the store of express-session, in an application on Node.js. */
@@ -51,6 +52,7 @@ class ConnectRedisTest extends AppTestCase {
   }
 
   @Test
+  @Tag("slow")
   void onOneNode() throws Exception {
     try (ExpressApplication shop = ExpressApplication.start(home, "one", List.of(node().port()))) {
       sessionsLive(shop);

@@ -14,6 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.redisson.Redisson;
 import org.redisson.api.RBlockingQueue;
@@ -79,6 +80,7 @@ class RedissonTest extends AppTestCase {
   }
 
   @Test
+  @Tag("slow")
   void onOneNode() throws Exception {
     with(single(node().port()), single(node().port()), RedissonTest::everything);
   }

@@ -15,7 +15,7 @@ import org.awaitility.Awaitility;
 /**
  * Machines on which containers run: each has, beside its own address, that of a bridge, the same on
  * all. Nodes that are bound to every address must announce the right one, and with the wrong one
- * they must not say that all is well. Ends with status 0 if that is so; see {@link AddressTest}.
+ * they must not say that all is well.
  */
 final class AddressDrill implements AutoCloseable {
   private static final int NODES = Effort.of(2, 3);
@@ -26,11 +26,11 @@ final class AddressDrill implements AutoCloseable {
 
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
-  private final Namespaces namespaces = new Namespaces(NODES);
+  private final Namespaces namespaces;
   private final List<RondoProcess> nodes = new ArrayList<>();
 
-  public static void main(String[] args) {
-    try (AddressDrill drill = new AddressDrill()) {
+  static void run(Namespaces namespaces) {
+    try (AddressDrill drill = new AddressDrill(namespaces)) {
       drill.addBridges();
       drill.start("--cluster-announce-ip", BRIDGE);
       drill.noneIsWell();
@@ -40,7 +40,9 @@ final class AddressDrill implements AutoCloseable {
     }
   }
 
-  private AddressDrill() {}
+  private AddressDrill(Namespaces namespaces) {
+    this.namespaces = namespaces;
+  }
 
   private void addBridges() {
     for (int i = 0; i < NODES; i++) {
@@ -105,13 +107,15 @@ final class AddressDrill implements AutoCloseable {
   }
 
   private void stop() {
-    nodes.forEach(RondoProcess::close);
+    RondoProcess.closeAll(nodes);
     nodes.clear();
   }
 
   @Override
   public void close() {
     stop();
-    namespaces.close();
+    for (int i = 0; i < NODES; i++) {
+      namespaces.runIn(i, "ip", "link", "del", "containers");
+    }
   }
 }

@@ -25,11 +25,10 @@ import org.awaitility.Awaitility;
 
 /**
  * Two data centres, far from each other, in network namespaces: what requests take there, and what
- * is left after the line between them was cut. Ends with status 0 if everything was as it should
- * be; see {@link CentresTest}.
+ * is left after the line between them was cut.
  */
 final class CentresDrill implements AutoCloseable {
-  private static final int NODES = Effort.of(4, 6);
+  static final int NODES = Effort.of(4, 6);
   private static final int EAST = 0;
   private static final int WEST = NODES / 2;
   private static final int PORT = 7001;
@@ -48,36 +47,32 @@ final class CentresDrill implements AutoCloseable {
       Duration.ofSeconds(Integer.getInteger("rondo.faults.seconds", 4));
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
-  private final Namespaces namespaces = new Namespaces(NODES);
+  private final Namespaces namespaces;
   private final DelayLine line = new DelayLine(ONE_WAY);
   private final List<RondoProcess> nodes = new ArrayList<>();
 
-  public static void main(String[] args) throws InterruptedException {
-    try (CentresDrill drill = new CentresDrill()) {
+  static void run(Namespaces namespaces) throws InterruptedException {
+    try (CentresDrill drill = new CentresDrill(namespaces)) {
       drill.start();
       drill.localLevelsDoNotWaitForOtherDataCentre();
       drill.bothCentresServeWhileTheyAreCutOff();
     }
   }
 
-  private CentresDrill() {}
+  private CentresDrill(Namespaces namespaces) {
+    this.namespaces = namespaces;
+  }
 
   private void start() {
-    Namespaces.run("ip", "addr", "add", "10.84.0.254/24", "dev", "bus");
+
     String seeds = Namespaces.seeds(NODES, PORT);
     nodes.addAll(
         RondoProcess.startAll(
             NODES,
             i ->
-                RondoProcess.startIn(
-                    namespaces.prefix(i),
-                    RondoProcess.jvmOptions("192m"),
-                    "--port",
-                    Integer.toString(PORT),
-                    "--bind",
-                    Namespaces.busHost(i) + " " + Namespaces.clientHost(i),
-                    "--protected-mode",
-                    "no",
+                namespaces.startNode(
+                    i,
+                    PORT,
                     "--data-centre",
                     i < WEST ? "east" : "west",
                     "--consistency-read",
@@ -260,8 +255,8 @@ final class CentresDrill implements AutoCloseable {
 
   @Override
   public void close() {
-    nodes.forEach(RondoProcess::close);
+    RondoProcess.closeAll(nodes);
+    IntStream.range(WEST, NODES).forEach(namespaces::heal);
     line.close();
-    namespaces.close();
   }
 }

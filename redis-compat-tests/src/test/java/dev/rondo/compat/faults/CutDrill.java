@@ -15,21 +15,18 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
-/**
- * Cuts one link, and then one of three nodes off from the others, in network namespaces. Ends with
- * status 0 if everything was as it should be; see {@link CutTest}.
- */
+/** Cuts one link, and then one of three nodes off from the others, in network namespaces. */
 final class CutDrill implements AutoCloseable {
   private static final int NODES = 3;
   private static final int PORT = 7001;
   private static final int CUT = NODES - 1;
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
-  private final Namespaces namespaces = new Namespaces(NODES);
+  private final Namespaces namespaces;
   private final List<RondoProcess> nodes = new ArrayList<>();
 
-  public static void main(String[] args) throws InterruptedException {
-    try (CutDrill drill = new CutDrill()) {
+  static void run(Namespaces namespaces) throws InterruptedException {
+    try (CutDrill drill = new CutDrill(namespaces)) {
       drill.start();
       drill.oneLinkFails();
       drill.oneIsCutOffUnderLoad();
@@ -37,7 +34,9 @@ final class CutDrill implements AutoCloseable {
     }
   }
 
-  private CutDrill() {}
+  private CutDrill(Namespaces namespaces) {
+    this.namespaces = namespaces;
+  }
 
   private void start() {
     nodes.addAll(
@@ -184,7 +183,6 @@ final class CutDrill implements AutoCloseable {
 
   @Override
   public void close() {
-    nodes.forEach(RondoProcess::close);
-    namespaces.close();
+    RondoProcess.closeAll(nodes);
   }
 }

@@ -83,6 +83,7 @@ final class DelayLine implements AutoCloseable {
   @Override
   public void close() {
     processes.forEach(Process::destroyForcibly);
+    Namespaces.run("ip", "link", "del", BRIDGE);
     Namespaces.run("rm", "-rf", directory.toString());
   }
 }

@@ -26,12 +26,12 @@ final class FailoverCluster implements AutoCloseable {
   /** More than can have been under way when a fault began. */
   private static final int SESSIONS_OF_PROGRESS = Effort.of(3, 10);
 
-  private final Namespaces namespaces = new Namespaces(NODES);
+  private final Namespaces namespaces;
   private final List<RondoProcess> nodes;
 
-  /** The argument gives further options of each node. */
-  FailoverCluster(IntFunction<List<String>> options) {
-    Namespaces.run("ip", "addr", "add", "10.84.0.254/24", "dev", "bus");
+  /** The function gives further options of each node. */
+  FailoverCluster(Namespaces namespaces, IntFunction<List<String>> options) {
+    this.namespaces = namespaces;
     nodes = RondoProcess.startAll(NODES, i -> start(i, options.apply(i)));
   }
 
@@ -175,7 +175,6 @@ final class FailoverCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    nodes.forEach(RondoProcess::close);
-    namespaces.close();
+    RondoProcess.closeAll(nodes);
   }
 }

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 
 /**
  * Clients of Sentinel work on while their node, which is their first sentinel too, is cut off,
- * paused and killed. The same nodes have a {@link RollingRestart}. See {@link FailoverTest}.
+ * paused and killed. The same nodes have a {@link RollingRestart}.
  */
 final class FailoverDrill {
 
@@ -24,15 +24,14 @@ final class FailoverDrill {
     this.cluster = cluster;
   }
 
-  public static void main(String[] args) throws IOException {
-    try (FailoverCluster cluster = new FailoverCluster(RollingRestart::options)) {
+  static void run(Namespaces namespaces) throws IOException {
+    try (FailoverCluster cluster = new FailoverCluster(namespaces, RollingRestart::options)) {
       FailoverDrill drill = new FailoverDrill(cluster);
       RollingRestart.failsNoRequest(cluster);
       cluster.heal(drill.survive("cut off", cluster::cutOff));
       cluster.signal(drill.survive("paused", node -> cluster.signal(node, "STOP")), "CONT");
       drill.survive("killed", node -> cluster.node(node).kill9());
     }
-    System.exit(0); // the libraries' threads may still try to connect
   }
 
   /**

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  * <p>This process must be root in a network namespace of its own ({@code unshare -Urn}); nothing
  * outside is touched, and all of it is gone when this process ends.
  */
-final class Namespaces implements AutoCloseable {
+final class Namespaces {
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
   private final List<Process> holders = new ArrayList<>();
@@ -29,6 +29,7 @@ final class Namespaces implements AutoCloseable {
       run("ip", "link", "set", bridge, "up");
     }
     run("ip", "addr", "add", "10.83.0.254/24", "dev", "front");
+    run("ip", "addr", "add", "10.84.0.254/24", "dev", "bus");
     for (int i = 0; i < nodes; i++) {
       addNode(i);
     }
@@ -138,10 +139,5 @@ final class Namespaces implements AutoCloseable {
     if (result.exitCode() != 0) {
       throw new IllegalStateException(String.join(" ", command) + ": " + result.output());
     }
-  }
-
-  @Override
-  public void close() {
-    holders.forEach(Process::destroyForcibly);
   }
 }

@@ -90,7 +90,7 @@ class PlannedStopTest {
                       .string()
                       .contains("blocked_clients:1"));
 
-      node.terminate();
+      node.shutDown();
 
       assertThat(worker.readToEnd()).isEmpty();
       assertThat(node.outputTail(2_000)).doesNotContain("before their last replies");

@@ -3,6 +3,7 @@ package dev.rondo.compat.faults;
 import static dev.rondo.compat.faults.Drill.check;
 import static dev.rondo.compat.faults.Drill.equal;
 
+import dev.rondo.compat.apps.ExpressApplication;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.RondoCluster;
@@ -10,7 +11,6 @@ import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.storage.Effort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,7 +25,6 @@ import org.awaitility.Awaitility;
 /**
  * BullMQ and Bull without hash tags, on nodes with default settings, while nodes are killed and cut
  * off. At every moment each job must be in exactly one state, and in the end all must be completed.
- * See {@link QueuesTest}.
  */
 final class QueuesDrill implements AutoCloseable {
   private static final int NODES = Effort.of(4, 5);
@@ -36,7 +35,7 @@ final class QueuesDrill implements AutoCloseable {
   private static final List<String> STATES =
       List.of("wait", "active", "delayed", "completed", "failed");
 
-  private final Namespaces namespaces = new Namespaces(NODES);
+  private final Namespaces namespaces;
   private final List<RondoProcess> nodes = new ArrayList<>();
   private final QueueApplication application;
 
@@ -45,9 +44,8 @@ final class QueuesDrill implements AutoCloseable {
 
   private int checks;
 
-  /** The argument is the directory of the application. */
-  public static void main(String[] args) throws IOException {
-    try (QueuesDrill drill = new QueuesDrill(Path.of(args[0]))) {
+  static void run(Namespaces namespaces) throws IOException {
+    try (QueuesDrill drill = new QueuesDrill(namespaces)) {
       drill.awaitJobs("without a fault");
       // most scripts of a queue run on the holder of this key
       drill.cutOff(drill.primaryOf(key("bull", "wait")));
@@ -59,7 +57,8 @@ final class QueuesDrill implements AutoCloseable {
     }
   }
 
-  private QueuesDrill(Path home) throws IOException {
+  private QueuesDrill(Namespaces namespaces) throws IOException {
+    this.namespaces = namespaces;
     String seeds = Namespaces.seeds(NODES, PORT);
     nodes.addAll(
         RondoProcess.startAll(NODES, i -> namespaces.startNode(i, PORT, "--seeds", seeds)));
@@ -69,7 +68,8 @@ final class QueuesDrill implements AutoCloseable {
     }
     application =
         new QueueApplication(
-            home, IntStream.range(0, NODES).mapToObj(QueuesDrill::address).toList());
+            ExpressApplication.install(),
+            IntStream.range(0, NODES).mapToObj(QueuesDrill::address).toList());
   }
 
   private void kill(int node) {
@@ -203,7 +203,6 @@ final class QueuesDrill implements AutoCloseable {
   public void close() {
     application.errors().forEach((error, count) -> System.out.println(count + " times " + error));
     application.close();
-    nodes.forEach(RondoProcess::close);
-    namespaces.close();
+    RondoProcess.closeAll(nodes);
   }
 }

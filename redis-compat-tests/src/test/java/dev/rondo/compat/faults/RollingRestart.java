@@ -3,6 +3,7 @@ package dev.rondo.compat.faults;
 import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
+import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.storage.Effort;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -42,8 +43,13 @@ final class RollingRestart {
   }
 
   static List<String> options(int node) {
-    boolean warmsUp = node == 0 || Effort.IS_FULL;
-    return List.of("--handoff-address", "node", "--warm-up-time", warmsUp ? "1" : "0");
+
+    return List.of("--handoff-address", "node", "--warm-up-time", warmsUp(node) ? "1" : "0");
+  }
+
+  /** Such a node also starts again in a new process. */
+  private static boolean warmsUp(int node) {
+    return node == 0 || Effort.IS_FULL;
   }
 
   private static void restartAll(
@@ -51,9 +57,14 @@ final class RollingRestart {
     FailoverCluster.awaitProgress(applications);
     applications.forEach(Application::beginMeasuring);
     for (int i = first; i < first + FailoverCluster.NODES; i++) {
-      cluster.node(i % FailoverCluster.NODES).terminate();
+      RondoProcess node = cluster.node(i % FailoverCluster.NODES);
+      if (warmsUp(i % FailoverCluster.NODES)) {
+        node.terminate();
+      } else {
+        node.shutDown();
+      }
       FailoverCluster.awaitProgress(applications);
-      cluster.node(i % FailoverCluster.NODES).restart();
+      node.restart();
       cluster.awaitMaster();
     }
     FailoverCluster.awaitProgress(applications);

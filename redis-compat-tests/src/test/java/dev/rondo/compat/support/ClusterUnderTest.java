@@ -79,6 +79,11 @@ final class ClusterUnderTest implements RedisUnderTest {
   }
 
   @Override
+  public void stop() {
+    cluster.nodes().forEach(RedisUnderTest::stop);
+  }
+
+  @Override
   public void restart() {
     kill9();
     cluster.nodes().forEach(RedisUnderTest::restart);

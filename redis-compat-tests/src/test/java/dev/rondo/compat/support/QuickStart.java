@@ -2,7 +2,6 @@ package dev.rondo.compat.support;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.management.ManagementFactory;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.DirectoryStream;
@@ -54,12 +53,6 @@ public final class QuickStart {
           "-XX:ArchiveRelocationMode=0",
           "-Dio.netty.jfr.enabled=false",
           "-XX:-UsePerfData");
-
-  /** The option for huge pages, if this process has it. */
-  public static final List<String> HUGE_PAGES =
-      ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-          .filter("-XX:+UseTransparentHugePages"::equals)
-          .toList();
 
   private static volatile boolean isPrepared;
 

@@ -53,6 +53,12 @@ public interface RedisUnderTest extends AutoCloseable {
   /** Ends the process with SIGKILL, which it cannot see coming, and waits until it is gone. */
   void kill9();
 
+  /**
+   * Ends the server for a test that does not care how: in order if that keeps a {@link WarmJvm},
+   * and otherwise as {@link #kill9}.
+   */
+  void stop();
+
   /** Kills the process when it runs, and starts it again with the same options and directory. */
   void restart();
 

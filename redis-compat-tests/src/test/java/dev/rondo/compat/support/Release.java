@@ -7,8 +7,9 @@ import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * The jars of an earlier version, built from the repository's history and kept in {@code target}. A
- * system property such as {@code rondo.lib.6e2e7f4b} names a directory that has them already.
+ * The jars of an earlier version. They never change, so they are built once from the repository's
+ * history, and kept in {@code ~/.cache/rondo}. A system property such as {@code rondo.lib.6e2e7f4b}
+ * names another directory that has them.
  */
 public enum Release {
   /** The oldest version whose data must open. */
@@ -17,12 +18,15 @@ public enum Release {
   PREVIOUS("6e2e7f4b");
 
   private static final Duration LIMIT = Duration.ofMinutes(15);
+
+  /** The jars appear with one rename, because other builds may look for them meanwhile. */
   private static final String BUILD =
       """
-      mkdir -p "$2" && git -C .. archive "$1" | tar -x -C "$2" && cd "$2" &&
-      cp ../../../.mvn/jvm.config .mvn && rm -r ./*/src/test &&
-      ./mvnw -B -ntp -q -Pfast -DskipTests -pl server -am package &&
-      mv server/target/rondo/lib lib
+      mkdir -p "$2" && work="$(mktemp -d "$2/build-XXXXXX")" && trap 'rm -rf "$work"' EXIT &&
+        git -C .. archive "$1" | tar -x -C "$work" &&
+        cp ../.mvn/jvm.config "$work/.mvn" && cd "$work" && rm -r ./*/src/test &&
+        ./mvnw -B -ntp -q -Pfast -DskipTests -pl server -am package &&
+        { mv server/target/rondo/lib "$2" || test -d "$2/lib"; }
       """;
 
   private final String commit;
@@ -37,7 +41,7 @@ public enum Release {
     if (given != null) {
       return Path.of(given).toAbsolutePath();
     }
-    Path home = Path.of("target", "release-" + commit).toAbsolutePath();
+    Path home = Path.of(System.getProperty("user.home"), ".cache", "rondo", "release-" + commit);
     if (!Files.isDirectory(home.resolve("lib"))) {
       Assumptions.assumeTrue(
           shell("git cat-file -e \"$1\"", home).exitCode() == 0, "needs git and commit " + commit);

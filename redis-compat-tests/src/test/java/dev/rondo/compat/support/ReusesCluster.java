@@ -14,7 +14,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  */
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)
-@Order(2)
+@Order(3)
 @Execution(ExecutionMode.SAME_THREAD)
 @ExtendWith(ReusedCluster.class)
 public @interface ReusesCluster {}

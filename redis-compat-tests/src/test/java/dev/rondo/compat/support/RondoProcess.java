@@ -78,9 +78,7 @@ public final class RondoProcess extends ServerProcess {
    */
   public static List<String> jvmOptions(String heap) {
     // a small young generation touches few new pages
-    List<String> options = new ArrayList<>(List.of("-Xmx" + heap, "-Xmn16m", "-XX:+UseSerialGC"));
-    options.addAll(QuickStart.HUGE_PAGES);
-    return withQuickStart(options);
+    return withQuickStart(List.of("-Xmx" + heap, "-Xmn16m", "-XX:+UseSerialGC"));
   }
 
   private static List<String> withQuickStart(List<String> jvmOptions) {
@@ -169,6 +167,15 @@ public final class RondoProcess extends ServerProcess {
     process.onExit().orTimeout(1, TimeUnit.MINUTES).join();
   }
 
+  /** Stops the node in order. It gets SIGTERM only if its process cannot be kept. */
+  public void shutDown() {
+    if (warm == null) {
+      terminate();
+    } else {
+      stop();
+    }
+  }
+
   /**
    * Starts a node that has so much memory, with the options that the launcher would give its Java
    * virtual machine.
@@ -201,7 +208,7 @@ public final class RondoProcess extends ServerProcess {
     try {
       Path output = Files.createTempFile(Path.of("target").toAbsolutePath(), "command-", ".txt");
       OptionalInt exitCode =
-          WarmJvm.begin(javaOfCommands("1g"), List.of(words), output).awaitEnd(limit);
+          WarmJvm.take(javaOfCommands("1g")).begin(List.of(words), output).awaitEnd(limit);
       String printed = Files.readString(output, ISO_8859_1);
       Files.delete(output);
       return new Program.Result(
@@ -283,13 +290,17 @@ public final class RondoProcess extends ServerProcess {
   @Override
   Process spawn(Path printed) throws IOException {
     boolean isUsual =
-        prefix.isEmpty()
-            && !options.contains("--logfile")
+        !options.contains("--logfile")
             && lib.equals(libDirectory())
             && QuickStart.isPrepared()
             && jvmOptions.equals(jvmOptions(options.contains("--seeds") ? MEMBER_HEAP : HEAP));
-    warm = isUsual && !Effort.IS_FULL ? WarmJvm.begin(javaOfNode(), arguments(), printed) : null;
-    return warm != null ? warm.process() : super.spawn(printed);
+    if (!isUsual || Effort.IS_FULL) {
+      return super.spawn(printed);
+    }
+    // a node that was killed is often killed again, which would waste a warm process
+    boolean wasKilled = warm != null && !warm.process().isAlive();
+    warm = wasKilled ? new WarmJvm(javaOfNode()) : WarmJvm.take(javaOfNode());
+    return warm.begin(arguments(), printed).process();
   }
 
   @Override

@@ -123,7 +123,7 @@ abstract class ServerProcess implements RedisUnderTest {
         .start();
   }
 
-  /** Ends a living server that no test needs any more. */
+  /** Ends a living server in the cheapest way. */
   void retire() throws IOException {
     kill9();
   }
@@ -240,13 +240,22 @@ abstract class ServerProcess implements RedisUnderTest {
   }
 
   @Override
-  public final void close() {
+  public final void stop() {
     try {
       if (isAlive()) {
         retire();
       }
-      process = null;
-      forgetHook();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    process = null;
+    forgetHook();
+  }
+
+  @Override
+  public final void close() {
+    stop();
+    try {
       deleteData();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

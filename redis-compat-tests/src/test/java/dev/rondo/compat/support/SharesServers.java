@@ -14,7 +14,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  */
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)
-@Order(3)
+@Order(4)
 @Execution(ExecutionMode.SAME_THREAD)
 @ExtendWith(SharedServers.Resolver.class)
 public @interface SharesServers {}

@@ -1,0 +1,57 @@
+package dev.rondo.compat.faults;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.rondo.compat.apps.ExpressApplication;
+import dev.rondo.compat.support.RedisProcess;
+import java.io.IOException;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/** Runs each {@link Drill}, where network namespaces can be made. */
+@Order(1) // the longest class
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class DrillsTest {
+  @AutoClose private static final DrillProcess PROCESS = new DrillProcess();
+
+  @Test
+  void machinesWithContainerBridgesFormOneCluster() throws IOException {
+    PROCESS.run(Drill.ADDRESS);
+  }
+
+  @Test
+  void nodesAreCutOffFromEachOther() throws IOException {
+    PROCESS.run(Drill.CUT);
+  }
+
+  @Test
+  void twoDataCentresServeOnTheirOwn() throws IOException {
+    for (String program : DelayLine.PROGRAMS) {
+      assumeTrue(
+          RedisProcess.find(program).isPresent(), "no " + program + " here, which delays packets");
+    }
+    PROCESS.run(Drill.CENTRES);
+  }
+
+  @Test
+  @Order(Order.DEFAULT + 1) // it kills a warm node
+  void eachJobIsDoneAndInOneStateWhileNodesAreKilledAndCutOff() throws IOException {
+    installClients();
+    PROCESS.run(Drill.QUEUES);
+  }
+
+  @Test
+  @Order(Order.DEFAULT + 2) // HAProxy and the libraries' threads outlive it
+  void rollingRestartFailsNoRequestAndClientsOfSentinelLeaveAFailedNode() throws IOException {
+    installClients();
+    PROCESS.run(Drill.FAILOVER);
+  }
+
+  private static void installClients() throws IOException {
+    ExpressApplication.requireNode();
+    ExpressApplication.install();
+  }
+}
