@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The Sentinel port of a single node. {@code FailoverTest} has that of a cluster. */
+/** The Sentinel port of a single node. {@code FailoverDrill} has that of a cluster. */
 class SentinelPortTest {
   private static RondoProcess node;
   private static InetSocketAddress sentinel;

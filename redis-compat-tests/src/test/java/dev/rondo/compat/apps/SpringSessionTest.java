@@ -72,6 +72,7 @@ class SpringSessionTest extends AppTestCase {
         new RedisClusterConfiguration(nodes),
         LettuceClientConfiguration.builder()
             .commandTimeout(Clients.TIMEOUT)
+            .clientResources(Clients.LETTUCE_RESOURCES)
             .clientOptions(Clients.lettuceOptions())
             .build());
   }
