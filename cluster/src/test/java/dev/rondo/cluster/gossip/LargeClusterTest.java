@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests with many members or large gossip payloads. */
+@Tag("heavy")
 final class LargeClusterTest {
   private static final int MANY = 200;
   private static final int SOME = 60;

@@ -36,11 +36,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Strangers, slow and broken peers, and disks that are slow or broken, over real sockets. */
 @Timeout(120)
+@Tag("heavy")
 final class HostileBusTest {
   private static final byte[] NOTHING = {};
 

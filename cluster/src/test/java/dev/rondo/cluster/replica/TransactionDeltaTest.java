@@ -19,9 +19,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A transaction that changes one key many times, as the other replicas get it. */
+@Tag("heavy")
 class TransactionDeltaTest {
   private static final Key KEY = new Key(0, new byte[] {'k'});
 

@@ -9,10 +9,12 @@ import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RingChangeTest {
   @Test
+  @Tag("heavy")
   void movementsTurnOldRingIntoNewRing() {
     Ring before = ALLOCATOR.create(Rings.nodes(9, Rings.inCentres(2, 2)), 2);
     Ring after = ALLOCATOR.join(before, Rings.inCentres(2, 2).apply(9));

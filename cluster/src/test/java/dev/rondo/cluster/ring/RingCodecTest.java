@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RingCodecTest {
@@ -78,6 +79,7 @@ class RingCodecTest {
   }
 
   @Test
+  @Tag("heavy")
   void encodedRingsAreReadBack() {
     for (Ring ring :
         List.of(

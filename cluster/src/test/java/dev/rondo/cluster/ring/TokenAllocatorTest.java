@@ -13,12 +13,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What holds of every ring the allocator makes. */
+@Tag("heavy")
 class TokenAllocatorTest {
   private static final double MOST_HELD = 1.05;
   private static final double MOST_MOVED = 1.05;

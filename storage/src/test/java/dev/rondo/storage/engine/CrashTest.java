@@ -32,6 +32,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What exists after a crash, at any moment of anything that the store does by itself. The files are
  * copied as they are then: RocksDB's with any part of a generation in them, and the log.
  */
+@Tag("heavy")
 class CrashTest {
   private static final int DATABASES = 3;
   private static final int KEYS = 40;

@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -263,6 +264,7 @@ class ExpirySweeperTest {
   }
 
   @Test
+  @Tag("heavy")
   void manyKeysExpireAtOnce() {
     int keys = Effort.of(30_000, 100_000);
     for (int i = 0; i < keys; i++) {

@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -189,6 +190,7 @@ class ScanTest {
   }
 
   @Test
+  @Tag("heavy")
   void everyRowThatStaysIsSeenWhileOthersComeAndGo() throws InterruptedException {
     Set<Key> stable = new HashSet<>();
     for (int i = 0; i < 2000; i++) {
@@ -217,6 +219,7 @@ class ScanTest {
   }
 
   @Test
+  @Tag("heavy")
   void slotsWithDeletedRowsOnlyAreSkipped() {
     int rows = 3 * PageScanner.MAX_PASSED_ROWS;
     for (int i = 0; i < rows; i++) {

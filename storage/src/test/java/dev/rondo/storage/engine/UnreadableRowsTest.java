@@ -35,10 +35,12 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One damaged row costs that row, and nothing else. */
+@Tag("heavy")
 class UnreadableRowsTest {
   private static final Key BAD = key("{a}bad");
   private static final Key GOOD = key("{a}good");

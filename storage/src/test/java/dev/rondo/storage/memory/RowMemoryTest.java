@@ -34,6 +34,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RowMemoryTest {
@@ -209,6 +210,7 @@ class RowMemoryTest {
   }
 
   @Test
+  @Tag("heavy")
   void evictsHeadsWhenTheyFillTheKeptMemory() {
     keys("k", 200_000).forEach(key -> cache(key, 10));
 

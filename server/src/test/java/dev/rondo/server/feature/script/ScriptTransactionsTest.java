@@ -35,6 +35,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Attempts and what becomes of them, with work that is no script. */
@@ -323,6 +324,7 @@ class ScriptTransactionsTest {
 
   /** Would take minutes if each change or key cost more than the one before. */
   @Test
+  @Tag("heavy")
   void manyChangesAndKeysEndInTime() throws Exception {
     int count = 40_000;
     long size =

@@ -13,6 +13,7 @@ import java.net.Socket;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reads a string in parts, so that the test needs no heap for all of it. */
@@ -20,6 +21,7 @@ class BlockingChannelTest {
   private static final int MEGABYTES = 513;
 
   @Test
+  @Tag("heavy")
   void aStringMayBeLongerThanNettyAllows() throws Exception {
     try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         BlockingChannel link =

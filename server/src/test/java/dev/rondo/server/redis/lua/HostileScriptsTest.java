@@ -6,6 +6,7 @@ import dev.rondo.storage.Effort;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The faults in {@code server/LUA.md}: a script may fail, and harms nothing else. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("heavy")
 final class HostileScriptsTest {
   private static final long MAX_BYTES = 4 << 20;
   private static final String DEEP =

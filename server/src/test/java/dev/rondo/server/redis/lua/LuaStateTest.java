@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -216,6 +217,7 @@ class LuaStateTest {
   }
 
   @Test
+  @Tag("heavy")
   void concurrentGrowthIsBounded() {
     assertThat(error("return string.rep('x', 2^40)")).contains("resulting string too large");
     assertThat(error("return ('x'):find(('a'):rep(20000))")).contains("pattern (too long)");
