@@ -142,7 +142,7 @@ class ClusterTest {
   void levelsDifferWhenNodeIsDown() {
     try (Jedis client = connect(0)) {
       client.set("level", "v");
-      cluster().node(2).stop();
+      cluster().node(2).kill9();
       Awaitility.await()
           .atMost(LIMIT)
           .until(() -> RondoCluster.upNodes(cluster().node(0)) >= 2 && isAllRefused(client));

@@ -150,7 +150,6 @@ class EvictionTest {
         assertThat(client.call("CONFIG", "SET", "maxmemory", "1mb")).isEqualTo(Reply.line("+OK"));
       }
       Awaitility.await().atMost(LIMIT).until(() -> info(node, "maxmemory_used") <= 1L << 20);
-      node.stop();
       node.restart();
       assertThat(info(node, "maxmemory_in_force")).isEqualTo(1);
     }

@@ -63,7 +63,7 @@ class LargeCollectionsTest {
     Random random = new Random(3);
     try (Jedis jedis = connect(0)) {
       fill(jedis, hash, scores);
-      cluster().node(2).stop();
+      cluster().node(2).kill9();
       change(jedis, hash, scores, random);
     }
     cluster().node(2).restart();

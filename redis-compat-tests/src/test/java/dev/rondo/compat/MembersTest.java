@@ -57,6 +57,11 @@ class MembersTest {
     return node;
   }
 
+  private void lose(RondoProcess node) {
+    node.kill9();
+    dismiss(node);
+  }
+
   private void dismiss(RondoProcess node) {
     nodes.remove(node);
     node.close();
@@ -181,7 +186,7 @@ class MembersTest {
     assertThat(probe("/ready")).isEqualTo(200);
     assertHasMonitoredMetrics(watched);
 
-    dismiss(other);
+    lose(other);
     await(() -> RondoCluster.upNodes(watched) == 1);
     assertServesNothing(watched);
 
@@ -201,7 +206,7 @@ class MembersTest {
     assertThat(call(first, "CLUSTER", "SLOTS").children()).hasSize(3);
     call(first, "CONFIG", "SET", "notify-keyspace-events", "Ex");
     String lostId = call(lost, "CLUSTER", "MYID").string();
-    dismiss(lost);
+    lose(lost);
 
     RondoProcess empty = start(2, seeds);
     String emptyId = call(empty, "CLUSTER", "MYID").string();

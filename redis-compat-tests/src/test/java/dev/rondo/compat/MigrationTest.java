@@ -478,7 +478,7 @@ class MigrationTest {
           assertThat(there.call("FCALL", "f", "0").integer()).isEqualTo(7);
           run(there, "FLUSHALL");
         }
-        node.stop();
+        node.kill9();
         node.restart();
         try (RawClient there = node.connect()) {
           assertThat(contents(there)).isEmpty();

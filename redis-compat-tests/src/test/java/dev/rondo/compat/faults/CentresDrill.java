@@ -64,7 +64,6 @@ final class CentresDrill implements AutoCloseable {
   }
 
   private void start() {
-
     String seeds = Namespaces.seeds(NODES, PORT);
     nodes.addAll(
         RondoProcess.startAll(

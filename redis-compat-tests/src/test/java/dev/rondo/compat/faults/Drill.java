@@ -9,7 +9,7 @@ import java.util.Objects;
 
 /**
  * The tests that need {@link Namespaces}, and so run in a {@link DrillProcess}. Each starts its own
- * nodes, and leaves the network as it was.
+ * nodes, and leaves the links as they were.
  */
 enum Drill {
   ADDRESS,

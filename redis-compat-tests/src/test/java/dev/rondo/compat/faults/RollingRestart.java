@@ -43,7 +43,6 @@ final class RollingRestart {
   }
 
   static List<String> options(int node) {
-
     return List.of("--handoff-address", "node", "--warm-up-time", warmsUp(node) ? "1" : "0");
   }
 
@@ -81,7 +80,8 @@ final class RollingRestart {
         Files.writeString(
             Path.of("target", "haproxy.cfg"), packaged.replace("10.0.0.", "10.84.0."));
     new ProcessBuilder(HAPROXY.toString(), "-db", "-n", "100", "-f", config.toString())
-        .inheritIO()
+        .redirectErrorStream(true)
+        .redirectOutput(ProcessBuilder.Redirect.INHERIT)
         .start();
     Awaitility.await("HAProxy serves")
         .atMost(TIMEOUT)

@@ -23,6 +23,7 @@ public enum Release {
   private static final String BUILD =
       """
       mkdir -p "$2" && work="$(mktemp -d "$2/build-XXXXXX")" && trap 'rm -rf "$work"' EXIT &&
+        trap 'exit 130' INT TERM HUP &&
         git -C .. archive "$1" | tar -x -C "$work" &&
         cp ../.mvn/jvm.config "$work/.mvn" && cd "$work" && rm -r ./*/src/test &&
         ./mvnw -B -ntp -q -Pfast -DskipTests -pl server -am package &&

@@ -169,6 +169,9 @@ public final class RondoProcess extends ServerProcess {
 
   /** Stops the node in order. It gets SIGTERM only if its process cannot be kept. */
   public void shutDown() {
+    if (!isAlive()) {
+      throw new IllegalStateException(this + " has ended by itself");
+    }
     if (warm == null) {
       terminate();
     } else {
@@ -295,6 +298,7 @@ public final class RondoProcess extends ServerProcess {
             && QuickStart.isPrepared()
             && jvmOptions.equals(jvmOptions(options.contains("--seeds") ? MEMBER_HEAP : HEAP));
     if (!isUsual || Effort.IS_FULL) {
+      warm = null;
       return super.spawn(printed);
     }
     // a node that was killed is often killed again, which would waste a warm process
@@ -309,7 +313,7 @@ public final class RondoProcess extends ServerProcess {
       super.retire();
     } else {
       warm.stop();
-      if (warm.awaitEnd(RETIRE_LIMIT).isEmpty()) {
+      if (!warm.awaitEnd(RETIRE_LIMIT).equals(OptionalInt.of(0))) {
         throw new IllegalStateException(this + " did not stop in order");
       }
     }
