@@ -40,6 +40,12 @@ class RollingUpgradeTest {
   private static final String OLD_FAULT =
       ".*(was not granted in time|may be half done: node \\w+ did not answer).*";
 
+  /**
+   * These run on the coordinator of their source, so an upgraded node may pass on an old one's
+   * error.
+   */
+  private static final String FORWARDED = "\\d+ ms (RENAME|COPY|LMOVE|SMOVE) .*";
+
   @TempDir Path backups;
 
   /** How often {@link #useValues} has run. */
@@ -220,10 +226,10 @@ class RollingUpgradeTest {
     load.report("upgrade of " + node.address() + " (" + history + ")");
     assertThat(load.failures()).isEmpty();
     int upgraded = cluster.nodes().indexOf(node) + 1;
-    assertThat(all.subList(0, upgraded)).flatMap(load::timeouts).isEmpty();
-    assertThat(all.subList(upgraded, NODES))
+    assertThat(all).flatMap(load::timeouts).allMatch(timeout -> timeout.matches(OLD_FAULT));
+    assertThat(all.subList(0, upgraded))
         .flatMap(load::timeouts)
-        .allMatch(timeout -> timeout.matches(OLD_FAULT));
+        .allMatch(timeout -> timeout.matches(FORWARDED));
     assertThat(history.errors()).isEmpty();
     assertThat(history.violations()).isEmpty();
     Equality.await(all, load.acknowledged());
