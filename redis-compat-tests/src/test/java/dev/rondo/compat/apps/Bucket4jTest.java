@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.RondoCluster;
+import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.storage.Effort;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
@@ -91,6 +92,7 @@ class Bucket4jTest extends AppTestCase {
       int rounds =
           Loss.through(
               nodes,
+              RondoProcess::stop, // SpringSessionTest has the same client, and a kill
               number -> {
                 Bucket bucket = bucket(manager, "user:" + number);
                 long left = bucket.getAvailableTokens();

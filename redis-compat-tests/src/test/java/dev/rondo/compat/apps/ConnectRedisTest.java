@@ -103,6 +103,7 @@ class ConnectRedisTest extends AppTestCase {
     int rounds =
         Loss.through(
             cluster(),
+            RondoProcess::stop, // the client does not talk to that node
             number -> {
               Visitor visitor = new Visitor(shop);
               visitor.get("/login/user" + number);

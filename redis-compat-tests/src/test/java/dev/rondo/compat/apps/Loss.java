@@ -1,16 +1,18 @@
 package dev.rondo.compat.apps;
 
 import dev.rondo.compat.support.RondoCluster;
+import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.storage.Effort;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 
 /** The loss of a node in the midst of what an application does. */
 final class Loss {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int ROUNDS = Effort.of(4, 15);
-  private static final int KILLED = 2;
+  private static final int LOST = 2;
 
   private Loss() {}
 
@@ -30,12 +32,17 @@ final class Loss {
    * @return how many rounds were done; their numbers count from 0
    */
   static int through(RondoCluster cluster, Round work) {
+    return through(cluster, RondoProcess::kill9, work);
+  }
+
+  /** The same with another way to end the node. */
+  static int through(RondoCluster cluster, Consumer<RondoProcess> end, Round work) {
     int done = rounds(0, work);
-    cluster.node(KILLED).kill9();
+    end.accept(cluster.node(LOST));
     try {
       done = rounds(done, work);
     } finally {
-      cluster.node(KILLED).restart();
+      cluster.node(LOST).restart();
       cluster.awaitAllUp();
     }
     return rounds(done, work);

@@ -211,7 +211,7 @@ public final class RondoProcess extends ServerProcess {
     try {
       Path output = Files.createTempFile(Path.of("target").toAbsolutePath(), "command-", ".txt");
       OptionalInt exitCode =
-          WarmJvm.take(javaOfCommands("1g")).begin(List.of(words), output).awaitEnd(limit);
+          WarmJvm.begin(javaOfCommands("1g"), List.of(words), output).awaitEnd(limit);
       String printed = Files.readString(output, ISO_8859_1);
       Files.delete(output);
       return new Program.Result(
@@ -297,14 +297,8 @@ public final class RondoProcess extends ServerProcess {
             && lib.equals(libDirectory())
             && QuickStart.isPrepared()
             && jvmOptions.equals(jvmOptions(options.contains("--seeds") ? MEMBER_HEAP : HEAP));
-    if (!isUsual || Effort.IS_FULL) {
-      warm = null;
-      return super.spawn(printed);
-    }
-    // a node that was killed is often killed again, which would waste a warm process
-    boolean wasKilled = warm != null && !warm.process().isAlive();
-    warm = wasKilled ? new WarmJvm(javaOfNode()) : WarmJvm.take(javaOfNode());
-    return warm.begin(arguments(), printed).process();
+    warm = isUsual && !Effort.IS_FULL ? WarmJvm.begin(javaOfNode(), arguments(), printed) : null;
+    return warm != null ? warm.process() : super.spawn(printed);
   }
 
   @Override
@@ -348,6 +342,9 @@ public final class RondoProcess extends ServerProcess {
     if (options.stream()
         .noneMatch(option -> option.equals("--config") || option.endsWith(".conf"))) {
       line.addAll(List.of("--io-threads", "2")); // races between loops show on two cores, too
+      if (!Effort.IS_FULL) {
+        line.addAll(List.of("--min-free-disk", "4mb")); // so it writes a smaller reserve
+      }
     }
     if (options.contains("--seeds") && lib.equals(libDirectory())) {
       line.addAll(List.of("--warm-up-time", "0")); // it would take most of each restart's time

@@ -32,34 +32,27 @@ final class WarmJvm {
   private final Process process;
   private final Deque<WarmJvm> pool;
 
-  /** Starts a process with the command line of a virtual machine and its options. */
-  WarmJvm(List<String> java) throws IOException {
+  private WarmJvm(List<String> java, Deque<WarmJvm> pool) throws IOException {
     String own = RepeatedMain.class.getProtectionDomain().getCodeSource().getLocation().toString();
     String classPath = RondoProcess.classPath() + File.pathSeparator + Path.of(URI.create(own));
     List<String> line = new ArrayList<>(java);
     line.addAll(List.of("-cp", classPath, RepeatedMain.class.getName()));
     this.process = ServerProcess.builder(line).directory(new File("target")).start();
-    this.pool = poolOf(java);
-  }
-
-  private static Deque<WarmJvm> poolOf(List<String> java) {
-    return IDLE.computeIfAbsent(java, line -> new ConcurrentLinkedDeque<>());
-  }
-
-  /** An idle process with this command line, or else a new one. */
-  static WarmJvm take(List<String> java) throws IOException {
-    WarmJvm idle = poolOf(java).poll();
-    return idle != null ? idle : new WarmJvm(java);
+    this.pool = pool;
   }
 
   /**
    * Begins what {@code rondo} does with these arguments.
    *
+   * @param java the command line of the virtual machine, with its options
    * @param output what the run prints is appended here
    */
-  WarmJvm begin(List<String> arguments, Path output) throws IOException {
-    send(output + RepeatedMain.SEPARATOR + String.join(RepeatedMain.SEPARATOR, arguments));
-    return this;
+  static WarmJvm begin(List<String> java, List<String> arguments, Path output) throws IOException {
+    Deque<WarmJvm> pool = IDLE.computeIfAbsent(java, line -> new ConcurrentLinkedDeque<>());
+    WarmJvm idle = pool.poll();
+    WarmJvm jvm = idle != null ? idle : new WarmJvm(java, pool);
+    jvm.send(output + RepeatedMain.SEPARATOR + String.join(RepeatedMain.SEPARATOR, arguments));
+    return jvm;
   }
 
   Process process() {
