@@ -512,6 +512,23 @@
       </build>
     </profile>
 
+    <!-- lets scripts/lint ask for the class path of the checks -->
+    <profile>
+      <id>lint-tools</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.google.errorprone</groupId>
+          <artifactId>error_prone_core</artifactId>
+          <version>${error-prone.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>com.uber.nullaway</groupId>
+          <artifactId>nullaway</artifactId>
+          <version>${nullaway.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
+
     <!-- the chosen google-java-format does not run on these JDKs; the code is the same, and JDK 17
          checks its format -->
     <profile>
