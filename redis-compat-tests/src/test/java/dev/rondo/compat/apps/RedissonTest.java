@@ -80,12 +80,12 @@ class RedissonTest extends AppTestCase {
   }
 
   @Test
-  @Tag("slow")
   void onOneNode() throws Exception {
     with(single(node().port()), single(node().port()), RedissonTest::everything);
   }
 
   @Test
+  @Tag("slow")
   void onThreeNodesAsIfTheyWereOne() throws Exception {
     RondoCluster nodes = cluster();
     with(
@@ -93,9 +93,7 @@ class RedissonTest extends AppTestCase {
         single(nodes.node(1).port()),
         (one, other) -> {
           everything(one, other);
-          if (Effort.IS_FULL) {
-            outlive(nodes, one, other);
-          }
+          outlive(nodes, one, other);
         });
   }
 

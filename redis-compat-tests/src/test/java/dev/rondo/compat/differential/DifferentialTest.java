@@ -11,6 +11,7 @@ import dev.rondo.compat.support.SharesServers;
 import dev.rondo.storage.Effort;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 
@@ -47,6 +48,7 @@ class DifferentialTest {
   }
 
   @Test
+  @Tag("slow")
   void aClusterAnswersLikeRedis(SharedServers cluster, TestReporter reporter) {
     try (RedisUnderTest redis = ServerKind.REDIS.start()) {
       compareCluster(redis, cluster, reporter);

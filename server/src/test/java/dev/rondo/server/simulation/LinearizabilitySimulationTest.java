@@ -7,6 +7,7 @@ import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
+import dev.rondo.storage.Effort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * of its replicas.
  */
 final class LinearizabilitySimulationTest {
-  private static final Duration STORM = Duration.ofSeconds(10);
+  private static final Duration STORM = Duration.ofSeconds(Effort.of(6, 10));
 
   /** All commands on few keys, from clients that change between the nodes. */
   private static List<Workload> busy() {

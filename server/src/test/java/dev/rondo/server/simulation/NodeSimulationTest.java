@@ -77,7 +77,7 @@ final class NodeSimulationTest {
   @Test
   void acknowledgedWritesSurviveFaultsAndReplicasBecomeEqual() {
     Seeds.run(
-        Seeds.count(25),
+        Seeds.count(1, 25),
         simulation -> {
           SimCluster cluster = formed(cluster(simulation));
           storm(cluster, mixed());
@@ -108,7 +108,7 @@ final class NodeSimulationTest {
   @Test
   void collectionsMatchTheirVectorClocks() {
     Seeds.run(
-        Seeds.count(25),
+        Seeds.count(1, 25),
         simulation -> {
           SimCluster cluster = formed(cluster(simulation));
           storm(cluster, collecting());
@@ -141,7 +141,7 @@ final class NodeSimulationTest {
   @Test
   void quorumReadsNeverGoBack() {
     Seeds.run(
-        Seeds.count(40),
+        Seeds.count(1, 40),
         simulation -> {
           int size = 3 + (int) (simulation.seed() % 3);
           SimCluster cluster = formed(new SimCluster(simulation, size, false, 20));
@@ -208,7 +208,7 @@ final class NodeSimulationTest {
   @Test
   void newCoordinatorHasAcknowledgedWrites() {
     Seeds.run(
-        Seeds.count(20),
+        Seeds.count(1, 20),
         simulation -> {
           RandomGenerator random = simulation.newRandom();
           SimCluster cluster =

@@ -49,7 +49,7 @@ final class RepairSimulationTest {
   @Test
   void onePassRepairsAlteredRows() {
     Seeds.run(
-        Seeds.count(2, 10),
+        Seeds.count(10),
         simulation -> {
           RandomGenerator random = simulation.newRandom();
           SimCluster cluster =

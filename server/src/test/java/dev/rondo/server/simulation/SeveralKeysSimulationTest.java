@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Commands and transactions on several keys beside plain ones are strictly serializable. */
 final class SeveralKeysSimulationTest {
-  private static final Duration STORM = Duration.ofSeconds(8);
+  private static final Duration STORM = Duration.ofSeconds(Effort.of(6, 8));
 
   /**
    * Commands on the keys {@code <0}, {@code <1} and {@code <2}.

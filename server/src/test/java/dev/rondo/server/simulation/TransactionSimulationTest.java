@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * a single server: no client sees a part of one, and they have the effect of one order.
  */
 final class TransactionSimulationTest {
-  private static final Duration STORM = Duration.ofSeconds(10);
+  private static final Duration STORM = Duration.ofSeconds(Effort.of(6, 10));
 
   private static List<Workload> transactions() {
     Workload any =
@@ -46,7 +46,7 @@ final class TransactionSimulationTest {
   @Test
   void transactionsAreSerializableUnderFaults() {
     Seeds.run(
-        Seeds.count(2, 10),
+        Seeds.count(10),
         simulation -> {
           SimCluster cluster = together(simulation);
           SimClient.start(cluster, transactions(), STORM);
