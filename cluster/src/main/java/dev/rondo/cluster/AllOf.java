@@ -1,6 +1,7 @@
 package dev.rondo.cluster;
 
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import java.util.Collection;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Completes with a result once a number of parts have completed. The receiver of the result sees
  * everything that the parts did before.
  */
-public final class AllOf<T extends @Nullable Object> implements Completion<Boolean> {
+public final class AllOf<T extends @Nullable Object> implements Completion<Done> {
   private final T result;
   private final Completion<T> done;
   private int missing;
@@ -31,13 +32,13 @@ public final class AllOf<T extends @Nullable Object> implements Completion<Boole
    * Starts a part for each item at once. The failure is the first one, after all parts have ended.
    */
   public static <I> void each(
-      Collection<I> items, BiConsumer<I, Completion<Boolean>> part, Completion<Boolean> done) {
-    AllOf<Boolean> all = new AllOf<>(items.size(), true, done);
+      Collection<I> items, BiConsumer<I, Completion<Done>> part, Completion<Done> done) {
+    AllOf<Done> all = new AllOf<>(items.size(), Done.DONE, done);
     items.forEach(item -> part.accept(item, all));
   }
 
   @Override
-  public void success(Boolean part) {
+  public void success(Done part) {
     ended(null);
   }
 

@@ -1,6 +1,7 @@
 package dev.rondo.cluster;
 
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -31,11 +32,11 @@ public record Answers<T>(Map<NodeId, T> values, Map<NodeId, Throwable> failures)
                 Completions.of(
                     value -> {
                       values.put(node, value);
-                      ended.success(true);
+                      ended.success(Done.DONE);
                     },
                     cause -> {
                       failures.put(node, cause);
-                      ended.success(false);
+                      ended.success(Done.DONE);
                     })),
         Completions.always(
             () -> next.accept(new Answers<>(inOrder(nodes, values), inOrder(nodes, failures)))));

@@ -1,6 +1,7 @@
 package dev.rondo.cluster;
 
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,11 @@ public final class Completions {
   public static <A extends @Nullable Object, B extends @Nullable Object> Completion<A> map(
       Completion<B> done, Function<A, B> function) {
     return then(done, value -> done.success(function.apply(value)));
+  }
+
+  /** A completion that passes on only whether the operation has succeeded. */
+  public static <A extends @Nullable Object> Completion<A> withoutResult(Completion<Done> done) {
+    return map(done, value -> Done.DONE);
   }
 
   /** A completion that continues with the result, and passes on failures. */

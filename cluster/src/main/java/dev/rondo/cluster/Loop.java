@@ -1,6 +1,7 @@
 package dev.rondo.cluster;
 
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
@@ -43,10 +44,7 @@ public final class Loop {
    * @param done completes after all steps, or with the first failure; no step starts after that
    */
   public static <T> void forEach(
-      Collection<T> items,
-      int width,
-      BiConsumer<T, Completion<Boolean>> step,
-      Completion<Boolean> done) {
+      Collection<T> items, int width, BiConsumer<T, Completion<Done>> step, Completion<Done> done) {
     Iterator<T> rest = List.copyOf(items).iterator();
     AtomicBoolean hasFailed = new AtomicBoolean();
     Consumer<Throwable> failed =
@@ -56,7 +54,7 @@ public final class Loop {
           }
         };
     int lanes = Math.min(width, items.size());
-    AllOf<Boolean> all = new AllOf<>(lanes, true, done); // never completes after a failure
+    AllOf<Done> all = new AllOf<>(lanes, Done.DONE, done); // never completes after a failure
     Loop loop =
         new Loop(
             self -> {
@@ -66,7 +64,7 @@ public final class Loop {
               if (rest.hasNext()) {
                 step.accept(rest.next(), Completions.of(ended -> self.next(), failed));
               } else {
-                all.success(true);
+                all.success(Done.DONE);
               }
             });
     for (int i = 0; i < lanes; i++) {
@@ -82,7 +80,7 @@ public final class Loop {
     forEach(
         items,
         1,
-        (item, ended) -> step.accept(item, () -> ended.success(true)),
+        (item, ended) -> step.accept(item, () -> ended.success(Done.DONE)),
         Completions.always(done));
   }
 }

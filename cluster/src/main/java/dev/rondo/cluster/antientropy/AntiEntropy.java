@@ -11,6 +11,7 @@ import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.HintStore;
@@ -206,7 +207,7 @@ public final class AntiEntropy {
     Loop.forEach(
         rounds,
         RECOVERY_WIDTH,
-        (round, ended) -> round.run(() -> ended.success(true)),
+        (round, ended) -> round.run(() -> ended.success(Done.DONE)),
         Completions.always(report));
   }
 

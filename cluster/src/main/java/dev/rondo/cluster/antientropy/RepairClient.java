@@ -17,6 +17,7 @@ import dev.rondo.cluster.transport.RecoveryMessages;
 import dev.rondo.cluster.transport.RepairMessages;
 import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.OfferCodec;
@@ -119,7 +120,7 @@ final class RepairClient {
   }
 
   /** Merges an entry or an offer of another node into this node's copy. */
-  void merge(NodeId peer, Key key, Entry sent, long settledUpTo, Completion<Boolean> done) {
+  void merge(NodeId peer, Key key, Entry sent, long settledUpTo, Completion<Done> done) {
     RemoteCopy.Pace pace =
         (bytes, next) -> {
           bandwidth.spend(bytes);
@@ -127,11 +128,11 @@ final class RepairClient {
         };
 
     new RemoteCopy(state, requests, timers, peer, key, pace)
-        .mergeInto(local, sent, settledUpTo, done);
+        .mergeInto(local, sent, settledUpTo, Completions.withoutResult(done));
   }
 
   /** Merges a loaded entry into the other node's copy. */
-  void repairRow(NodeId peer, Key key, Entry entry, long settledUpTo, Completion<Boolean> done) {
+  void repairRow(NodeId peer, Key key, Entry entry, long settledUpTo, Completion<Done> done) {
     byte[] row;
     try {
       row = local.encoding().encodeOrOffer(entry);
@@ -144,29 +145,28 @@ final class RepairClient {
   }
 
   /** Drops the other node's row of a key that should have been purged. */
-  void purgeRow(NodeId peer, Key key, long upTo, Completion<Boolean> done) {
+  void purgeRow(NodeId peer, Key key, long upTo, Completion<Done> done) {
     demand(peer, id -> new RepairMessages.PurgeRow(id, state.epoch(), upTo, key), done);
   }
 
   /** Requests a promise. */
-  void promise(NodeId peer, long upTo, Completion<Boolean> done) {
+  void promise(NodeId peer, long upTo, Completion<Done> done) {
     demand(peer, id -> new RepairMessages.Promise(id, upTo), done);
   }
 
   /** Notifies a node that slots are settled. */
-  void settle(NodeId peer, byte[] slots, long upTo, Completion<Boolean> done) {
+  void settle(NodeId peer, byte[] slots, long upTo, Completion<Done> done) {
     demand(peer, id -> new RepairMessages.Settle(id, state.epoch(), upTo, slots), done);
   }
 
-  private void demand(
-      NodeId peer, LongFunction<Message.Request> message, Completion<Boolean> done) {
+  private void demand(NodeId peer, LongFunction<Message.Request> message, Completion<Done> done) {
     ask(
         peer,
         message,
         WriteMessages.WriteReply.class,
         write -> {
           ReplyCallback.requireOk(write.status());
-          return true;
+          return Done.DONE;
         },
         done);
   }

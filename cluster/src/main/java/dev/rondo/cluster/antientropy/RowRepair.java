@@ -3,6 +3,7 @@ package dev.rondo.cluster.antientropy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.util.function.Consumer;
@@ -37,7 +38,7 @@ final class RowRepair {
   /** Repairs a key and counts the result. */
   void repairRow(Difference different, Runnable done) {
     Key key = different.key();
-    Completion<Boolean> counted =
+    Completion<Done> counted =
         Completions.of(
             changed -> {
               tally.repaired();
@@ -59,8 +60,11 @@ final class RowRepair {
               settledUpTo,
               Completions.then(counted, pulled -> push(key, settledUpTo, counted)));
       case DROP_MINE ->
-          Purge.dropLeftOver(parts.store(), key, different.theirSettledUpTo(), counted);
-      case DISCARD -> Purge.discard(parts.store(), key, different.myLatest(), counted);
+          Purge.dropLeftOver(
+              parts.store(), key, different.theirSettledUpTo(), Completions.withoutResult(counted));
+      case DISCARD ->
+          Purge.discard(
+              parts.store(), key, different.myLatest(), Completions.withoutResult(counted));
       case REPLACE ->
           Purge.discard(
               parts.store(),
@@ -71,24 +75,24 @@ final class RowRepair {
     }
   }
 
-  private void pull(Key key, long settledUpTo, Completion<Boolean> done) {
+  private void pull(Key key, long settledUpTo, Completion<Done> done) {
     RepairClient client = parts.client();
     client.entry(
         peer, key, ifPresent(done, entry -> client.merge(peer, key, entry, settledUpTo, done)));
   }
 
-  private void push(Key key, long settledUpTo, Completion<Boolean> done) {
+  private void push(Key key, long settledUpTo, Completion<Done> done) {
     Consumer<Entry> send = entry -> parts.client().repairRow(peer, key, entry, settledUpTo, done);
     parts.local().stored(key, true, ifPresent(done, send));
   }
 
   private static Completion<@Nullable Entry> ifPresent(
-      Completion<Boolean> done, Consumer<Entry> next) {
+      Completion<Done> done, Consumer<Entry> next) {
     return Completions.<@Nullable Entry>then(
         done,
         entry -> {
           if (entry == null) {
-            done.success(false); // it was deleted meanwhile
+            done.success(Done.DONE); // it was deleted meanwhile
           } else {
             next.accept(entry);
           }

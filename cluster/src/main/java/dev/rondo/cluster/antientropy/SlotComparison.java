@@ -5,6 +5,7 @@ import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.antientropy.RowRepair.Difference;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
@@ -130,7 +131,7 @@ final class SlotComparison {
     Loop.forEach(
         found,
         WIDTH,
-        (row, ended) -> repair.repairRow(row, () -> ended.success(true)),
+        (row, ended) -> repair.repairRow(row, () -> ended.success(Done.DONE)),
         Completions.always(goOn));
   }
 

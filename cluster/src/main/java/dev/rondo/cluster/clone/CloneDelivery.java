@@ -22,6 +22,7 @@ import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.ElementRange;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.RangeReader;
@@ -103,8 +104,7 @@ public final class CloneDelivery {
    * @param version of the new entry
    * @param original a tree; is not read any more when the delivery has completed
    */
-  public void deliver(
-      Key key, Entry version, Entry original, Level level, Completion<Boolean> done) {
+  public void deliver(Key key, Entry version, Entry original, Level level, Completion<Done> done) {
     TreeElements tree = (TreeElements) original.elements();
     CloneOffer.RangeReading ranges =
         (asked, answer) ->
@@ -149,9 +149,9 @@ public final class CloneDelivery {
     private final CloneOffer offer;
     private final OfferedClone clone;
     private final Quorum quorum;
-    private final Completion<Boolean> done;
+    private final Completion<Done> done;
 
-    Delivery(Request request, Completion<Boolean> done) {
+    Delivery(Request request, Completion<Done> done) {
       this.request = request;
       this.key = request.key();
       this.offer = new CloneOffer(local.nextHybridTime(), request.version());
@@ -176,25 +176,25 @@ public final class CloneDelivery {
               }));
     }
 
-    private void offerTo(NodeId node, int attempt, Completion<Boolean> ended) {
-      Completion<Boolean> fetched =
+    private void offerTo(NodeId node, int attempt, Completion<Done> ended) {
+      Completion<Done> fetched =
           Completions.of(
               changed -> {
                 deliveredTo(node);
-                ended.success(true);
+                ended.success(Done.DONE);
               },
               cause -> timers.later(PAUSE_MILLIS, () -> failed(node, attempt, cause, ended)));
       if (node.equals(state.self())) {
-        offer.fetch(local, key, clone, false, fetched);
+        offer.fetch(local, key, clone, false, Completions.withoutResult(fetched));
       } else {
         EncodedEntry row = new EncodedEntry(request.version(), offer.encode());
         client.write(new Destination(node, request.deadlineNanos()), key, row, Written.to(fetched));
       }
     }
 
-    private void failed(NodeId node, int attempt, Throwable cause, Completion<Boolean> ended) {
+    private void failed(NodeId node, int attempt, Throwable cause, Completion<Done> ended) {
       if (!state.isLive(node)) {
-        ended.success(false);
+        ended.success(Done.DONE);
       } else if (attempt < ATTEMPTS) {
         LOG.info("node {} is asked again to fetch a clone: {}", node, cause.toString());
         offerTo(node, attempt + 1, ended);
@@ -211,7 +211,7 @@ public final class CloneDelivery {
       offered.remove(offer.number());
       clone.close(
           isDelivered
-              ? () -> done.success(true)
+              ? () -> done.success(Done.DONE)
               : () ->
                   done.failure(
                       ClusterException.timeout(

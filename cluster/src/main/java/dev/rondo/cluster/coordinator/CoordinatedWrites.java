@@ -24,6 +24,7 @@ import dev.rondo.cluster.replica.RowWrite;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.cluster.replication.WriteRecord;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -419,11 +420,11 @@ public final class CoordinatedWrites {
               lease,
               isLeased(request, lease),
               UnconfirmedKeys.together(ofRows),
-              true,
+              Done.DONE,
               all),
           failedCommits);
     }
-    answerConfirmed(request, applied.read(), lease, applied.hasEffect(), true, all);
+    answerConfirmed(request, applied.read(), lease, applied.hasEffect(), Done.DONE, all);
   }
 
   /**
@@ -472,7 +473,7 @@ public final class CoordinatedWrites {
       Key key,
       VectorClock version,
       Lease lease,
-      Completion<Boolean> done) {
+      Completion<Done> done) {
     switch (unconfirmed.verdict(
         key,
         version,
@@ -482,7 +483,7 @@ public final class CoordinatedWrites {
       case CONFIRMED -> {
         // in a later term, the write that has a majority may be based on that of another holder
         if (leases.term(key.slot()) <= lease.number() || state.isSwitching(key.slot())) {
-          done.success(true);
+          done.success(Done.DONE);
         } else {
           done.failure(new LeaseEndedException());
         }

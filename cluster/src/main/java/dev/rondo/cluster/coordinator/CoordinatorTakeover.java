@@ -13,6 +13,7 @@ import dev.rondo.cluster.read.Reads;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
@@ -91,10 +92,10 @@ public final class CoordinatorTakeover {
 
   /** A version of this term was made after a majority had been read. */
   private void readFirst(
-      WriteAdmission.Request request, Key key, VectorClock mine, Completion<Boolean> done) {
+      WriteAdmission.Request request, Key key, VectorClock mine, Completion<Done> done) {
     int slot = key.slot();
     if (mine.madeBy(state.leasedActor(state.self().actor())) >= leases.term(slot)) {
-      done.success(true);
+      done.success(Done.DONE);
       return;
     }
     List<NodeId> replicas = state.replicas(slot);
@@ -119,16 +120,16 @@ public final class CoordinatorTakeover {
       int wanted,
       int needed,
       long deadlineNanos,
-      Completion<Boolean> done) {
+      Completion<Done> done) {
     List<NodeId> first = nodes.subList(0, Math.min(wanted, nodes.size()));
     List<NodeId> rest = nodes.subList(first.size(), nodes.size());
-    Answers.<Boolean>gather(
+    Answers.<Done>gather(
         first,
         (node, one) -> client.fetchMissed(node, key, deadlineNanos, one),
         answers -> {
           int missing = needed - answers.values().size();
           if (missing <= 0) {
-            done.success(true);
+            done.success(Done.DONE);
           } else if (missing <= rest.size()) {
             fetch(key, rest, missing, missing, deadlineNanos, done);
           } else {

@@ -7,6 +7,7 @@ import dev.rondo.cluster.peer.SlotLeases.Lease;
 import dev.rondo.cluster.replica.IncomingRow;
 import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;
@@ -30,15 +31,16 @@ public record Restatement(
     Lease lease,
     WriteAdmission.Request request,
     List<IncomingRow> rows,
-    Completion<Boolean> done)
-    implements Transaction<Boolean> {
+    Completion<Done> done)
+    implements Transaction<Done> {
+
   /** Empty if the write has deleted a key, because no element is left to be written. */
   static Optional<Restatement> of(
       long actor,
       Lease lease,
       WriteAdmission.Request request,
       List<KeyedRow> sent,
-      Completion<Boolean> done) {
+      Completion<Done> done) {
     List<IncomingRow> rows =
         sent.stream().map(row -> IncomingRow.decode(row.key(), row.bytes())).toList();
     return rows.stream().anyMatch(row -> row.entry() != null && row.entry().isTombstone())
@@ -47,11 +49,11 @@ public record Restatement(
   }
 
   @Override
-  public Boolean run(View view) {
+  public Done run(View view) {
     for (IncomingRow row : rows) {
       view.update(row.key(), (current, nowMillis) -> restated(row.delta(), requireOwn(current)));
     }
-    return true;
+    return Done.DONE;
   }
 
   /** Later writes of this node have built on the leased one; another holder's have not. */

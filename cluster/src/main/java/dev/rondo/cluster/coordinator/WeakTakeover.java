@@ -9,6 +9,7 @@ import dev.rondo.cluster.read.Reads;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
@@ -84,7 +85,7 @@ final class WeakTakeover {
   }
 
   private void bringUpToDate(
-      WriteAdmission.Request request, Key key, Level level, Completion<Boolean> done) {
+      WriteAdmission.Request request, Key key, Level level, Completion<Done> done) {
     local.stored(
         key,
         false,
@@ -126,7 +127,7 @@ final class WeakTakeover {
    * afterwards: ten writes need the contents only once.
    */
   private void mergeOnce(
-      WriteAdmission.Request request, Key key, Level level, Completion<Boolean> done) {
+      WriteAdmission.Request request, Key key, Level level, Completion<Done> done) {
     boolean[] isFirst = {false};
     merging.compute(
         key,
@@ -150,15 +151,14 @@ final class WeakTakeover {
     }
   }
 
-  private void merge(
-      WriteAdmission.Request request, Key key, Level level, Completion<Boolean> done) {
+  private void merge(WriteAdmission.Request request, Key key, Level level, Completion<Done> done) {
     reader.read(
         new Reads.Request(key, true, level, request.deadlineNanos()),
         Completions.<@Nullable Entry>then(
             done,
             stored -> {
               if (stored == null) {
-                done.success(true);
+                done.success(Done.DONE);
               } else {
                 client.mergeHere(key, stored, request.deadlineNanos(), done);
               }

@@ -14,6 +14,7 @@ import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Hint;
@@ -151,7 +152,7 @@ public final class HintDelivery {
                   if (outcome != Outcome.ARRIVED) {
                     failures.put(hint.sequence(), outcome);
                   }
-                  ended.success(true);
+                  ended.success(Done.DONE);
                 }),
         Completions.always(() -> delivered(target, page, failures)));
   }

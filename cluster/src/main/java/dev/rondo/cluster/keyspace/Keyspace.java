@@ -1,6 +1,7 @@
 package dev.rondo.cluster.keyspace;
 
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -117,13 +118,13 @@ public interface Keyspace {
   /**
    * Deletes everything in some databases, on every node.
    *
-   * @param done receives true; after a failure, some nodes may be empty and others not
+   * @param done after a failure, some nodes may be empty and others not
    */
-  default void flush(List<Integer> databases, Completion<Boolean> done) {
+  default void flush(List<Integer> databases, Completion<Done> done) {
     transactExclusively(
         view -> {
           databases.forEach(view::flush);
-          return true;
+          return Done.DONE;
         },
         done);
   }

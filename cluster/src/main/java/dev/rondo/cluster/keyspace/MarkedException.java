@@ -3,6 +3,7 @@ package dev.rondo.cluster.keyspace;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.ring.Plan.Kind;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Mark;
 import dev.rondo.storage.version.VectorClock;
@@ -19,7 +20,7 @@ public final class MarkedException extends ClusterException {
      *
      * @param done succeeds when the request should try again
      */
-    void await(MarkedException marked, long deadlineNanos, Completion<Boolean> done);
+    void await(MarkedException marked, long deadlineNanos, Completion<Done> done);
   }
 
   private final transient Key key;

@@ -7,6 +7,7 @@ import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.cluster.transport.RingMessages;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.store.ScanPage;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -114,10 +115,10 @@ final class BodyFetch {
       return;
     }
     AtomicReference<Runnable> next = new AtomicReference<>(done);
-    AllOf<Boolean> both =
+    AllOf<Done> both =
         new AllOf<>(
             2,
-            true,
+            Done.DONE,
             Completions.of(
                 all -> {
                   reached(place);
@@ -128,7 +129,7 @@ final class BodyFetch {
                   var unused = node.scheduler().schedule(RETRY_MILLIS, () -> start(done));
                 }));
     if (place.isEnd()) {
-      both.success(true);
+      both.success(Done.DONE);
     } else {
       intake.ask(
           from,
@@ -143,7 +144,7 @@ final class BodyFetch {
                       intake.count(page.rows().length, more.size());
                       next.set(() -> step(from, more, place.after(page), done));
                     }
-                    return true;
+                    return Done.DONE;
                   })));
     }
     // neither an event loop nor the timers' thread should spend milliseconds on a page

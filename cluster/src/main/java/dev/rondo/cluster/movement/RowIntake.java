@@ -14,6 +14,7 @@ import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.key.Key;
@@ -86,11 +87,11 @@ final class RowIntake {
   }
 
   /** Merges whole rows, and fetches those that are only offered. */
-  void merge(NodeId sender, List<RowPage.Row> rows, Completion<Boolean> done) {
+  void merge(NodeId sender, List<RowPage.Row> rows, Completion<Done> done) {
     AllOf.each(rows, (row, merged) -> merge(sender, row.key(), row.entry(), merged), done);
   }
 
-  private void merge(NodeId sender, Key key, Entry entry, Completion<Boolean> merged) {
+  private void merge(NodeId sender, Key key, Entry entry, Completion<Done> merged) {
     new RemoteCopy(
             node.state(),
             node.requests(),
@@ -101,7 +102,7 @@ final class RowIntake {
               count(bytes, 0);
               whenDue(next);
             })
-        .mergeInto(node.local(), entry, Merges.NOT_COMPARED, merged);
+        .mergeInto(node.local(), entry, Merges.NOT_COMPARED, Completions.withoutResult(merged));
   }
 
   /**
@@ -109,9 +110,9 @@ final class RowIntake {
    *
    * @param theirs in the order of a scan
    */
-  void compare(NodeId sender, List<RowPage.Row> theirs, Completion<Boolean> done) {
+  void compare(NodeId sender, List<RowPage.Row> theirs, Completion<Done> done) {
     if (theirs.isEmpty()) {
-      done.success(true);
+      done.success(Done.DONE);
       return;
     }
     // a scan is several times cheaper than a read of each key
@@ -132,7 +133,7 @@ final class RowIntake {
                         done)));
   }
 
-  private void compare(NodeId sender, RowPage.Row theirs, Completion<Boolean> merged) {
+  private void compare(NodeId sender, RowPage.Row theirs, Completion<Done> merged) {
     node.local()
         .stored(
             theirs.key(),
@@ -141,7 +142,7 @@ final class RowIntake {
                 merged,
                 stored -> {
                   if (covers(stored, theirs)) {
-                    merged.success(false);
+                    merged.success(Done.DONE);
                   } else {
                     fetch(sender, theirs.key(), merged);
                   }
@@ -158,13 +159,13 @@ final class RowIntake {
     return own != null && !own.isUnreadable() && own.clock().covers(theirs.entry().clock());
   }
 
-  private void fetch(NodeId sender, Key key, Completion<Boolean> merged) {
+  private void fetch(NodeId sender, Key key, Completion<Done> merged) {
     Completion<Optional<Entry>> fetched =
         Completions.then(
             merged,
             row ->
                 row.ifPresentOrElse(
-                    entry -> merge(sender, key, entry, merged), () -> merged.success(false)));
+                    entry -> merge(sender, key, entry, merged), () -> merged.success(Done.DONE)));
     ask(
         sender,
         id -> new ReadMessages.Read(id, node.state().epoch(), key, ReadKind.FULL_OR_OFFER),

@@ -10,6 +10,7 @@ import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.RingMessages;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.Store.Commit;
@@ -158,7 +159,7 @@ final class SlotFetch {
     Loop.forEach(
         missing(),
         RUNS_AT_ONCE,
-        (run, fetched) -> fetch(beginning(run, senders(run), () -> fetched.success(true))),
+        (run, fetched) -> fetch(beginning(run, senders(run), () -> fetched.success(Done.DONE))),
         Completions.always(this::completed));
   }
 
@@ -269,7 +270,7 @@ final class SlotFetch {
       again(part);
       return;
     }
-    Completion<Boolean> merged =
+    Completion<Done> merged =
         Completions.of(
             all -> intake.whenDue(() -> fetch(part.after(page.nextCursor()))),
             cause -> {

@@ -13,6 +13,7 @@ import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.RingMessages;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.BulkReads;
@@ -163,21 +164,21 @@ public final class SlotSender {
       } else if (isFull()) {
         send(position(at));
       } else {
-        Completion<Boolean> next =
+        Completion<Done> next =
             Completions.of(added -> loop.next(), cause -> fail(pull, cause, replyTo));
         local.stored(
             rows.get(at).key(),
             pull.kind() != ReadKind.VERSION,
-            Completions.<@Nullable Entry, Boolean>attempt(next, this::add));
+            Completions.<@Nullable Entry, Done>attempt(next, this::add));
       }
     }
 
-    private boolean add(@Nullable Entry entry) {
+    private Done add(@Nullable Entry entry) {
       if (entry != null) {
         filled.add(rows.get(at).key(), entry);
       }
       at++;
-      return entry != null;
+      return Done.DONE;
     }
 
     /** Rows with the same cursor stay on one page, because a cursor cannot separate them. */

@@ -8,6 +8,7 @@ import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
@@ -81,7 +82,7 @@ public final class CopyCount {
                     ended,
                     stored -> {
                       answered(node, stored);
-                      return true;
+                      return Done.DONE;
                     })),
         Completions.always(() -> finish(0)));
   }

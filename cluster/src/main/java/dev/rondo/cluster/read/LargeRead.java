@@ -8,6 +8,7 @@ import dev.rondo.cluster.replication.Destination;
 import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.cluster.replication.Written;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.StoreTransaction;
@@ -64,7 +65,7 @@ final class LargeRead {
 
   @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
   private void repair(StoreTransaction.Held held) {
-    Completion<Boolean> answer =
+    Completion<Done> answer =
         Completions.of(
             ready -> {
               try (held) {
@@ -77,8 +78,8 @@ final class LargeRead {
             });
     List<NodeId> stale = those(theirs -> !theirs.covers(Entry.clockOf(held.entry())));
     // the reader may need pages from the disk
-    Completion<Boolean> confirmed =
-        Completions.then(answer, allowed -> local.store().execute(() -> true, answer));
+    Completion<Done> confirmed =
+        Completions.then(answer, allowed -> local.store().execute(() -> Done.DONE, answer));
     AllOf.each(
         stale,
         (node, written) ->

@@ -12,6 +12,7 @@ import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.cluster.replication.Written;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
@@ -145,7 +146,7 @@ final class ReadOperation implements ReadProgress.Facts, ReadProgress.Actions {
         step(all -> progress.resolve()));
   }
 
-  private boolean fetched(NodeId node, ReadKind kind, @Nullable Entry stored) {
+  private Done fetched(NodeId node, ReadKind kind, @Nullable Entry stored) {
     boolean isLarge;
     synchronized (this) {
       isLarge = progress.isLargeWith(stored, kind);
@@ -153,13 +154,13 @@ final class ReadOperation implements ReadProgress.Facts, ReadProgress.Actions {
     Entry kept = stored == null || isLarge ? stored : stored.inMemory(); // may read the disk
     on(() -> progress.fetched(node, kept));
     check.answered(node);
-    return true;
+    return Done.DONE;
   }
 
   @Override
   public void repair(List<NodeId> stale, Entry merged) {
     EncodedEntry encoded = client.encode(merged);
-    Completion<Boolean> confirmed = step(allowed -> progress.succeed(merged));
+    Completion<Done> confirmed = step(allowed -> progress.succeed(merged));
     Loop.forEach(
         stale,
         Math.max(1, stale.size()),

@@ -11,6 +11,7 @@ import dev.rondo.cluster.ring.Plan.Kind;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.upgrade.MixedCluster;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.version.VectorClock;
 import java.util.List;
@@ -133,7 +134,7 @@ final class TermCheck {
    *
    * @param done fails with an {@link UncertainException} if the version is not allowed
    */
-  void confirmRepaired(@Nullable Entry version, Completion<Boolean> done) {
+  void confirmRepaired(@Nullable Entry version, Completion<Done> done) {
     List<NodeId> replicas;
     synchronized (this) {
       replicas = scope != Scope.NONE && isCertain(version) ? List.copyOf(answered) : List.of();
@@ -145,17 +146,17 @@ final class TermCheck {
             done,
             all -> {
               if (isCertain(version)) {
-                done.success(true);
+                done.success(Done.DONE);
               } else {
                 done.failure(new UncertainException());
               }
             }));
   }
 
-  private void askForTerm(NodeId node, Completion<Boolean> done) {
+  private void askForTerm(NodeId node, Completion<Done> done) {
     if (node.equals(state.self())) {
       answered(node);
-      done.success(true);
+      done.success(Done.DONE);
     } else {
       client.read(
           node,
@@ -164,7 +165,7 @@ final class TermCheck {
           request.deadlineNanos(),
           () -> {},
           this::promised,
-          Completions.map(done, stored -> true));
+          Completions.withoutResult(done));
     }
   }
 }

@@ -19,6 +19,7 @@ import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.Entry;
@@ -163,7 +164,7 @@ public final class ReplicaClient {
       send(to, key, entry.bytes(), () -> writeOwn(to, key, result), result);
       return;
     }
-    Completion<Boolean> here =
+    Completion<Done> here =
         Completions.of(
             changed -> result.accept(Written.YES), cause -> result.accept(Written.FAILED));
 
@@ -196,8 +197,10 @@ public final class ReplicaClient {
   }
 
   /** Merges an entry into this node's copy; a merge that misses the deadline continues. */
-  public void mergeHere(Key key, Entry entry, long deadlineNanos, Completion<Boolean> done) {
-    local.merges().merge(key, entry, merged -> until(deadlineNanos, merged), done);
+  public void mergeHere(Key key, Entry entry, long deadlineNanos, Completion<Done> done) {
+    local
+        .merges()
+        .merge(key, entry, merged -> until(deadlineNanos, merged), Completions.withoutResult(done));
   }
 
   /**
@@ -229,12 +232,8 @@ public final class ReplicaClient {
             done, stored -> missed.since(key, Entry.clockOf(stored.orElse(null)), done)));
   }
 
-  /**
-   * Merges what another node has, and this node's copy misses, into this copy.
-   *
-   * @param done receives true when that is done
-   */
-  public void fetchMissed(NodeId node, Key key, long deadlineNanos, Completion<Boolean> done) {
+  /** Merges what another node has, and this node's copy misses, into this copy. */
+  public void fetchMissed(NodeId node, Key key, long deadlineNanos, Completion<Done> done) {
     fetches.write(
         new Destination(node, deadlineNanos),
         key,
@@ -249,9 +248,9 @@ public final class ReplicaClient {
   }
 
   /** A completion that fails at a deadline, even if its work continues. */
-  private Completion<Boolean> until(long deadlineNanos, Completion<Boolean> done) {
-    Waiter<Completion<Boolean>> waiter = new Waiter<>(done);
-    Completion<Boolean> once =
+  private <T> Completion<T> until(long deadlineNanos, Completion<T> done) {
+    Waiter<Completion<T>> waiter = new Waiter<>(done);
+    Completion<T> once =
         Completions.of(
             merged -> waiter.end(open -> open.success(merged)),
             cause -> waiter.end(open -> open.failure(cause)));
@@ -259,8 +258,8 @@ public final class ReplicaClient {
     return once;
   }
 
-  private void fetchNow(NodeId node, Key key, long deadlineNanos, Completion<Boolean> done) {
-    Completion<Boolean> once = until(timers.deadlineIn(MAX_FETCH_MILLIS), done);
+  private void fetchNow(NodeId node, Key key, long deadlineNanos, Completion<Done> done) {
+    Completion<Done> once = until(timers.deadlineIn(MAX_FETCH_MILLIS), done);
     local.stored(
         key,
         false,
@@ -269,7 +268,7 @@ public final class ReplicaClient {
   }
 
   private void requestMissed(
-      NodeId node, Key key, @Nullable Entry mine, long deadlineNanos, Completion<Boolean> done) {
+      NodeId node, Key key, @Nullable Entry mine, long deadlineNanos, Completion<Done> done) {
     byte[] version = mine == null ? new byte[0] : EntryCodec.encodeVersion(mine);
     requests.send(
         node,
@@ -286,14 +285,14 @@ public final class ReplicaClient {
                   if (read.status() != Status.OK) {
                     done.failure(unavailable());
                   } else if (missing == null) {
-                    done.success(true);
+                    done.success(Done.DONE);
                   } else {
                     merge(node, key, missing, done);
                   }
                 })));
   }
 
-  private void merge(NodeId node, Key key, byte[] bytes, Completion<Boolean> done) {
+  private void merge(NodeId node, Key key, byte[] bytes, Completion<Done> done) {
     IncomingRow row;
     try {
       row = IncomingRow.decode(key, bytes);
@@ -304,7 +303,7 @@ public final class ReplicaClient {
     Entry entry = row.entry();
     EntryDelta delta = row.delta();
     if (entry != null) {
-      copy(node, key).mergeInto(local, entry, Merges.NOT_COMPARED, done);
+      copy(node, key).mergeInto(local, entry, Merges.NOT_COMPARED, Completions.withoutResult(done));
     } else if (delta != null) {
       local
           .merges()
@@ -315,12 +314,16 @@ public final class ReplicaClient {
                   done,
                   merged -> {
                     if (merged) {
-                      done.success(true);
+                      done.success(Done.DONE);
                     } else {
                       local
                           .merges()
                           .mergeRanges(
-                              key, copy(node, key), delta.clock(), Merges.NOT_COMPARED, done);
+                              key,
+                              copy(node, key),
+                              delta.clock(),
+                              Merges.NOT_COMPARED,
+                              Completions.withoutResult(done));
                     }
                   }));
     }

@@ -5,6 +5,7 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.EntryDeltaCodec;
 import dev.rondo.storage.entry.OfferCodec;
 import java.util.ArrayList;
@@ -37,8 +38,13 @@ final class TransactionResend {
     Loop.forEach(
         changes.rows(),
         1,
-        (row, done) -> prepare(row, Completions.map(done, rows::add)),
+        (row, done) -> prepare(row, Completions.map(done, this::add)),
         Completions.of(all -> send(), cause -> result.accept(Written.FAILED)));
+  }
+
+  private Done add(KeyedRow prepared) {
+    rows.add(prepared);
+    return Done.DONE;
   }
 
   private void send() {

@@ -4,6 +4,7 @@ import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import java.util.function.Consumer;
 
 /** What became of a write to one copy. */
@@ -34,10 +35,10 @@ public enum Written {
   }
 
   /** Passes on whether the copy has it. */
-  public static Consumer<Written> to(Completion<Boolean> done) {
+  public static Consumer<Written> to(Completion<Done> done) {
     return result -> {
       if (result == YES) {
-        done.success(true);
+        done.success(Done.DONE);
       } else {
         done.failure(ClusterException.unavailable("a replica could not be brought up to date"));
       }

@@ -43,6 +43,7 @@ import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -208,7 +209,7 @@ public final class ReplicatedKeyspace implements Keyspace {
     coordinated.writeBack(key, deadlineNanos, done);
   }
 
-  private void awaitMark(MarkedException marked, long deadlineNanos, Completion<Boolean> done) {
+  private void awaitMark(MarkedException marked, long deadlineNanos, Completion<Done> done) {
     transactions.await(marked, deadlineNanos, done);
   }
 

@@ -7,6 +7,7 @@ import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.StoreTransaction.Held;
 import java.util.Collection;
@@ -60,16 +61,16 @@ public final class LocalTransaction implements OpenTransaction {
   }
 
   @Override
-  public void begin(Completion<Boolean> done) {
+  public void begin(Completion<Done> done) {
     endAttempt();
     claim(declared);
     hasReadMore = false;
-    Transaction<Boolean> read =
+    Transaction<Done> read =
         locked -> {
           dropSnapshot(); // it runs again after a row was recovered
           declared.forEach(key -> snapshot.put(key, locked.hold(key)));
           nowMillis = locked.nowMillis();
-          return true;
+          return Done.DONE;
         };
     keyspace.transact(declared, consistency, Transaction.of(Transaction.Kind.READS, read), done);
   }

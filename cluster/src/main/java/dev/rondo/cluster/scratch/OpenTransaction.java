@@ -5,6 +5,7 @@ import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
 import java.util.List;
 import java.util.function.Consumer;
@@ -48,7 +49,7 @@ public interface OpenTransaction extends AutoCloseable {
   }
 
   /** Begins an attempt, and reads the keys that are known. */
-  void begin(Completion<Boolean> done);
+  void begin(Completion<Done> done);
 
   /** A view of the attempt without any changes; it ends the view before it. */
   ScratchView newView();

@@ -5,6 +5,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.transaction.HolderRequest.Claimant;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
 import java.util.HashSet;
 import java.util.List;
@@ -52,7 +53,7 @@ final class Attempt implements AutoCloseable {
   }
 
   /** Sends a request that releases its keys if it is done. */
-  void finish(NodeId holder, List<Key> keys, HolderRequest request, Completion<Boolean> done) {
+  void finish(NodeId holder, List<Key> keys, HolderRequest request, Completion<Done> done) {
     holders.ask(
         holder,
         request,
@@ -61,7 +62,7 @@ final class Attempt implements AutoCloseable {
   }
 
   /** Sends the write of one key to its holder. */
-  void write(Key key, Level level, HolderRequest write, Completion<Boolean> done) {
+  void write(Key key, Level level, HolderRequest write, Completion<Done> done) {
     List<Key> keys = List.of(key);
     NodeId older;
     synchronized (this) {
@@ -80,7 +81,7 @@ final class Attempt implements AutoCloseable {
     }
   }
 
-  synchronized boolean released(NodeId holder, List<Key> keys) {
+  synchronized Done released(NodeId holder, List<Key> keys) {
     Set<Key> left = holdings.get(holder);
     if (left != null) {
       keys.forEach(left::remove);
@@ -88,7 +89,7 @@ final class Attempt implements AutoCloseable {
         holdings.remove(holder);
       }
     }
-    return true;
+    return Done.DONE;
   }
 
   private synchronized List<NodeId> nodes() {

@@ -14,6 +14,7 @@ import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.cluster.scratch.ScratchView;
 import dev.rondo.cluster.transaction.HolderRequest.Claimant;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.ClonedRanges;
 import dev.rondo.storage.entry.MapElements;
@@ -120,7 +121,7 @@ final class ClusterTransaction implements OpenTransaction {
   }
 
   @Override
-  public void begin(Completion<Boolean> done) {
+  public void begin(Completion<Done> done) {
     Claimant claimant = new Claimant(plan.kind(), age, node.local().nextHybridTime(), plan.level());
     Attempt attempt = new Attempt(node, all.holders, claimant, client);
     Inputs.Way way = new Inputs.Way(claims, plan.asWriter(), !plan.isScript());
@@ -131,21 +132,21 @@ final class ClusterTransaction implements OpenTransaction {
       endAttempt();
       return;
     }
-    Completion<Boolean> read =
+    Completion<Done> read =
         Completions.of(
             rows -> hasRead(next, done), cause -> repeat(cause, () -> begin(done), done));
     List<Key> first = awaited == null ? List.of() : List.of(awaited);
     next.inputs.fetch(first, Completions.then(read, claimed -> next.inputs.fetch(known, read)));
   }
 
-  private void hasRead(Current attempt, Completion<Boolean> done) {
+  private void hasRead(Current attempt, Completion<Done> done) {
     if (!plan.isScript() && claims && !hasTime()) {
       done.failure(new ConflictException(null)); // its client may have got TIMEOUT
       return;
     }
     attempt.nowMillis = node.local().nowMillis();
     attempt.checkNanos = node.timers().deadlineIn(CHECK_MILLIS);
-    done.success(true);
+    done.success(Done.DONE);
   }
 
   /** The size of what the work runs on. */
@@ -222,7 +223,7 @@ final class ClusterTransaction implements OpenTransaction {
   private void end(boolean commits, Completion<Boolean> done) {
     Current attempt = current();
     ScratchView view = Objects.requireNonNull(attempt.view);
-    Completion<Boolean> ended =
+    Completion<Done> ended =
         Completions.of(
             succeeded -> {
               if (commits && !view.isExclusive()) {
@@ -256,22 +257,21 @@ final class ClusterTransaction implements OpenTransaction {
   }
 
   /** Ends an attempt that changes nothing. */
-  private void check(Current attempt, List<UsedKey> used, Completion<Boolean> done) {
+  private void check(Current attempt, List<UsedKey> used, Completion<Done> done) {
     if (used.isEmpty()
         || attempt.inputs.isSnapshotAt(attempt.nowMillis)
         || !plan.validatesReads()) {
-      done.success(true);
+      done.success(Done.DONE);
     } else if (!plan.asWriter() || isLeased(attempt, used, levelOf(used))) {
       attempt.inputs.validate(used, true, done);
     } else if (all.haveOneCoordinator(Parts.keysOf(used))) {
       new DirectWrites(all, attempt.attempt, plan.level()).together(used, false, done);
     } else if (mayWriteOneByOne(done)) {
-      done.success(true);
+      done.success(Done.DONE);
     }
   }
 
-  private void write(
-      Current attempt, ScratchView view, List<UsedKey> used, Completion<Boolean> done) {
+  private void write(Current attempt, ScratchView view, List<UsedKey> used, Completion<Done> done) {
     boolean isClone = plan.kind() == Claims.Kind.CLONE;
     if (used.size() == 1 && !isClone) {
       new DirectWrites(all, attempt.attempt, plan.level()).together(used, false, done);
@@ -307,7 +307,7 @@ final class ClusterTransaction implements OpenTransaction {
   }
 
   /** If not, the attempt is ended. */
-  private boolean mayWriteOneByOne(Completion<Boolean> done) {
+  private boolean mayWriteOneByOne(Completion<Done> done) {
     if (plan.isIsolated() && !plan.level().isLocal()) {
       done.failure(
           ClusterException.unavailable("a transaction needs a majority of each of its slots"));
@@ -320,11 +320,7 @@ final class ClusterTransaction implements OpenTransaction {
   }
 
   private void writeOneByOne(
-      Current attempt,
-      ScratchView view,
-      List<UsedKey> used,
-      Level level,
-      Completion<Boolean> done) {
+      Current attempt, ScratchView view, List<UsedKey> used, Level level, Completion<Done> done) {
     DirectWrites writes = new DirectWrites(all, attempt.attempt, level);
     List<UsedKey> changed = used.stream().filter(UsedKey::isChanged).toList();
     List<UsedKey> onlyRead = used.stream().filter(key -> !key.isChanged()).toList();
@@ -345,7 +341,7 @@ final class ClusterTransaction implements OpenTransaction {
   }
 
   /** Needs one coordinator of all keys. The write would wait for the attempt's own claims. */
-  private void writeExclusively(Current attempt, ScratchView view, Completion<Boolean> done) {
+  private void writeExclusively(Current attempt, ScratchView view, Completion<Done> done) {
     attempt.attempt.close();
     Transaction<HolderReply> work = locked -> HolderReply.of(view.apply(locked, false));
     keyspace.transactExclusively(
@@ -380,7 +376,7 @@ final class ClusterTransaction implements OpenTransaction {
   }
 
   /** An attempt has failed: ends it, and lets another follow if that may succeed. */
-  private void repeat(Throwable cause, Runnable again, Completion<Boolean> done) {
+  private void repeat(Throwable cause, Runnable again, Completion<?> done) {
     Current failed = current;
     if (failed == null) {
       done.failure(cause);
@@ -407,7 +403,7 @@ final class ClusterTransaction implements OpenTransaction {
     }
   }
 
-  private void afterConflict(ConflictException conflict, Runnable again, Completion<Boolean> done) {
+  private void afterConflict(ConflictException conflict, Runnable again, Completion<?> done) {
     all.counts.conflicts.increment();
     awaited = conflict.awaited();
     conflicts += awaited == null ? 1 : 0;

@@ -7,6 +7,7 @@ import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.transaction.HolderRequest.Claimant;
 import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.version.Mark;
 import java.util.List;
 
@@ -60,14 +61,13 @@ final class Commit {
    * @param committed runs when no later write can come before this transaction
    * @param done fails with an {@link UnknownOutcomeException} unless nothing was done
    */
-  void start(Runnable committed, Completion<Boolean> done) {
+  void start(Runnable committed, Completion<Done> done) {
     Runnable apply =
         () -> {
           committed.run();
           apply(done);
         };
-    Completion<Boolean> valid =
-        Completions.of(all -> enter(apply, done), cause -> abort(cause, done));
+    Completion<Done> valid = Completions.of(all -> enter(apply, done), cause -> abort(cause, done));
     // only after all marks: a reader could see a later write of a validated key, and then an
     // unmarked one
     holders.<UsedKey>atEach(
@@ -79,7 +79,7 @@ final class Commit {
   }
 
   /** The transaction takes effect with its last mark, so the keys before must have lasted. */
-  private void validate(Completion<Boolean> done) {
+  private void validate(Completion<Done> done) {
     long nowMillis = node.local().nowMillis();
     if (entry.keys().stream().anyMatch(used -> nowMillis > used.validUntilMillis())) {
       done.failure(new ConflictException(null));
@@ -88,7 +88,7 @@ final class Commit {
     }
   }
 
-  private void setMarks(NodeId holder, List<UsedKey> keys, Completion<Boolean> done) {
+  private void setMarks(NodeId holder, List<UsedKey> keys, Completion<Done> done) {
     attempt.holds(holder, Parts.keysOf(keys));
     boolean addsData = keys.stream().anyMatch(UsedKey::addsData);
     holders.ask(
@@ -99,7 +99,7 @@ final class Commit {
         HolderReply.required(done));
   }
 
-  private void enter(Runnable apply, Completion<Boolean> done) {
+  private void enter(Runnable apply, Completion<Done> done) {
     holders.atLedger(
         mark,
         new HolderRequest.Enter(claimant, mark, entry.encode()),
@@ -122,7 +122,7 @@ final class Commit {
   }
 
   /** If the entry is missing, a resolver may have finished it. So it never runs again. */
-  private void findOut(Throwable cause, Runnable apply, Completion<Boolean> done) {
+  private void findOut(Throwable cause, Runnable apply, Completion<Done> done) {
     Throwable unknown = new UnknownOutcomeException("the transaction may have run", cause);
     resolver.decide(
         mark,
@@ -133,7 +133,7 @@ final class Commit {
   }
 
   /** A mark that stays is resolved when the attempt is closed. */
-  private void abort(Throwable cause, Completion<Boolean> done) {
+  private void abort(Throwable cause, Completion<Done> done) {
     endMarks(
         claimant.at(Level.Named.QUORUM),
         withoutEffects(entry.keys()),
@@ -144,7 +144,7 @@ final class Commit {
    * Readers at a majority wait at the marks, so a late end takes nothing from what that level
    * promises.
    */
-  private void apply(Completion<Boolean> done) {
+  private void apply(Completion<Done> done) {
     int replicas = node.state().replicas(mark.ledgerSlot()).size();
     boolean needsMore =
         claimant.level() == Level.Named.EACH_QUORUM
@@ -155,7 +155,7 @@ final class Commit {
         Completions.of(
             all -> {
               resolver.forget(mark);
-              done.success(true);
+              done.success(Done.DONE);
             },
             cause -> {
               resolver.finish(mark, entry);
@@ -163,12 +163,12 @@ final class Commit {
                 done.failure(
                     new UnknownOutcomeException("the transaction has too few copies", cause));
               } else {
-                done.success(true);
+                done.success(Done.DONE);
               }
             }));
   }
 
-  private void endMarks(Claimant by, List<UsedKey> keys, Completion<Boolean> done) {
+  private void endMarks(Claimant by, List<UsedKey> keys, Completion<Done> done) {
     holders.<UsedKey>atEach(
         keys,
         UsedKey::key,

@@ -9,6 +9,7 @@ import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.scratch.ScratchView;
 import dev.rondo.cluster.transaction.HolderRequest.Claimant;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
@@ -39,7 +40,7 @@ final class DirectWrites {
    *
    * @param lacksLease see {@link HolderRequest.WriteAll}
    */
-  void together(List<UsedKey> used, boolean lacksLease, Completion<Boolean> done) {
+  void together(List<UsedKey> used, boolean lacksLease, Completion<Done> done) {
     boolean changes = used.stream().anyMatch(UsedKey::isChanged);
     HolderRequest write = new HolderRequest.WriteAll(claimant, used, lacksLease);
     holders.<UsedKey>atEach(
@@ -62,10 +63,10 @@ final class DirectWrites {
    * @param source of a move; it changes last, once a majority has the target. Null for none
    */
   void oneByOne(
-      List<UsedKey> changed, @Nullable Key source, ScratchView view, Completion<Boolean> done) {
+      List<UsedKey> changed, @Nullable Key source, ScratchView view, Completion<Done> done) {
     List<UsedKey> last = changed.stream().filter(used -> used.key().equals(source)).toList();
     List<UsedKey> others = changed.stream().filter(used -> !used.key().equals(source)).toList();
-    Completion<Boolean> all =
+    Completion<Done> all =
         Completions.of(
             done::success,
             cause ->
@@ -86,7 +87,7 @@ final class DirectWrites {
     send(key, release, node.deadline(0, 0), Completions.always(() -> {}));
   }
 
-  private void write(UsedKey used, ScratchView view, boolean isTarget, Completion<Boolean> done) {
+  private void write(UsedKey used, ScratchView view, boolean isTarget, Completion<Done> done) {
     Key key = used.key();
     if (!(used.effects().get(used.effects().size() - 1) instanceof Change.Adopt adopt)) {
       HolderRequest write =
@@ -107,7 +108,7 @@ final class DirectWrites {
             Completions.then(done, delivered -> send(key, confirm, node.deadline(0, 0), done)));
   }
 
-  private void send(Key key, HolderRequest write, long deadlineNanos, Completion<Boolean> done) {
+  private void send(Key key, HolderRequest write, long deadlineNanos, Completion<Done> done) {
     attempt.write(
         key,
         claimant.level(),

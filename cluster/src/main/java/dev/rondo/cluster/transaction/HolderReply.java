@@ -2,6 +2,7 @@ package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.StoreException;
 
 /** The answer to a {@link HolderRequest}, which says what the bytes are. */
@@ -39,12 +40,12 @@ record HolderReply(Status status, byte[] bytes) {
   }
 
   /** A completion that succeeds only if a request is done. */
-  static Completion<HolderReply> required(Completion<Boolean> done) {
+  static Completion<HolderReply> required(Completion<Done> done) {
     return Completions.then(
         done,
         reply -> {
           switch (reply.status) {
-            case DONE -> done.success(true);
+            case DONE -> done.success(Done.DONE);
             case DISK_FULL ->
                 done.failure(StoreException.diskFull("a node has no room for new data"));
             case GIVE_WAY, WRONG_TYPE, CONFLICT -> done.failure(new ConflictException(null));

@@ -10,6 +10,7 @@ import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.transaction.HolderRequest.Claiming;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Mark;
 import java.util.Collection;
@@ -28,7 +29,7 @@ final class Holders {
 
   /** A request about some items for one node. */
   interface Step<I> {
-    void send(NodeId holder, List<I> items, Completion<Boolean> done);
+    void send(NodeId holder, List<I> items, Completion<Done> done);
   }
 
   private final Parts node;
@@ -46,7 +47,7 @@ final class Holders {
    * @param done completes after all have answered
    */
   <I> void atEach(
-      List<I> items, Function<I, Key> key, Level level, Step<I> step, Completion<Boolean> done) {
+      List<I> items, Function<I, Key> key, Level level, Step<I> step, Completion<Done> done) {
     NodeId only = items.size() == 1 ? holderOf(key.apply(items.get(0)).slot(), level) : null;
     if (only != null) {
       at(only, items, key, step, done);
@@ -68,7 +69,7 @@ final class Holders {
    * A node that lacks a lease names the holder of one slot, so several slots are asked one by one.
    */
   private <I> void at(
-      NodeId holder, List<I> items, Function<I, Key> key, Step<I> step, Completion<Boolean> done) {
+      NodeId holder, List<I> items, Function<I, Key> key, Step<I> step, Completion<Done> done) {
     Consumer<MovedException> elsewhere =
         moved -> {
           Collection<List<I>> groups = node.byCoordinator(items, key);

@@ -10,6 +10,7 @@ import dev.rondo.cluster.transaction.HolderRequest.Claimant;
 import dev.rondo.cluster.transaction.HolderRequest.Claiming;
 import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.key.Key;
@@ -74,7 +75,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   }
 
   /** Reads those of some keys that were not read yet. */
-  void fetch(Collection<Key> keys, Completion<Boolean> done) {
+  void fetch(Collection<Key> keys, Completion<Done> done) {
     List<Key> missing = new ArrayList<>(keys);
     synchronized (this) {
       missing.removeIf(versions::containsKey);
@@ -82,9 +83,9 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
     fetch(missing, false, done);
   }
 
-  private void fetch(List<Key> keys, boolean needsElements, Completion<Boolean> done) {
+  private void fetch(List<Key> keys, boolean needsElements, Completion<Done> done) {
     if (keys.isEmpty()) {
-      done.success(true);
+      done.success(Done.DONE);
     } else if (keys.size() == 1 && mayUseOwnCopy(keys.get(0).slot())) {
       fetchOwn(keys, done);
     } else {
@@ -102,7 +103,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   /**
    * It need not wait for a majority: the attempt's write or validation will confirm the version.
    */
-  private void fetchOwn(List<Key> one, Completion<Boolean> done) {
+  private void fetchOwn(List<Key> one, Completion<Done> done) {
     Completion<Rows> found = Completions.attempt(done, own -> add(one, own));
     node.local()
         .stored(
@@ -122,7 +123,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
                 }));
   }
 
-  private void fetchFromHolders(List<Key> keys, boolean needsElements, Completion<Boolean> done) {
+  private void fetchFromHolders(List<Key> keys, boolean needsElements, Completion<Done> done) {
     boolean isFirst;
     synchronized (this) {
       isFirst = !hasAsked;
@@ -218,18 +219,18 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
         });
   }
 
-  private static boolean addPages(HolderReply reply, PageImport into) {
+  private static Done addPages(HolderReply reply, PageImport into) {
     if (!reply.isDone()) {
       throw new ConflictException(null);
     }
     into.add(reply.bytes());
-    return true;
+    return Done.DONE;
   }
 
   /**
    * Takes rows. A key that is read again must have its version, unless weak writes are expected.
    */
-  private synchronized boolean add(List<Key> keys, Rows found) {
+  private synchronized Done add(List<Key> keys, Rows found) {
     boolean isSame = true;
     moments += found.isSnapshot() ? 1 : 2;
     for (int i = 0; i < keys.size(); i++) {
@@ -253,7 +254,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
     if (!isSame) {
       throw new ConflictException(null);
     }
-    return true;
+    return Done.DONE;
   }
 
   @Override
@@ -295,13 +296,13 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
     return entry != null && !entry.isLoaded();
   }
 
-  private void await(Consumer<Completion<Boolean>> operation) {
+  private void await(Consumer<Completion<Done>> operation) {
     RuntimeException earlier = obstacle;
     if (earlier != null) {
       throw earlier;
     }
     var unused =
-        host.<Boolean>await(
+        host.<Done>await(
             done ->
                 operation.accept(
                     Completions.of(
@@ -325,7 +326,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   }
 
   /** Checks that keys are as they were read; fails with a {@link ConflictException} if not. */
-  void validate(List<UsedKey> used, boolean releases, Completion<Boolean> done) {
+  void validate(List<UsedKey> used, boolean releases, Completion<Done> done) {
     holders.<UsedKey>atEach(
         used,
         UsedKey::key,

@@ -14,6 +14,7 @@ import dev.rondo.cluster.transaction.HolderRequest.Claimant;
 import dev.rondo.cluster.transaction.HolderRequest.Claiming;
 import dev.rondo.cluster.transaction.Holdings.Holding;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.StoreTransaction.Held;
@@ -53,7 +54,7 @@ final class KeyService {
     }
   }
 
-  void claim(Claimant claimant, List<Key> keys, Claiming claiming, Completion<Boolean> done) {
+  void claim(Claimant claimant, List<Key> keys, Claiming claiming, Completion<Done> done) {
     Claims.Claim claim = holdings.open(claimant, keys).claim;
     long deadlineNanos = node.deadline(keys.size(), 0);
     Loop.forEach(
@@ -68,7 +69,7 @@ final class KeyService {
                     next,
                     isGranted -> {
                       if (isGranted) {
-                        next.success(true);
+                        next.success(Done.DONE);
                       } else {
                         next.failure(new ConflictException(key));
                       }
@@ -108,7 +109,7 @@ final class KeyService {
               }));
     }
 
-    private void asWriter(List<Key> keys, Completion<Boolean> done) {
+    private void asWriter(List<Key> keys, Completion<Done> done) {
       // without a lease name a write-back changes the version, so the first read only makes that
       if (node.state().leaseName() == 0) {
         snapshot(keys, Completions.then(done, first -> snapshot(keys, done)));
@@ -117,7 +118,7 @@ final class KeyService {
       }
     }
 
-    private void snapshot(List<Key> keys, Completion<Boolean> done) {
+    private void snapshot(List<Key> keys, Completion<Done> done) {
       node.coordinated()
           .transact(
               WriteAdmission.Request.of(keys, read.claimant().level(), deadlineNanos),
@@ -140,32 +141,32 @@ final class KeyService {
           : Held.of(stored.asTombstone());
     }
 
-    private void asReader(Key key, Completion<Boolean> done) {
+    private void asReader(Key key, Completion<Done> done) {
       Level level = read.claimant().level();
       node.reads()
           .read(
               read.needsElements()
                   ? new Reads.Request(key, true, level, deadlineNanos)
                   : Reads.Request.withoutLarge(key, level, deadlineNanos),
-              Completions.<@Nullable Entry, Boolean>map(
+              Completions.<@Nullable Entry, Done>map(
                   done, stored -> put(key, Held.pinning(stored))));
     }
 
-    private synchronized boolean noteLease(boolean hasLease) {
+    private synchronized Done noteLease(boolean hasLease) {
       isLeased &= hasLease;
       Holding holding = hasLease ? null : holdings.find(read.claimant());
       if (holding != null) {
         holding.unleasedDeadlineNanos = deadlineNanos;
       }
-      return true;
+      return Done.DONE;
     }
 
-    private synchronized boolean put(Key key, Held row) {
+    private synchronized Done put(Key key, Held row) {
       Held unused = hasFailed ? row : rows.put(key, row);
       if (unused != null) {
         unused.close();
       }
-      return true;
+      return Done.DONE;
     }
 
     private synchronized void discard() {
@@ -194,7 +195,7 @@ final class KeyService {
     if (rows.isHeavy()) {
       node.local().store().execute(reply, closing);
     } else {
-      Completions.<Boolean, HolderReply>attempt(closing, now -> reply.get()).success(true);
+      Completions.<Done, HolderReply>attempt(closing, now -> reply.get()).success(Done.DONE);
     }
   }
 

@@ -12,6 +12,7 @@ import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.transaction.HolderRequest.Claimant;
 import dev.rondo.cluster.transaction.Holdings.Holding;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Mark;
@@ -61,19 +62,19 @@ final class MarkService {
             conflict -> done.success(HolderReply.CONFLICT)));
   }
 
-  private void set(HolderRequest.SetMarks asked, List<UsedKey> group, Completion<Boolean> done) {
+  private void set(HolderRequest.SetMarks asked, List<UsedKey> group, Completion<Done> done) {
     WriteAdmission.Request request = requestOf(asked.claimant(), group, asked.keys().size());
     if (node.state().leaseName() == 0 || node.writes().hasToWait(request)) {
       done.failure(ClusterException.unavailable("a slot's lease was not granted in time"));
       return;
     }
-    Transaction<Boolean> work =
+    Transaction<Done> work =
         view -> {
           if (!group.stream().allMatch(used -> mayMark(used, asked.mark(), view))) {
             throw new ConflictException(null);
           }
           group.forEach(used -> setMark(used.key(), asked.mark(), view));
-          return true;
+          return Done.DONE;
         };
     node.coordinated().transact(request, new CommitStep(asked.nowMillis(), 0, work), done);
   }
@@ -105,12 +106,12 @@ final class MarkService {
         groups,
         Parts.KEYS_AT_ONCE,
         (group, next) ->
-            end(asked, group, client, Completions.after(() -> next.success(true), all)),
+            end(asked, group, client, Completions.after(() -> next.success(Done.DONE), all)),
         Completions.always(() -> {}));
   }
 
   private void end(
-      HolderRequest.EndMarks asked, List<UsedKey> group, Client client, Completion<Boolean> done) {
+      HolderRequest.EndMarks asked, List<UsedKey> group, Client client, Completion<Done> done) {
     List<Key> keys = Parts.keysOf(group);
     Holding holding = holdings.find(asked.claimant());
     if (holding != null) {
@@ -121,10 +122,10 @@ final class MarkService {
           keys.forEach(key -> open.ended(key, asked.mark())); // readers come before the next claim
           holdings.release(asked.claimant(), keys);
         };
-    Transaction<Boolean> work =
+    Transaction<Done> work =
         view -> {
           group.forEach(used -> end(used, asked.mark(), view));
-          return true;
+          return Done.DONE;
         };
     node.coordinated()
         .transact(

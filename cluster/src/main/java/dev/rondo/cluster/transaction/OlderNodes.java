@@ -10,6 +10,7 @@ import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.transaction.HolderRequest.Claiming;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
@@ -107,7 +108,11 @@ final class OlderNodes {
             holder.accept(
                 new HolderRequest.Acquire(read.claimant(), key, hasOtherKeys),
                 Completions.attempt(
-                    claimed, reply -> rows.put(key, versionIn(key, reply)) == null)),
+                    claimed,
+                    reply -> {
+                      rows.put(key, versionIn(key, reply));
+                      return Done.DONE;
+                    })),
         Completions.map(
             done, all -> new Rows(read.keys().stream().map(rows::get).toList(), isLeased, false)));
   }

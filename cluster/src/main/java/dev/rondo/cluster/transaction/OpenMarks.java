@@ -3,6 +3,7 @@ package dev.rondo.cluster.transaction;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.MarkedException;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Mark;
 import java.util.ArrayList;
@@ -19,12 +20,12 @@ final class OpenMarks {
   /** Ends a mark that no executor tends. */
   interface Resolving {
     /** Starts; its completion follows, whether the mark has ended or not. */
-    void resolve(Key key, Mark mark, Completion<Boolean> done);
+    void resolve(Key key, Mark mark, Completion<Done> done);
   }
 
   private record Place(Key key, Mark mark) {}
 
-  private record Waiter(MarkedException marked, long deadlineNanos, Completion<Boolean> done) {}
+  private record Waiter(MarkedException marked, long deadlineNanos, Completion<Done> done) {}
 
   private final Parts node;
   private final Resolving resolver;
@@ -42,7 +43,7 @@ final class OpenMarks {
   }
 
   /** As {@link MarkedException.Waiting#await}. */
-  void await(MarkedException marked, long deadlineNanos, Completion<Boolean> done) {
+  void await(MarkedException marked, long deadlineNanos, Completion<Done> done) {
     if (node.timers().nowNanos() - deadlineNanos >= 0) {
       done.failure(marked);
       return;
@@ -75,7 +76,7 @@ final class OpenMarks {
       waiters = open.remove(new Place(key, mark));
     }
     if (waiters != null) {
-      waiters.forEach(waiter -> waiter.done().success(true));
+      waiters.forEach(waiter -> waiter.done().success(Done.DONE));
     }
   }
 

@@ -6,6 +6,7 @@ import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.transaction.HolderRequest.Claimant;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
@@ -70,7 +71,7 @@ final class Resolver {
   /**
    * Ends a mark if this node's copy of a key has it. Those of the transaction's other keys follow.
    */
-  void resolve(Key key, Mark mark, Completion<Boolean> done) {
+  void resolve(Key key, Mark mark, Completion<Done> done) {
     node.local()
         .stored(
             key,
@@ -84,12 +85,12 @@ final class Resolver {
                         node.deadline(0, 0),
                         Completions.then(done, found -> end(key, mark, found, done)));
                   } else {
-                    done.success(true);
+                    done.success(Done.DONE);
                   }
                 }));
   }
 
-  private void end(Key key, Mark mark, Optional<LedgerEntry> committed, Completion<Boolean> done) {
+  private void end(Key key, Mark mark, Optional<LedgerEntry> committed, Completion<Done> done) {
     counts.resolved.increment();
     UsedKey unchanged = new UsedKey(key, VectorClock.EMPTY, Entry.NO_EXPIRY, List.of());
     LedgerEntry entry = committed.orElse(new LedgerEntry(0, List.of(unchanged)));
@@ -138,7 +139,7 @@ final class Resolver {
   /** Applies a committed transaction to all its keys. After a failure, a sweep tries again. */
   void finish(Mark mark, LedgerEntry entry) {
     if (finishing.add(mark)) {
-      this.<Boolean>insist(
+      this.<Done>insist(
           mark,
           done -> endMarks(mark, entry, done),
           node.deadline(entry.keys().size(), 0),
@@ -156,7 +157,7 @@ final class Resolver {
         mark, new HolderRequest.Forget(claimant(), mark), Completions.always(() -> {}));
   }
 
-  private void endMarks(Mark mark, LedgerEntry entry, Completion<Boolean> done) {
+  private void endMarks(Mark mark, LedgerEntry entry, Completion<Done> done) {
     holders.<UsedKey>atEach(
         entry.keys(),
         UsedKey::key,

@@ -12,6 +12,7 @@ import dev.rondo.cluster.read.Reads;
 import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.cluster.transaction.ClusterTransaction.Plan;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.util.LinkedHashSet;
@@ -160,7 +161,7 @@ public final class Transactions implements OpenTransaction.Factory {
   }
 
   /** As {@link MarkedException.Waiting#await}. */
-  public void await(MarkedException marked, long deadlineNanos, Completion<Boolean> done) {
+  public void await(MarkedException marked, long deadlineNanos, Completion<Done> done) {
     marks.await(marked, deadlineNanos, done);
   }
 

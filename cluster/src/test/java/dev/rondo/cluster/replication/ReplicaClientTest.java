@@ -9,6 +9,7 @@ import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.cluster.transport.WriteMessages;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
@@ -42,13 +43,13 @@ final class ReplicaClientTest {
   void open() {
     peers = new TestPeers(InFlightLimits.DEFAULT);
     client = new ReplicaClient(peers, peers.replica, peers.requests, peers.timers);
-    CompletableFuture<Boolean> merged = new CompletableFuture<>();
+    CompletableFuture<Done> merged = new CompletableFuture<>();
     client.mergeHere(
         KEY,
         ENTRY,
         peers.timers.deadlineIn(1000),
         Completions.of(merged::complete, merged::completeExceptionally));
-    assertThat(merged.join()).isTrue();
+    assertThat(merged.join()).isEqualTo(Done.DONE);
   }
 
   @AfterEach
@@ -115,7 +116,7 @@ final class ReplicaClientTest {
   }
 
   private void fetch(byte @Nullable [] missing) {
-    CompletableFuture<Boolean> fetched = new CompletableFuture<>();
+    CompletableFuture<Done> fetched = new CompletableFuture<>();
     client.fetchMissed(
         REPLICA,
         KEY,
@@ -123,6 +124,6 @@ final class ReplicaClientTest {
         Completions.of(fetched::complete, fetched::completeExceptionally));
     ReadMessages.ReadChanges question = (ReadMessages.ReadChanges) peers.sent.remove(0).message();
     peers.requests.replied(REPLICA, new ReadMessages.ReadReply(question.id(), Status.OK, missing));
-    assertThat(fetched.join()).isTrue();
+    assertThat(fetched.join()).isEqualTo(Done.DONE);
   }
 }

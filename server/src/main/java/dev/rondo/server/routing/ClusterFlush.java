@@ -7,6 +7,7 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
@@ -30,10 +31,10 @@ final class ClusterFlush {
   private final Peers peers;
   private final Replica local;
   private final List<Integer> databases;
-  private final Completion<Boolean> done;
+  private final Completion<Done> done;
   private final List<NodeId> others;
 
-  ClusterFlush(Peers peers, Replica local, List<Integer> databases, Completion<Boolean> done) {
+  ClusterFlush(Peers peers, Replica local, List<Integer> databases, Completion<Done> done) {
     this.peers = peers;
     this.local = local;
     this.databases = databases;
@@ -42,13 +43,13 @@ final class ClusterFlush {
   }
 
   /** Empties this node's copies. */
-  static void here(Replica replica, List<Integer> databases, long upTo, Completion<Boolean> done) {
+  static void here(Replica replica, List<Integer> databases, long upTo, Completion<Done> done) {
     replica
         .keyspace()
         .transactExclusively(
             view -> {
               databases.forEach(database -> view.flush(database, upTo));
-              return true;
+              return Done.DONE;
             },
             done);
   }
@@ -83,7 +84,7 @@ final class ClusterFlush {
                     Peers.NOTHING,
                     Kind.TIMEOUT,
                     NOT_ALL_DONE,
-                    all -> done.success(true))));
+                    all -> done.success(Done.DONE))));
   }
 
   /**

@@ -16,6 +16,7 @@ import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -105,7 +106,7 @@ public final class FanOutKeyspace implements Keyspace {
 
   /** Needs every node: fails with UNAVAILABLE, and does nothing, when one is unreachable. */
   @Override
-  public void flush(List<Integer> databases, Completion<Boolean> done) {
+  public void flush(List<Integer> databases, Completion<Done> done) {
     new ClusterFlush(peers, local, databases, done).start();
   }
 

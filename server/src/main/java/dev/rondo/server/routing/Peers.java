@@ -9,6 +9,7 @@ import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.RetryBudget;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,7 +29,7 @@ public final class Peers {
   private static final int REPETITIONS_AT_ONCE = 1000;
 
   /** Decodes an answer without contents. */
-  static final Function<byte[], Boolean> NOTHING = answer -> true;
+  static final Function<byte[], Done> NOTHING = reply -> Done.DONE;
 
   private final ClusterState state;
   private final Forwarder forwarder;

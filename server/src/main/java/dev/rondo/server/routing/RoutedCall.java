@@ -13,6 +13,7 @@ import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.edge.session.Session;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -112,7 +113,7 @@ sealed class RoutedCall permits RoutedScripts, RoutedTransaction {
           reply.writeTo(new ReplyWriter(buffer, session.respVersion()));
           byte[] encoded = buffer.takeBytes();
           buffer.release();
-          Answers.<Boolean>gather(
+          Answers.<Done>gather(
               isError(encoded) ? List.of() : peers.state().liveOthers(),
               (node, done) -> peers.insist(node, forwarded(), Peers.NOTHING, () -> true, done),
               answers -> deliver(encoded, out -> out.encoded(encoded), target));

@@ -1,6 +1,7 @@
 package dev.rondo.storage.engine;
 
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bodies.BodyDirectory;
 import dev.rondo.storage.change.BatchOperation;
@@ -248,11 +249,11 @@ public final class DiskStore implements Store {
    * Passes about a thousand entries of a database to a reader, on a thread of the store. No key
    * counts as used. Long strings are not loaded, and entries may have expired.
    */
-  public void sample(int database, Consumer<Entry> reader, Completion<Boolean> done) {
+  public void sample(int database, Consumer<Entry> reader, Completion<Done> done) {
     execute(
         () -> {
           RowSample.read(rows, database, size(database), reader);
-          return true;
+          return Done.DONE;
         },
         done);
   }

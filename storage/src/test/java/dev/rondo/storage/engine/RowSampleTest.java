@@ -2,6 +2,7 @@ package dev.rondo.storage.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.rows.RowSample;
@@ -31,7 +32,7 @@ class RowSampleTest {
 
   private List<Entry> sample() {
     List<Entry> entries = new ArrayList<>();
-    CompletableFuture<Boolean> end = new CompletableFuture<>();
+    CompletableFuture<Done> end = new CompletableFuture<>();
     store.store.sample(0, entries::add, TestStore.completing(end));
     TestStore.await(end);
     return entries;

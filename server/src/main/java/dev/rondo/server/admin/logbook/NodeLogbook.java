@@ -17,6 +17,7 @@ import dev.rondo.server.edge.acl.Users;
 import dev.rondo.server.support.catalog.Exchange;
 import dev.rondo.server.support.process.WholeFile;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -142,16 +143,16 @@ public final class NodeLogbook implements ConfigSharing.Cluster {
   }
 
   @Override
-  public void share(List<Config.Change> changes, Completion<Boolean> done) {
+  public void share(List<Config.Change> changes, Completion<Done> done) {
     settings.share(changes, setting -> !SHARED_OTHERWISE.contains(setting));
-    Completion<Boolean> rest =
+    Completion<Done> rest =
         Completions.then(done, sent -> afterSet.changed(changes, () -> publish(done)));
     if (changes.stream()
         .anyMatch(change -> change.name().equalsIgnoreCase(NetworkSettings.REQUIREPASS.name()))) {
       users.passwordShared();
       others.users().publish(rest);
     } else {
-      rest.success(true);
+      rest.success(Done.DONE);
     }
   }
 
@@ -169,13 +170,13 @@ public final class NodeLogbook implements ConfigSharing.Cluster {
     return settings.values();
   }
 
-  private void publish(Completion<Boolean> done) {
+  private void publish(Completion<Done> done) {
     var unused =
         CompletableFuture.runAsync(logbook::save, background)
             .whenComplete(
                 (saved, failure) -> {
                   if (failure == null) {
-                    others.logbook().show(logbook.bytes(), () -> done.success(true));
+                    others.logbook().show(logbook.bytes(), () -> done.success(Done.DONE));
                   } else {
                     done.failure(failure);
                   }

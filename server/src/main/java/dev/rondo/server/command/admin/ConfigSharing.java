@@ -13,6 +13,7 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.edge.acl.Account;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,7 +26,7 @@ public final class ConfigSharing {
    */
   public interface Cluster {
     /** Throws a {@link ConfigException} if this node refuses a change. */
-    void share(List<Config.Change> changes, Completion<Boolean> done);
+    void share(List<Config.Change> changes, Completion<Done> done);
 
     /** Completes with the number of those that were shared. */
     void unshare(List<String> names, Completion<Long> done);

@@ -5,6 +5,7 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.Copies;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.edge.session.LastWrite;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
 import java.time.InstantSource;
@@ -69,10 +70,10 @@ final class ReplicaWait {
     int enough =
         wanted == 0 ? Integer.MAX_VALUE : (int) Math.min(wanted, Integer.MAX_VALUE - 1) + 1;
     // the key with the fewest copies decides; one that fails keeps its count
-    AllOf<Boolean> round =
+    AllOf<Done> round =
         new AllOf<>(
             keys.size(),
-            true,
+            Done.DONE,
             Completions.always(() -> asked(Arrays.stream(copies).min().orElseThrow())));
     for (int i = 0; i < keys.size(); i++) {
       int key = i;
@@ -87,7 +88,7 @@ final class ReplicaWait {
                   round,
                   answer -> {
                     note(key, answer);
-                    return true;
+                    return Done.DONE;
                   }));
     }
   }

@@ -12,6 +12,7 @@ import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.redis.syntax.Arguments;
+import dev.rondo.storage.Done;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -71,8 +72,7 @@ final class DatabaseCommands {
 
   private static void flush(Invocation call, List<Integer> databases) {
     checkFlushOptions(call);
-    call.keyspace()
-        .flush(databases, call.answering((Boolean flushed, ReplyWriter out) -> out.ok()));
+    call.keyspace().flush(databases, call.answering((Done flushed, ReplyWriter out) -> out.ok()));
   }
 
   /** ASYNC and SYNC are accepted and mean the same: space is always reclaimed in the background. */

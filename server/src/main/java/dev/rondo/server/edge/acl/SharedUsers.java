@@ -6,6 +6,7 @@ import dev.rondo.server.support.catalog.Exchange;
 import dev.rondo.server.support.catalog.SharedCatalog;
 import dev.rondo.server.support.catalog.Stamp;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import java.util.Arrays;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -97,7 +98,7 @@ public final class SharedUsers implements Users.Journal, SharedCatalog {
     return done -> publish(exchange, done);
   }
 
-  private void publish(Exchange exchange, Completion<Boolean> done) {
+  private void publish(Exchange exchange, Completion<Done> done) {
     try {
       background.execute(
           () -> {
@@ -108,7 +109,7 @@ public final class SharedUsers implements Users.Journal, SharedCatalog {
               done.failure(e);
               return;
             }
-            exchange.show(bytes, () -> done.success(true));
+            exchange.show(bytes, () -> done.success(Done.DONE));
           });
     } catch (RejectedExecutionException e) {
       done.failure(e);

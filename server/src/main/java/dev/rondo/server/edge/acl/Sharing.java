@@ -1,19 +1,20 @@
 package dev.rondo.server.edge.acl;
 
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import org.slf4j.LoggerFactory;
 
 /** Makes changes of users durable, and sends them to other nodes. */
 @FunctionalInterface
 public interface Sharing {
   /** For a single node, where only ACL SAVE and CONFIG REWRITE persist users. */
-  Sharing NONE = done -> done.success(true);
+  Sharing NONE = done -> done.success(Done.DONE);
 
   /** For a change whose result no client waits for; a failure is logged. */
-  Completion<Boolean> UNANSWERED =
+  Completion<Done> UNANSWERED =
       new Completion<>() {
         @Override
-        public void success(Boolean done) {}
+        public void success(Done done) {}
 
         @Override
         public void failure(Throwable cause) {
@@ -28,5 +29,5 @@ public interface Sharing {
    * @param done is called, on any thread, when the change is on disk and the other live nodes have
    *     it
    */
-  void publish(Completion<Boolean> done);
+  void publish(Completion<Done> done);
 }

@@ -8,6 +8,7 @@ import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.cluster.scratch.ScratchView;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -149,7 +150,7 @@ final class ScriptRun<T extends @Nullable Object>
     if (!isAlone) {
       convoy.choose(this);
     }
-    var unused = this.<Boolean>await(transaction::begin);
+    var unused = this.<Done>await(transaction::begin);
     ScratchView view = transaction.newView();
     long begunNanos = scriptThreads.nanoTime();
     T result;

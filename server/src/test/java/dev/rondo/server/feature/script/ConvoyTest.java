@@ -18,6 +18,7 @@ import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.redis.lua.Dialect;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
@@ -65,7 +66,7 @@ class ConvoyTest {
     }
 
     @Override
-    public void begin(Completion<Boolean> done) {
+    public void begin(Completion<Done> done) {
       real.begin(done);
     }
 
