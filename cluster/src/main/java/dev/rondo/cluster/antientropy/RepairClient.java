@@ -186,7 +186,7 @@ final class RepairClient {
               return decoder.apply(reply);
             });
     BooleanSupplier isWorthWaiting = () -> !recovers || state.isLive(peer);
-    boolean isWrapped = recovers && state.isUpgraded(peer);
+
     bandwidth.whenFree(
         () ->
             requests.send(
@@ -196,7 +196,7 @@ final class RepairClient {
                 timers.deadlineIn(timeoutMillis),
                 id ->
                     counted(
-                        isWrapped
+                        recovers
                             ? new RecoveryMessages.Recover(message.apply(id))
                             : message.apply(id)),
                 new ReplyCallback<>(type, decoding, isWorthWaiting, () -> {})));

@@ -91,7 +91,7 @@ record AppliedWrite<T extends @Nullable Object>(
   /** Fallback nodes have taken it instead of a majority; empty if it cannot count that way. */
   Optional<Restatement> restatement(ClusterState state) {
     return Restatement.of(
-        state.leasedActor(state.self().actor()),
+        state.leasedActor(),
         Objects.requireNonNull(lease),
         request,
         part.rows(),

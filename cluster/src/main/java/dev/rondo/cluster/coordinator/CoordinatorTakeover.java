@@ -94,7 +94,7 @@ public final class CoordinatorTakeover {
   private void readFirst(
       WriteAdmission.Request request, Key key, VectorClock mine, Completion<Done> done) {
     int slot = key.slot();
-    if (mine.madeBy(state.leasedActor(state.self().actor())) >= leases.term(slot)) {
+    if (mine.madeBy(state.leasedActor()) >= leases.term(slot)) {
       done.success(Done.DONE);
       return;
     }

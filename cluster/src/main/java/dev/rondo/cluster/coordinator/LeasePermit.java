@@ -7,7 +7,6 @@ import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.peer.SlotLeases.Lease;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
-import dev.rondo.cluster.upgrade.MixedClusterPermit;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
 
@@ -28,12 +27,8 @@ record LeasePermit(
       WriteAdmission writes) {
     WritePermit permit(WriteAdmission.Request request, Lease lease) {
       long term = request.max(leases::term);
-      boolean isLeased = request.isLeased(state);
-      WritePermit permit =
-          new LeasePermit(this, request, lease, Math.min(term, lease.number()), isLeased);
-      return isLeased && state.leaseName() == 0
-          ? new MixedClusterPermit(permit, state, request.slot(), lease.number())
-          : permit;
+      return new LeasePermit(
+          this, request, lease, Math.min(term, lease.number()), request.isLeased(state));
     }
   }
 
@@ -54,7 +49,7 @@ record LeasePermit(
 
   @Override
   public long actor(long own) {
-    return isLeased ? node.state.leasedActor(own) : own;
+    return isLeased ? node.state.leasedActor() : own;
   }
 
   @Override
@@ -68,7 +63,6 @@ record LeasePermit(
     }
     long term = Math.min(node.leases.term(key.slot()), lease.number());
     return version.size() > 0
-        && (version.madeBy(actor(node.state.self().actor())) < term
-            || node.unconfirmed.isDoubtful(key));
+        && (version.madeBy(node.state.leasedActor()) < term || node.unconfirmed.isDoubtful(key));
   }
 }

@@ -12,7 +12,7 @@
  * </pre>
  *
  * <p>In this module it may use {@code forward}, {@code keyspace}, {@code peer}, {@code quorum},
- * {@code read}, {@code replica}, {@code replication}, {@code transport} and {@code upgrade}.
+ * {@code read}, {@code replica}, {@code replication} and {@code transport}.
  */
 @NullMarked
 package dev.rondo.cluster.coordinator;

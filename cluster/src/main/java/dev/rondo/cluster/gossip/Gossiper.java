@@ -9,7 +9,7 @@ import dev.rondo.cluster.transport.NodeAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +52,7 @@ final class Gossiper {
       Member self,
       List<NodeAddress> seeds,
       RandomGenerator random,
-      BooleanSupplier needsUpgradedNodes,
+      IntSupplier clusterVersion,
       long nowNanos) {
     this.config = config;
     this.table = new MemberTable(Report.of(self, List.of()), config.maxMembers());
@@ -61,7 +61,7 @@ final class Gossiper {
     this.peers = new PeerChoice(table, detector, seeds, config.fanout(), random);
     this.statePackets = new StatePackets(config.maxMembers());
     this.refutation = new Refutation(table, config.refuteIntervalMillis());
-    this.outdated = new OutdatedNodes(config.maxMembers(), needsUpgradedNodes);
+    this.outdated = new OutdatedNodes(config.maxMembers(), clusterVersion);
     this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(config.intervalMillis());
     this.lastTickNanos = nowNanos;
     this.suspicionsSentNanos = nowNanos - intervalNanos;

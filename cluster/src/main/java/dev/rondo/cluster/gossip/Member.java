@@ -20,7 +20,8 @@ import java.nio.charset.StandardCharsets;
  * @param dataCentre at most 255 bytes of UTF-8; empty if there are none
  * @param weight its capacity in comparison to other members; 1 to 1,000,000
  * @param loadPermille how busy it is, 0 to 1000
- * @param protocolVersion the messages that it knows, 0 to 255; see {@link #PROTOCOL_VERSION}
+ * @param protocolVersion the messages that it knows, 0 to 255; see {@link
+ *     dev.rondo.cluster.ClusterVersion}
  * @param tlsPort where it listens for clients that use TLS; 0 if it does not
  * @param sentinelPort where it answers as a Sentinel; 0 while no clients should be sent to it
  * @param isFull whether it refuses new data because of their limit, or did so seconds ago
@@ -40,12 +41,6 @@ public record Member(
     int tlsPort,
     int sentinelPort,
     boolean isFull) {
-
-  /** The version of the messages between nodes that this release speaks; see {@code GOSSIP.md}. */
-  public static final int PROTOCOL_VERSION = 9;
-
-  /** That of the previous release. Older nodes are refused. */
-  public static final int PREVIOUS_PROTOCOL_VERSION = 8;
 
   /** Refutations are a second apart, and each arrives soon. */
   static final long MAX_REFUTATION_STEPS = 10;
@@ -95,11 +90,6 @@ public record Member(
   public boolean isRestartOf(Member other) {
     long steps = incarnation - other.incarnation;
     return steps > MAX_REFUTATION_STEPS || (steps != 0 && heartbeat < other.heartbeat);
-  }
-
-  /** Whether it knows the messages that the previous release does not. */
-  public boolean isUpgraded() {
-    return protocolVersion >= PROTOCOL_VERSION;
   }
 
   /** Whether it left permanently. */

@@ -69,8 +69,7 @@ public final class Membership {
     this.random = random;
     this.shared = shared;
     this.gossiper =
-        new Gossiper(
-            config, self, seeds, random, shared::needsUpgradedNodes, nanoClock.getAsLong());
+        new Gossiper(config, self, seeds, random, shared::clusterVersion, nanoClock.getAsLong());
     this.view = gossiper.view();
   }
 

@@ -128,4 +128,11 @@ public final class MembershipView {
     }
     return text.toString();
   }
+
+  /** The lowest protocol version of the live members, including this node. */
+  public int lowestVersion() {
+    return live().stream()
+        .mapToInt(Member::protocolVersion)
+        .reduce(self().protocolVersion(), Math::min);
+  }
 }

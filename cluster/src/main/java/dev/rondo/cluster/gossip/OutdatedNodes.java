@@ -1,10 +1,11 @@
 package dev.rondo.cluster.gossip;
 
+import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.NodeAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,10 +19,10 @@ final class OutdatedNodes {
 
   private final Map<NodeId, NodeAddress> addresses = new ConcurrentHashMap<>();
   private final int maxNodes;
-  private final BooleanSupplier needsUpgradedNodes;
+  private final IntSupplier clusterVersion;
 
-  OutdatedNodes(int maxNodes, BooleanSupplier needsUpgradedNodes) {
-    this.needsUpgradedNodes = needsUpgradedNodes;
+  OutdatedNodes(int maxNodes, IntSupplier clusterVersion) {
+    this.clusterVersion = clusterVersion;
     this.maxNodes = maxNodes;
   }
 
@@ -48,9 +49,7 @@ final class OutdatedNodes {
   }
 
   private int lowestVersion() {
-    return needsUpgradedNodes.getAsBoolean()
-        ? Member.PROTOCOL_VERSION
-        : Member.PREVIOUS_PROTOCOL_VERSION;
+    return Math.max(ClusterVersion.PREVIOUS, clusterVersion.getAsInt());
   }
 
   private void refuse(Member member) {
@@ -61,9 +60,9 @@ final class OutdatedNodes {
           member.busAddress(),
           member.protocolVersion(),
           lowestVersion(),
-          needsUpgradedNodes.getAsBoolean()
+          lowestVersion() > ClusterVersion.PREVIOUS
               ? "The upgrade of this cluster is complete: start that node with this version"
-              : "Upgrade all nodes to release 6e2e7f4b first, or stop the whole cluster and start"
+              : "Upgrade all nodes to release b733965d first, or stop the whole cluster and start"
                   + " all nodes with this version");
     }
   }

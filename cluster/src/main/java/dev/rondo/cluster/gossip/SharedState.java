@@ -1,5 +1,7 @@
 package dev.rondo.cluster.gossip;
 
+import dev.rondo.cluster.ClusterVersion;
+
 /**
  * A value that all members share and that gossip spreads: the ring. All methods are called on any
  * thread, and must not block.
@@ -41,9 +43,9 @@ public interface SharedState {
   /** This node's version, read at one moment. */
   Value current();
 
-  /** Whether nodes of the previous release cannot use this node's version, and are refused. */
-  default boolean needsUpgradedNodes() {
-    return false;
+  /** The {@link ClusterVersion}: nodes that speak a lower one are refused. */
+  default int clusterVersion() {
+    return ClusterVersion.PREVIOUS;
   }
 
   /** The version of another node; to be ignored unless it is newer and valid. */

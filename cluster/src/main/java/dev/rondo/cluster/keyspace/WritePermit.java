@@ -52,9 +52,4 @@ public interface WritePermit {
   default boolean needsWriteBack(Key key, VectorClock version) {
     return false;
   }
-
-  /** What a change of elements, or a deletion, has seen if it is made from a version. */
-  default VectorClock seen(VectorClock version, boolean deletes) {
-    return version;
-  }
 }

@@ -368,8 +368,8 @@ public final class Leases implements SlotLeases {
     openRequests.forEach(
         (node, runs) -> {
           long number = states.lastAnswered(node);
-          byte[] known = state.isUpgraded(node) ? terms : new byte[0];
-          sending.add(() -> request(node, runs, known, round, number));
+
+          sending.add(() -> request(node, runs, terms, round, number));
         });
     return sending;
   }

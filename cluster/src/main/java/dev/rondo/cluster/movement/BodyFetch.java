@@ -102,7 +102,7 @@ final class BodyFetch {
 
   /** Continues after the merged rows. {@code done} also runs if the sender refuses. */
   void start(Runnable done) {
-    if (sender == null || merged.isEnd() || node.state().isUpgrading()) {
+    if (sender == null || merged.isEnd()) {
       done.run();
     } else {
       step(sender, List.of(), merged, done);

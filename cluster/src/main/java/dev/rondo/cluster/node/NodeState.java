@@ -1,5 +1,6 @@
 package dev.rondo.cluster.node;
 
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
@@ -100,14 +101,14 @@ final class NodeState implements ClusterState {
   }
 
   @Override
-  public boolean isUpgraded(NodeId node) {
-    Member member = membership.view().member(node);
-    return member != null && member.isUpgraded();
+  public boolean has(Feature feature) {
+    return feature.isIn(rings.clusterVersion());
   }
 
   @Override
   public int leaseName() {
-    return rings.leaseName();
+    Ring ring = rings.ring();
+    return ring == null ? ClusterState.super.leaseName() : ring.identity().leaseName();
   }
 
   @Override

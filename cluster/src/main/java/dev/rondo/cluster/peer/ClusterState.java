@@ -1,7 +1,7 @@
 package dev.rondo.cluster.peer;
 
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.transport.NodeAddress;
@@ -35,33 +35,32 @@ public interface ClusterState {
     return false;
   }
 
-  /** As {@link Member#isUpgraded}; false for a node that is not known. */
+  /** Whether all nodes know a feature, so that this node may use it. */
+  default boolean has(Feature feature) {
+    return true;
+  }
+
+  /** Always true. */
   default boolean isUpgraded(NodeId node) {
     return true;
   }
 
   /**
-   * The name of the cluster's leased writes in vector clocks: positive, or 0 while nodes of the
-   * previous release may take part. Nodes learn it at different times. It changes again only if the
-   * ring of a separately founded cluster replaces this one.
+   * The name of the cluster's leased writes in vector clocks; positive. It changes only if the ring
+   * of a separately bootstrapped cluster replaces this one.
    */
   default int leaseName() {
     return 1;
   }
 
-  /** Whether nodes of the previous release may take part. They know no marks. */
+  /** Always false. */
   default boolean isUpgrading() {
-    return leaseName() == 0 && !replicas(0).isEmpty();
+    return false;
   }
 
-  /**
-   * The name of a node's leased writes in vector clocks.
-   *
-   * @param own the name of its other writes
-   */
-  default long leasedActor(long own) {
-    int name = leaseName();
-    return name == 0 ? own : ReservedActors.lease(name);
+  /** The actor of all leased writes in vector clocks. */
+  default long leasedActor() {
+    return ReservedActors.lease(leaseName());
   }
 
   /** Whether one node coordinates all slots, which makes transactions faster. */

@@ -145,7 +145,7 @@ public final class HolderReads {
     }
 
     private long ballotOf(Entry stored) {
-      return stored.clock().madeBy(state.leasedActor(state.self().actor()));
+      return stored.clock().madeBy(state.leasedActor());
     }
 
     private void awaitMajority(@Nullable Entry stored) {

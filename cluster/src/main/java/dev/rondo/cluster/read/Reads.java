@@ -16,7 +16,6 @@ import dev.rondo.cluster.quorum.WaitPolicy;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.cluster.transport.Message.ReadKind;
-import dev.rondo.cluster.upgrade.MixedCluster;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -323,15 +322,14 @@ public final class Reads {
 
     private void askOtherHolder(NodeId node) {
       boolean isReplica = state.replicas(request.slot()).contains(state.self());
-      boolean isOld = MixedCluster.namesNoTerms(state, node);
-      ReadKind kind =
-          request.needsElements() && !isOld ? request.contents(isReplica) : ReadKind.VERSION;
+
+      ReadKind kind = request.needsElements() ? request.contents(isReplica) : ReadKind.VERSION;
       boolean takesVersion = !request.needsElements() || (!request.needsLarge() && !isReplica);
       Completion<Optional<Entry>> answer =
           Completions.of(
               found -> {
                 Entry stored = found.orElse(null);
-                if (!isOld && (stored == null || stored.isLoaded() || takesVersion)) {
+                if (stored == null || stored.isLoaded() || takesVersion) {
                   success(stored);
                 } else {
                   Objects.requireNonNull(check).confirmed(Entry.clockOf(stored));
@@ -339,11 +337,7 @@ public final class Reads {
                 }
               },
               cause -> attemptLater());
-      if (isOld) {
-        client.read(node, request.key(), kind, request.deadlineNanos(), answer);
-      } else {
-        client.readConfirmed(node, request.key(), kind, request.deadlineNanos(), answer);
-      }
+      client.readConfirmed(node, request.key(), kind, request.deadlineNanos(), answer);
     }
 
     private void attemptLater() {

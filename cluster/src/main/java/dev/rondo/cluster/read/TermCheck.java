@@ -9,7 +9,6 @@ import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.cluster.ring.Plan.Kind;
 import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.upgrade.MixedCluster;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
@@ -112,15 +111,13 @@ final class TermCheck {
     if (version.isMarked() || scope == Scope.MARKED) {
       return !version.isMarked();
     }
-    NodeId holder = state.writeCoordinator(request.slot());
-    long ballot = version.clock().madeBy(state.leasedActor(holder == null ? 0 : holder.actor()));
+
+    long ballot = version.clock().madeBy(state.leasedActor());
     if (ballot == 0) {
       return scope == Scope.LEASED;
     }
 
-    boolean isOfLastTerm =
-        ballot >= lastTerm || (holder != null && MixedCluster.namesNoTerms(state, holder));
-    return isOfLastTerm && isLive(version);
+    return ballot >= lastTerm && isLive(version);
   }
 
   private boolean isLive(Entry version) {

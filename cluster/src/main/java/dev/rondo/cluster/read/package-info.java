@@ -5,7 +5,7 @@
  * decides its steps; the operation holds the lock and sends the messages.
  *
  * <p>In this module it may use {@code keyspace}, {@code peer}, {@code quorum}, {@code replica},
- * {@code replication}, {@code ring}, {@code transport} and {@code upgrade}.
+ * {@code replication}, {@code ring} and {@code transport}.
  */
 @NullMarked
 package dev.rondo.cluster.read;

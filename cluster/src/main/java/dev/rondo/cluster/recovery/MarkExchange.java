@@ -67,7 +67,7 @@ final class MarkExchange {
     peers.keySet().removeIf(member -> !state.isLive(member));
     for (NodeId member : live) {
       Peer peer = peers.computeIfAbsent(member, id -> new Peer());
-      if (state.isUpgraded(member) && tryBegin(member, peer, needsAll)) {
+      if (tryBegin(member, peer, needsAll)) {
         requests.send(
             member,
             state.addressOf(member),
@@ -112,9 +112,9 @@ final class MarkExchange {
     peer.isAsked = false;
   }
 
-  /** Whether a member is live and has answered, or is of the previous release, which cannot. */
+  /** Whether a member is live and has answered. */
   boolean hasAnswered(NodeId member) {
-    return state.isLive(member) && (answerOf(member) != null || !state.isUpgraded(member));
+    return state.isLive(member) && answerOf(member) != null;
   }
 
   synchronized RecoveryMessages.@Nullable MarkReply answerOf(NodeId member) {

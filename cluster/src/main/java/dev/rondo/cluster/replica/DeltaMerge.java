@@ -1,6 +1,5 @@
 package dev.rondo.cluster.replica;
 
-import dev.rondo.cluster.upgrade.MixedCluster;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.HeadFields;
@@ -37,7 +36,7 @@ final class DeltaMerge extends RowWrite<Boolean> {
     if (isNothingNew(stored)) {
       return Outcome.keep(true);
     }
-    return stored != null && continues(stored)
+    return stored != null && delta.fits(stored)
         ? Outcome.put(true, delta.mergeInto(stored))
         : Outcome.keep(false);
   }
@@ -50,7 +49,7 @@ final class DeltaMerge extends RowWrite<Boolean> {
   @Override
   @Nullable Outcome<Boolean> computeOutcomeFromHead(Entry head) {
     Entry merged =
-        isNothingNew(head) || !continues(head) ? null : HeadFields.afterMerge(head, delta);
+        isNothingNew(head) || !delta.fits(head) ? null : HeadFields.afterMerge(head, delta);
     return merged == null ? null : Outcome.put(true, merged);
   }
 
@@ -61,10 +60,6 @@ final class DeltaMerge extends RowWrite<Boolean> {
 
   /** Whether the row has seen everything that the writer had seen. */
   boolean fits(@Nullable Entry stored) {
-    return isNothingNew(stored) || (stored != null && continues(stored));
-  }
-
-  private boolean continues(Entry stored) {
-    return delta.fits(stored) && !MixedCluster.supersedes(delta, stored.clock());
+    return isNothingNew(stored) || (stored != null && delta.fits(stored));
   }
 }

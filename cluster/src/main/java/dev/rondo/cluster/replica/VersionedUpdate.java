@@ -170,7 +170,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
       return null;
     }
     long time = timeAfter(head);
-    VectorClock next = versioning.advance(seenByEdit(head), time, nowMillis);
+    VectorClock next = versioning.advance(Entry.clockOf(head), time, nowMillis);
     Elements edited = HeadFields.edit(head, view, edit.edits(), dotOf(next, time));
     if (edited == null) {
       return null;
@@ -250,7 +250,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
       return newContents(
           stored,
           current,
-          seenByEdit(stored),
+          Entry.clockOf(stored),
           put.expireAtMillis(),
           put.type(),
           dot -> MapElements.of(put.edits(), dot));
@@ -316,8 +316,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   }
 
   private Entry tombstone(Entry stored) {
-    VectorClock seen = permit.seen(stored.clock(), true);
-    VectorClock next = versioning.advance(seen, timeAfter(stored), nowMillis);
+    VectorClock next = versioning.advance(stored.clock(), timeAfter(stored), nowMillis);
     return new Entry(
         DataType.STRING, next, stored.expireAtMillis(), stored.expiryHybridTime(), Elements.NONE);
   }
@@ -399,13 +398,13 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
       return newContents(
           stored,
           current,
-          seenByEdit(stored),
+          Entry.clockOf(stored),
           Entry.NO_EXPIRY,
           edit.type(),
           dot -> MapElements.of(edit.edits(), dot));
     }
     long time = timeAfter(current);
-    VectorClock next = versioning.advance(seenByEdit(current), time, nowMillis);
+    VectorClock next = versioning.advance(Entry.clockOf(current), time, nowMillis);
     Elements left = elements.edit(edit.edits(), dotOf(next, time));
     if (left instanceof MapElements larger && larger.weightBytes() > elements.weightBytes()) {
       requireFitsFrame(larger);
@@ -429,10 +428,6 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
         && !(collection instanceof TreeElements)) {
       collection.requireFitsFrame();
     }
-  }
-
-  private VectorClock seenByEdit(@Nullable Entry stored) {
-    return permit.seen(Entry.clockOf(stored), false);
   }
 
   private Dot dotOf(VectorClock clock, long hybridTime) {

@@ -5,7 +5,7 @@
  *
  * <p>It sends no messages.
  *
- * <p>In this module it may use {@code keyspace}, {@code upgrade} and {@code vectorclock}.
+ * <p>In this module it may use {@code keyspace} and {@code vectorclock}.
  */
 @NullMarked
 package dev.rondo.cluster.replica;

@@ -12,7 +12,6 @@ import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.ReadMessages;
-import dev.rondo.cluster.upgrade.MixedCluster;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
@@ -52,18 +51,14 @@ public final class ReadService {
     local.storedHere(
         read.key(),
         read.kind() != ReadKind.VERSION,
-        replying(read.id(), read.kind(), replyTo, row -> found(from, read.id(), slot, row)));
+        replying(read.id(), read.kind(), replyTo, row -> found(read.id(), slot, row)));
   }
 
-  private ReadMessages.ReadReply found(NodeId reader, long id, int slot, Optional<byte[]> found) {
+  private ReadMessages.ReadReply found(long id, int slot, Optional<byte[]> found) {
     byte[] row = found.orElse(null);
-    if (!state.isUpgraded(reader)) {
-      return new ReadMessages.ReadReply(
-          id, Status.OK, row, MixedCluster.holderForReader(leases, slot), 0);
-    }
+
     long term = leases.promisedTerm(slot);
-    return new ReadMessages.ReadReply(
-        id, Status.OK, row, null, term == SlotLeases.NO_TERM ? 0 : term);
+    return new ReadMessages.ReadReply(id, Status.OK, row, term == SlotLeases.NO_TERM ? 0 : term);
   }
 
   /** A completion that answers a read of the holder with an entry. */

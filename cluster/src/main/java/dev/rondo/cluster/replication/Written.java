@@ -27,9 +27,18 @@ public enum Written {
   /** What a replica means by a status. */
   static Written of(Status status) {
     return switch (status) {
-      case OK, OK_HOLDER, OK_LEASED -> YES;
+      case OK -> YES;
       case SUPERSEDED -> SUPERSEDED;
-      case NOT_MINE, OVERLOADED, NOT_READY, FAILED, NEEDS_ENTRY, UNREADABLE, TOO_LONG, SLOW ->
+      case NOT_MINE,
+          OVERLOADED,
+          NOT_READY,
+          FAILED,
+          NEEDS_ENTRY,
+          UNREADABLE,
+          TOO_LONG,
+          SLOW,
+          OK_HOLDER,
+          OK_LEASED ->
           FAILED;
     };
   }

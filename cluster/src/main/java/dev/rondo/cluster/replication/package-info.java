@@ -7,8 +7,7 @@
  * gets these, the whole entry, or the ranges that differ ({@link
  * dev.rondo.cluster.replication.RangeService}).
  *
- * <p>In this module it may use {@code peer}, {@code replica}, {@code transport} and {@code
- * upgrade}.
+ * <p>In this module it may use {@code peer}, {@code replica} and {@code transport}.
  */
 @NullMarked
 package dev.rondo.cluster.replication;

@@ -244,13 +244,14 @@ public final class ReplicatedKeyspace implements Keyspace {
     } else if (isOneWrite(named, consistency.write(), work.kind())) {
       transactAsCoordinator(named, consistency, work, done);
     } else {
-      runAsExecutor(named, consistency, Claims.Kind.COMMAND, work, done);
+      transactions.run(this, named, consistency, Claims.Kind.COMMAND, work, done);
     }
   }
 
   private <T extends @Nullable Object> void readAll(
       List<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
-    Runnable anywhere = () -> runAsExecutor(keys, consistency, Claims.Kind.COMMAND, work, done);
+    Runnable anywhere =
+        () -> transactions.run(this, keys, consistency, Claims.Kind.COMMAND, work, done);
     if (transactions.haveOneCoordinator(keys)) {
       transactAsCoordinator(
           keys,
@@ -264,7 +265,7 @@ public final class ReplicatedKeyspace implements Keyspace {
 
   /**
    * Whether work needs no marks. A failed write of several keys could be replaced in one and come
-   * back in another, so only a weak write is a single one. During an upgrade, all but moves are.
+   * back in another, so only a weak write is a single one.
    */
   private boolean isOneWrite(List<Key> keys, Level level, Transaction.Kind kind) {
     int slot = keys.get(0).slot();
@@ -272,9 +273,7 @@ public final class ReplicatedKeyspace implements Keyspace {
       return false;
     }
     return keys.size() == 1
-        || (transactions.haveOneCoordinator(keys)
-            && (!state.isLeased(level, state.replicas(slot))
-                || (state.isUpgrading() && kind != Transaction.Kind.MOVES)));
+        || (transactions.haveOneCoordinator(keys) && !state.isLeased(level, state.replicas(slot)));
   }
 
   private <T extends @Nullable Object> void transactAsCoordinator(
@@ -299,23 +298,6 @@ public final class ReplicatedKeyspace implements Keyspace {
   private @Nullable NodeId otherCoordinator(int slot, Level level) {
     NodeId coordinator = state.writeCoordinator(slot, level);
     return state.self().equals(coordinator) || leases.held(slot) != null ? null : coordinator;
-  }
-
-  private <T extends @Nullable Object> void runAsExecutor(
-      List<Key> keys,
-      Consistency consistency,
-      Claims.Kind kind,
-      Transaction<T> work,
-      Completion<T> done) {
-    boolean isSerial = consistency.write() == Level.Named.SERIAL && !work.kind().onlyReads();
-    if (isSerial && state.isUpgrading() && !transactions.haveOneCoordinator(keys)) {
-      done.failure(
-          new ClusterException(
-              ClusterException.Kind.TOO_FEW_REPLICAS,
-              "write=SERIAL needs keys of one slot until all nodes are upgraded"));
-    } else {
-      transactions.run(this, keys, consistency, kind, work, done);
-    }
   }
 
   private static List<Key> distinct(Iterable<Key> keys) {
@@ -346,7 +328,7 @@ public final class ReplicatedKeyspace implements Keyspace {
             ? otherCoordinator(keys.get(0).slot(), consistency.write())
             : null;
     if (other == null) {
-      runAsExecutor(distinct(keys), consistency, Claims.Kind.CLONE, work, done);
+      transactions.run(this, distinct(keys), consistency, Claims.Kind.CLONE, work, done);
     } else {
       done.failure(new MovedException(other));
     }

@@ -39,8 +39,7 @@ public final class Ring {
 
   private final long epoch;
   private final NodeId proposer;
-  private final NodeId founder;
-  private final int leaseName;
+  private final ClusterIdentity identity;
   private final int replicas;
   private final boolean keepsTogether;
   private final List<RingNode> nodes;
@@ -51,11 +50,9 @@ public final class Ring {
   private volatile @Nullable List<SlotRange> ranges;
 
   /**
-   * Creates a ring without a lease name.
-   *
    * @param epoch not negative
    * @param proposer the node that made this ring
-   * @param founder see {@link #founder()}
+   * @param identity of its cluster
    * @param replicas N
    * @param keepsTogether see {@link #keepsTogether()}
    * @param nodes in any order, each once
@@ -64,7 +61,7 @@ public final class Ring {
   Ring(
       long epoch,
       NodeId proposer,
-      NodeId founder,
+      ClusterIdentity identity,
       int replicas,
       boolean keepsTogether,
       List<RingNode> nodes,
@@ -75,8 +72,7 @@ public final class Ring {
     require(owners.length == Slots.COUNT, "a ring has " + Slots.COUNT + " slots");
     this.epoch = epoch;
     this.proposer = proposer;
-    this.founder = founder;
-    this.leaseName = 0;
+    this.identity = identity;
     this.replicas = replicas;
     this.keepsTogether = keepsTogether;
     this.nodes = nodes.stream().sorted(Comparator.comparing(RingNode::id)).toList();
@@ -85,14 +81,13 @@ public final class Ring {
         keepsTogether ? onePreference() : preferences(new ReplicaWalk(this.nodes, replicas));
   }
 
-  /** The same slots with another epoch or lease name. */
-  private Ring(Ring ring, long epoch, NodeId proposer, int leaseName) {
+  /** The same slots with another epoch or identity. */
+  private Ring(Ring ring, long epoch, NodeId proposer, ClusterIdentity identity) {
     require(epoch >= 0, "an epoch is not negative");
-    require(leaseName >= 0, "a lease name is not negative");
+
     this.epoch = epoch;
     this.proposer = proposer;
-    this.founder = ring.founder;
-    this.leaseName = leaseName;
+    this.identity = identity;
     this.replicas = ring.replicas;
     this.keepsTogether = ring.keepsTogether;
     this.nodes = ring.nodes;
@@ -199,20 +194,9 @@ public final class Ring {
     return proposer;
   }
 
-  /**
-   * The node that made the first of the rings from which this one developed. Rings with different
-   * founders belong to clusters that were founded separately.
-   */
-  public NodeId founder() {
-    return founder;
-  }
-
-  /**
-   * The name of the cluster's leased writes in vector clocks: positive, or 0 while nodes of the
-   * previous release may take part. All later rings keep it.
-   */
-  public int leaseName() {
-    return leaseName;
+  /** The cluster that this ring belongs to. */
+  public ClusterIdentity identity() {
+    return identity;
   }
 
   /** N: how many nodes hold a slot, in each data centre if there are several. */
@@ -327,27 +311,19 @@ public final class Ring {
 
   /** The same ring with another epoch. */
   Ring at(long newEpoch, NodeId newProposer) {
-    return new Ring(this, newEpoch, newProposer, leaseName);
+    return new Ring(this, newEpoch, newProposer, identity);
   }
 
-  /**
-   * The same ring with its lease name. That is made of the founder's random id, so nodes that name
-   * rings of one cluster independently choose the same.
-   */
-  public Ring named() {
-    return withLeaseName(1 + (int) Long.remainderUnsigned(founder.actor(), Integer.MAX_VALUE));
-  }
-
-  Ring withLeaseName(int name) {
-    return new Ring(this, epoch, proposer, name);
+  /** The same ring with another identity. */
+  public Ring with(ClusterIdentity newIdentity) {
+    return new Ring(this, epoch, proposer, newIdentity);
   }
 
   /** The same ring with one coordinator for all slots, or with one for each. */
   public Ring withTogether(boolean together) {
     int[] owned = new int[owners.length];
     Arrays.setAll(owned, slot -> owners[slot]);
-    return new Ring(epoch, proposer, founder, replicas, together, nodes, owned)
-        .withLeaseName(leaseName);
+    return new Ring(epoch, proposer, identity, replicas, together, nodes, owned);
   }
 
   /** Whether nodes and slots are equal, whatever the epochs are. */
@@ -368,8 +344,7 @@ public final class Ring {
     return object instanceof Ring other
         && epoch == other.epoch
         && proposer.equals(other.proposer)
-        && founder.equals(other.founder)
-        && leaseName == other.leaseName
+        && identity.equals(other.identity)
         && hasSameSlotsAs(other);
   }
 

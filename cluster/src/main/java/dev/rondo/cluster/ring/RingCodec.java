@@ -1,5 +1,7 @@
 package dev.rondo.cluster.ring;
 
+import dev.rondo.cluster.ClusterVersion;
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.key.Slots;
 import java.io.ByteArrayOutputStream;
@@ -16,25 +18,27 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Encodes a ring, formats 3 to 6; {@code cluster/RING.md} specifies them. Three equal nodes take
+ * Encodes a ring, formats 3 to 7; {@code cluster/RING.md} specifies them. Three equal nodes take
  * some 500 bytes, two hundred some 21 KiB.
  */
 public final class RingCodec {
   /** More than any ring needs. */
   public static final int MAX_BYTES = 1 << 20;
 
-  /** 2 is a topology with a plan. */
-  private static final byte VERSION = 3;
+  // The format follows from the cluster version. Format 2 is a topology with a plan.
+  private static final byte WITHOUT_FOUNDER = 1;
+  private static final byte OLDEST = 3;
+  private static final byte OLDEST_TOGETHER = 4;
+  private static final byte NAMED = 5;
+  private static final byte NAMED_TOGETHER = 6;
+  private static final byte WITH_IDENTITY = 7;
 
-  /** As 3, of a ring that keeps all slots together. */
-  private static final byte VERSION_TOGETHER = 4;
+  /** The cluster version of formats 5 and 6. */
+  private static final int NAMED_VERSION = 9;
 
-  /** As 3 and 4, with a lease name. The previous release refuses them. */
-  private static final byte VERSION_NAMED = 5;
-
-  private static final byte VERSION_NAMED_TOGETHER = 6;
-
-  private static final byte VERSION_WITHOUT_FOUNDER = 1;
+  // The flags of format 7.
+  private static final int TOGETHER = 1;
+  private static final int PROVISIONAL = 2;
 
   private RingCodec() {}
 
@@ -42,12 +46,19 @@ public final class RingCodec {
   public static byte[] encode(Ring ring) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (DataOutputStream out = new DataOutputStream(bytes)) {
-      out.writeByte(version(ring));
+      byte format = format(ring);
+      ClusterIdentity identity = ring.identity();
+      out.writeByte(format);
       out.writeLong(ring.epoch());
       out.writeLong(ring.proposer().actor());
-      out.writeLong(ring.founder().actor());
-      if (ring.leaseName() != 0) {
-        out.writeInt(ring.leaseName());
+      out.writeLong(identity.founder().actor());
+      if (format == WITH_IDENTITY) {
+        out.writeByte(identity.version());
+        out.writeLong(identity.bootstrapMillis());
+        out.writeByte(
+            (ring.keepsTogether() ? TOGETHER : 0) | (identity.isProvisional() ? PROVISIONAL : 0));
+      } else if (format >= NAMED) {
+        out.writeInt(identity.leaseName());
       }
       out.writeByte(ring.replicas());
       Map<String, Integer> names = names(ring);
@@ -71,11 +82,15 @@ public final class RingCodec {
     return bytes.toByteArray();
   }
 
-  private static byte version(Ring ring) {
-    if (ring.leaseName() == 0) {
-      return ring.keepsTogether() ? VERSION_TOGETHER : VERSION;
+  private static byte format(Ring ring) {
+    int version = ring.identity().version();
+    if (Feature.CLUSTER_IDENTITY.isIn(version)) {
+      return WITH_IDENTITY;
     }
-    return ring.keepsTogether() ? VERSION_NAMED_TOGETHER : VERSION_NAMED;
+    if (version == NAMED_VERSION) {
+      return ring.keepsTogether() ? NAMED_TOGETHER : NAMED;
+    }
+    return ring.keepsTogether() ? OLDEST_TOGETHER : OLDEST;
   }
 
   private static Map<String, Integer> names(Ring ring) {
@@ -123,17 +138,27 @@ public final class RingCodec {
   }
 
   private static Ring decode(ByteBuffer in) throws CharacterCodingException {
-    byte version = in.get();
-    boolean isNamed = version == VERSION_NAMED || version == VERSION_NAMED_TOGETHER;
-    boolean keepsTogether = version == VERSION_TOGETHER || version == VERSION_NAMED_TOGETHER;
+    byte format = in.get();
     require(
-        isNamed || keepsTogether || version == VERSION || version == VERSION_WITHOUT_FOUNDER,
-        "ring has unknown version " + version);
+        format == WITHOUT_FOUNDER || (format >= OLDEST && format <= WITH_IDENTITY),
+        "ring has unknown version " + format);
     long epoch = in.getLong();
     NodeId proposer = new NodeId(in.getLong());
-    NodeId founder = version == VERSION_WITHOUT_FOUNDER ? proposer : new NodeId(in.getLong());
-    int leaseName = isNamed ? in.getInt() : 0;
-    require(!isNamed || leaseName > 0, "ring's lease name is not positive");
+    NodeId founder = format == WITHOUT_FOUNDER ? proposer : new NodeId(in.getLong());
+    ClusterIdentity identity = ClusterIdentity.of(founder, ClusterVersion.OLDEST);
+    boolean keepsTogether = format == OLDEST_TOGETHER || format == NAMED_TOGETHER;
+    if (format == WITH_IDENTITY) {
+      int version = Byte.toUnsignedInt(in.get());
+      long bootstrapMillis = in.getLong();
+      int flags = Byte.toUnsignedInt(in.get());
+      require(Feature.CLUSTER_IDENTITY.isIn(version), "ring's cluster version is too low");
+      require(flags <= (TOGETHER | PROVISIONAL), "ring has unknown flags");
+      identity = new ClusterIdentity(founder, version, bootstrapMillis, (flags & PROVISIONAL) != 0);
+      keepsTogether = (flags & TOGETHER) != 0;
+    } else if (format >= NAMED) {
+      require(in.getInt() == identity.leaseName(), "ring's lease name is not its founder's");
+      identity = identity.upgradedTo(NAMED_VERSION);
+    }
     int replicas = Byte.toUnsignedInt(in.get());
     List<String> names = new ArrayList<>();
     int nameCount = Short.toUnsignedInt(in.getShort());
@@ -153,8 +178,7 @@ public final class RingCodec {
       nodes.add(new RingNode(id, weight, name(in, names), name(in, names)));
     }
     int[] owners = owners(in, nodeCount);
-    return new Ring(epoch, proposer, founder, replicas, keepsTogether, nodes, owners)
-        .withLeaseName(leaseName);
+    return new Ring(epoch, proposer, identity, replicas, keepsTogether, nodes, owners);
   }
 
   private static ByteBuffer slice(ByteBuffer in, int length) {

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.ring;
 
+import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
@@ -63,7 +64,8 @@ public final class TokenAllocator {
     List<RingNode> ordered = rackAfterRack(nodes);
     int[] owners =
         allHoldEverything(nodes, replicas) ? oneArcEach(ordered) : manyArcsEach(ordered, replicas);
-    return new Ring(1, proposer, proposer, replicas, false, ordered, owners);
+    ClusterIdentity identity = ClusterIdentity.of(proposer, ClusterVersion.CURRENT);
+    return new Ring(1, proposer, identity, replicas, false, ordered, owners);
   }
 
   /** In several data centres, long arcs would give one node most of the local coordination. */
@@ -165,8 +167,7 @@ public final class TokenAllocator {
     int[] balanced =
         Rebalance.run(nodes, ring.replicas(), owners, holders(ring, nodes), seed(epoch, changed));
     return new Ring(
-            epoch, proposer, ring.founder(), ring.replicas(), ring.keepsTogether(), nodes, balanced)
-        .withLeaseName(ring.leaseName());
+        epoch, proposer, ring.identity(), ring.replicas(), ring.keepsTogether(), nodes, balanced);
   }
 
   private static long seed(long epoch, RingNode changed) {

@@ -35,6 +35,11 @@ public record Topology(Ring ring, @Nullable Plan plan) {
     return ring.epoch();
   }
 
+  /** The cluster that this topology belongs to. */
+  public ClusterIdentity identity() {
+    return ring.identity();
+  }
+
   /** Whether this topology replaces another one; see {@link Ring#supersedes}. */
   public boolean supersedes(Topology former) {
     return ring.supersedes(former.ring);
@@ -56,7 +61,7 @@ public record Topology(Ring ring, @Nullable Plan plan) {
     return former.ring.contains(node)
         && !contains(node)
         && !follows(former)
-        && ring.founder().equals(former.ring.founder());
+        && identity().isSameCluster(former.identity());
   }
 
   /** Whether a node is in the old or the new ring. */
@@ -195,26 +200,16 @@ public record Topology(Ring ring, @Nullable Plan plan) {
   }
 
   /**
-   * Whether this topology is of the same cluster as another one, but misses its lease name: it was
-   * made by a node that had not received the name yet.
+   * The same with another identity. It has the next epoch, so that gossip spreads it; but not
+   * during a plan, whose leader makes the next one, or if the proposer is not in the ring.
    */
-  public boolean missesLeaseNameOf(Topology former) {
-    return ring.leaseName() == 0
-        && former.ring.leaseName() != 0
-        && ring.founder().equals(former.ring.founder());
-  }
-
-  /**
-   * The same with a {@linkplain Ring#named lease name}. It has the next epoch, so that gossip
-   * spreads it; but not during a plan, whose leader makes the next one, or if the proposer is not
-   * in the ring.
-   */
-  public Topology named(NodeId proposer) {
+  public Topology with(ClusterIdentity identity, NodeId proposer) {
+    Ring changed = ring.with(identity);
     if (plan != null) {
       return new Topology(
-          ring.named(), new Plan(plan.kind(), plan.phase(), plan.other().named(), plan.gone()));
+          changed, new Plan(plan.kind(), plan.phase(), plan.other().with(identity), plan.gone()));
     }
-    return of(ring.contains(proposer) ? ring.named().at(epoch() + 1, proposer) : ring.named());
+    return of(ring.contains(proposer) ? changed.at(epoch() + 1, proposer) : changed);
   }
 
   // The steps of a plan; each returns the topology of the next epoch.

@@ -62,7 +62,7 @@ public final class TopologyCodec {
         ring.epoch() == other.epoch() && ring.proposer().equals(other.proposer()),
         "rings of a topology differ in their epoch");
     require(
-        ring.leaseName() == other.leaseName(), "rings of a topology differ in their lease name");
+        ring.identity().equals(other.identity()), "rings of a topology differ in their identity");
     return new Topology(ring, new Plan(kind, phase, other, gone));
   }
 

@@ -69,16 +69,15 @@ public final class Plans {
   }
 
   /**
-   * Gives the ring its lease name when a plan could start, and no node of the previous release is
-   * left. Nodes outside the ring count, too, because they merge what they read for their clients.
+   * Raises the cluster version to the lowest version of the live members, when a plan could start.
+   * Members outside the ring count, too, because they serve clients.
    */
   synchronized void completeUpgrade(MembershipView view) {
     Topology topology = rings.topology();
     if (topology != null
-        && topology.ring().leaseName() == 0
-        && obstacle(view, topology, List.of()).isEmpty()
-        && view.live().stream().allMatch(Member::isUpgraded)) {
-      rings.propose(topology.named(self));
+        && topology.identity().version() < view.lowestVersion()
+        && obstacle(view, topology, List.of()).isEmpty()) {
+      rings.propose(topology.with(topology.identity().upgradedTo(view.lowestVersion()), self));
     }
   }
 

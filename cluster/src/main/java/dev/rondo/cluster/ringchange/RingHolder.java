@@ -1,8 +1,10 @@
 package dev.rondo.cluster.ringchange;
 
+import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.StateFile;
 import dev.rondo.cluster.gossip.SharedState;
+import dev.rondo.cluster.ring.ClusterIdentity;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.Topology;
@@ -44,6 +46,10 @@ public final class RingHolder implements SharedState {
     if (saved != null) {
       topology = TopologyCodec.decode(saved);
       value = valueOf(topology, saved);
+      if (topology.identity().version() < ClusterVersion.PREVIOUS) {
+        LOG.warn(
+            "this cluster is older than the previous release, b733965d, so it cannot take a rolling upgrade. Stop all its nodes, and start them with this version");
+      }
     }
   }
 
@@ -71,15 +77,11 @@ public final class RingHolder implements SharedState {
     return current == null ? null : current.ring();
   }
 
-  /** As {@link Ring#leaseName}; 0 before this node has a ring. */
-  public int leaseName() {
-    Ring ring = ring();
-    return ring == null ? 0 : ring.leaseName();
-  }
-
+  /** The {@link ClusterVersion}; that of the previous release before this node has a ring. */
   @Override
-  public boolean needsUpgradedNodes() {
-    return leaseName() != 0;
+  public int clusterVersion() {
+    Topology current = topology;
+    return current == null ? ClusterVersion.PREVIOUS : current.identity().version();
   }
 
   /**
@@ -135,10 +137,13 @@ public final class RingHolder implements SharedState {
     if (before != null && !newer.supersedes(before)) {
       return;
     }
-    if (before != null && newer.missesLeaseNameOf(before)) {
-      Topology named = newer.named(self);
-      adopt(named, TopologyCodec.encode(named));
-      return;
+    if (before != null && newer.identity().isSameCluster(before.identity())) {
+      // its proposer may not have received the latest change of the identity
+      ClusterIdentity merged = newer.identity().merged(before.identity());
+      if (!merged.equals(newer.identity())) {
+        propose(newer.with(merged, self));
+        return;
+      }
     }
     if (!declaredLost && before != null && newer.hasLost(self, before)) {
       declaredLost = true;
@@ -158,8 +163,10 @@ public final class RingHolder implements SharedState {
     value = valueOf(newer, bytes);
     topology = newer;
     LOG.info("ring {}", newer);
-    if (before != null && before.ring().leaseName() == 0 && leaseName() != 0) {
-      LOG.info("the upgrade is complete: the ring has the lease name {}", leaseName());
+    if (before != null
+        && before.identity().version() < ClusterVersion.CURRENT
+        && clusterVersion() == ClusterVersion.CURRENT) {
+      LOG.info("the upgrade is complete: the cluster has version {}", clusterVersion());
     }
     listeners.forEach(listener -> listener.accept(before, newer));
   }

@@ -4,6 +4,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.gossip.MembershipView;
+import dev.rondo.cluster.ring.ClusterIdentity;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.TokenAllocator;
@@ -17,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates the first ring, adds waiting nodes to it, removes forgotten ones, and sets its lease
- * name. The live node with the lowest id does that. If nodes disagree and two do it at once, the
+ * Creates the first ring, adds waiting nodes to it, removes forgotten ones, and raises the cluster
+ * version. The live node with the lowest id does that. If nodes disagree and two do it at once, the
  * ring with the higher epoch wins, or with equal epochs the one that the node with the higher id
  * made, and nodes that are missing in it are added by the next plan.
  *
@@ -140,9 +141,7 @@ public final class RingKeeper {
     if (mayFound && (complete || waitedLongEnough)) {
       LOG.info("founding a ring of {} nodes", joining.size());
       Ring ring = allocator.create(joining.stream().map(RingKeeper::ringNode).toList(), replicas);
-      if (view.live().stream().allMatch(Member::isUpgraded)) {
-        ring = ring.named();
-      }
+      ring = ring.with(ClusterIdentity.of(self, view.lowestVersion()));
       rings.propose(keepsTogether ? together(ring) : ring);
     }
   }

@@ -15,7 +15,7 @@ public interface LeaseMessages {
    * @param number of the leases; a hybrid time, higher than in all earlier requests
    * @param heard the number of the latest request whose reply the sender received; 0 for none
    * @param slots as {@code dev.rondo.cluster.lease.SlotRuns} writes them
-   * @param terms those of the leases that it holds; nothing for a receiver of version 8
+   * @param terms those of the leases that it holds
    */
   record LeaseRequest(
       long id, long incarnation, long number, long heard, byte[] slots, byte[] terms)

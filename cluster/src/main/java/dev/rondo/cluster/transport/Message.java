@@ -120,9 +120,9 @@ public sealed interface Message
     UNREADABLE,
     /** The receiver has granted the slot's lease to another node since; nothing was done. */
     SUPERSEDED,
-    /** As OK, from version 8: the write had no lease, and another node has it. */
+    /** Not used; it keeps its number. */
     OK_LEASED,
-    /** As OK, from version 8: the write had no lease, and the receiver has it. */
+    /** Not used; it keeps its number. */
     OK_HOLDER,
     /** The reply to a forwarded read does not fit one message; nothing was done. */
     TOO_LONG,

@@ -1,6 +1,5 @@
 package dev.rondo.cluster.transport;
 
-import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.cluster.transport.Message.Reply;
 import dev.rondo.cluster.transport.Message.Request;
@@ -71,13 +70,9 @@ public interface ReadMessages {
    *     only that was requested; null when the replica has none. For ReadChanges the changes, as
    *     {@link dev.rondo.storage.entry.EntryDeltaCodec} writes them, or the entry; null when
    *     nothing is missing
-   * @param holder for a reader of version 8: the node to which the replica has granted the slot's
-   *     lease; null for none
    * @param term the last term that the replica had granted when it had read the row; 0 for unknown
    */
-  record ReadReply(
-      long id, Status status, byte @Nullable [] row, @Nullable NodeId holder, long term)
-      implements Reply {
+  record ReadReply(long id, Status status, byte @Nullable [] row, long term) implements Reply {
     private static final int HAS_ROW = 1;
     private static final int HAS_HOLDER = 2;
     private static final int HAS_TERM = 4;
@@ -85,9 +80,9 @@ public interface ReadMessages {
     static final Kind<ReadReply, MessageReader> KIND =
         new Kind<>(3, ReadReply::write, ReadReply::read);
 
-    /** A reply that names no holder and no term. */
+    /** A reply that names no term. */
     public ReadReply(long id, Status status, byte @Nullable [] row) {
-      this(id, status, row, null, 0);
+      this(id, status, row, 0);
     }
 
     private void write(FieldWriter out) {
@@ -99,8 +94,6 @@ public interface ReadMessages {
       }
       if (term != 0) {
         out.varint(parts | HAS_TERM).varint(term);
-      } else if (holder != null) {
-        out.varint(parts | HAS_HOLDER).varint(holder.actor());
       } else {
         out.varint(parts);
       }
@@ -110,9 +103,12 @@ public interface ReadMessages {
       long id = in.varint();
       Status status = in.status();
       int parts = in.below(HAS_TERM + HAS_HOLDER);
-      NodeId holder = (parts & HAS_HOLDER) == 0 ? null : in.node();
+      if ((parts & HAS_HOLDER) != 0) {
+        var unused =
+            in.node(); // the previous release sends it to readers that gossip has not named yet
+      }
       long term = (parts & HAS_TERM) == 0 ? 0 : in.hybridTime();
-      return new ReadReply(id, status, (parts & HAS_ROW) == 0 ? null : in.tail(), holder, term);
+      return new ReadReply(id, status, (parts & HAS_ROW) == 0 ? null : in.tail(), term);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.rondo.cluster.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.GossipPacket.Delta;
 import dev.rondo.cluster.gossip.MembershipView.Status;
@@ -17,14 +18,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class GossiperTest {
   private static final NodeId SUSPECT = new NodeId(9);
 
-  private boolean needsUpgradedNodes;
+  private int clusterVersion = ClusterVersion.PREVIOUS;
   private final Gossiper gossiper =
       new Gossiper(
           MembershipConfig.DEFAULTS,
           Members.member(1, 1, 0),
           List.of(),
           new SplittableRandom(1),
-          () -> needsUpgradedNodes,
+          () -> clusterVersion,
           0);
 
   private static long nanos(long millis) {
@@ -146,7 +147,7 @@ final class GossiperTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 7})
+  @ValueSource(ints = {0, 8})
   void refusesANodeThatIsOlderThanThePreviousReleaseUntilItIsUpgraded(int version) {
     recordArrival(0, ofProtocol(2, 1, version));
     assertThat(gossiper.refuses(new NodeId(2))).isTrue();
@@ -160,7 +161,7 @@ final class GossiperTest {
               assertThat(question.complete()).isTrue();
             });
 
-    recordArrival(0, ofProtocol(2, 2, Member.PREVIOUS_PROTOCOL_VERSION));
+    recordArrival(0, ofProtocol(2, 2, ClusterVersion.PREVIOUS));
     assertThat(gossiper.refuses(new NodeId(2))).isFalse();
     assertThat(gossiper.view().isLive(new NodeId(2))).isTrue();
     assertThat(answersToNodeTwo()).hasAtLeastOneElementOfType(Delta.class);
@@ -168,12 +169,12 @@ final class GossiperTest {
 
   @Test
   void refusesThePreviousReleaseWhenTheUpgradeIsComplete() {
-    needsUpgradedNodes = true;
-    recordArrival(0, ofProtocol(2, 1, Member.PREVIOUS_PROTOCOL_VERSION));
+    clusterVersion = ClusterVersion.CURRENT;
+    recordArrival(0, ofProtocol(2, 1, ClusterVersion.PREVIOUS));
     assertThat(gossiper.refuses(new NodeId(2))).isTrue();
     assertThat(gossiper.view().members()).hasSize(1);
 
-    recordArrival(0, ofProtocol(2, 2, Member.PROTOCOL_VERSION));
+    recordArrival(0, ofProtocol(2, 2, ClusterVersion.CURRENT));
     assertThat(gossiper.refuses(new NodeId(2))).isFalse();
   }
 
@@ -181,9 +182,9 @@ final class GossiperTest {
   @ParameterizedTest
   @CsvSource({"1, true", "50, false"})
   void refusesAKnownMemberOnlyIfItStillRunsThePreviousRelease(int incarnation, boolean isRefused) {
-    recordArrival(0, ofProtocol(2, 1, Member.PREVIOUS_PROTOCOL_VERSION));
-    needsUpgradedNodes = true;
-    Report now = ofProtocol(2, incarnation, Member.PREVIOUS_PROTOCOL_VERSION);
+    recordArrival(0, ofProtocol(2, 1, ClusterVersion.PREVIOUS));
+    clusterVersion = ClusterVersion.CURRENT;
+    Report now = ofProtocol(2, incarnation, ClusterVersion.PREVIOUS);
     List<GossipPacket.Row> rows = List.of(new GossipPacket.Row(new NodeId(2), now.version()));
     GossipPacket digest =
         new GossipPacket.Digest(now.member().busAddress(), false, true, 0, 0, rows);

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.gossip;
 
+import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.NodeAddress;
 
@@ -23,7 +24,7 @@ final class Members {
         "",
         100,
         0,
-        Member.PROTOCOL_VERSION,
+        ClusterVersion.CURRENT,
         0,
         0,
         false);

@@ -3,6 +3,7 @@ package dev.rondo.cluster.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.GossipPacket.Delta;
 import dev.rondo.cluster.gossip.GossipPacket.Digest;
@@ -283,7 +284,7 @@ final class PacketCodecTest {
             longest,
             1,
             0,
-            Member.PROTOCOL_VERSION,
+            ClusterVersion.CURRENT,
             1,
             1,
             false);

@@ -2,6 +2,7 @@ package dev.rondo.cluster.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.KeptInMemory;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Member;
@@ -56,7 +57,7 @@ class MemberLifecycleTest {
             "",
             1,
             0,
-            Member.PROTOCOL_VERSION,
+            ClusterVersion.CURRENT,
             0,
             0,
             false),

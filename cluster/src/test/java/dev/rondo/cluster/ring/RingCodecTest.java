@@ -4,6 +4,7 @@ import static dev.rondo.cluster.ring.Rings.ALLOCATOR;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.Effort;
 import dev.rondo.storage.key.Slots;
@@ -39,7 +40,13 @@ class RingCodecTest {
     RingNode first = new RingNode(new NodeId(10), 1, "r", "d");
     RingNode second = new RingNode(new NodeId(11), 4, "s", "d");
     return new Ring(
-        7, new NodeId(0xaa), new NodeId(0xbb), 3, false, List.of(first, second), owners);
+        7,
+        new NodeId(0xaa),
+        ClusterIdentity.of(new NodeId(0xbb), ClusterVersion.OLDEST),
+        3,
+        false,
+        List.of(first, second),
+        owners);
   }
 
   @Test
@@ -61,20 +68,33 @@ class RingCodecTest {
   @Test
   void leaseNameFollowsTheFounder() {
     String named = SMALL_BYTES.substring(2).replace("00bb", "00bb" + "000000bc");
-    Ring together = SMALL.named().withTogether(true);
-    assertThat(HexFormat.of().formatHex(RingCodec.encode(SMALL.named()))).isEqualTo("05" + named);
+    Ring ring = SMALL.with(SMALL.identity().upgradedTo(9));
+    Ring together = ring.withTogether(true);
+    assertThat(HexFormat.of().formatHex(RingCodec.encode(ring))).isEqualTo("05" + named);
     assertThat(HexFormat.of().formatHex(RingCodec.encode(together))).isEqualTo("06" + named);
-    assertThat(RingCodec.decode(HexFormat.of().parseHex("05" + named))).isEqualTo(SMALL.named());
+    assertThat(RingCodec.decode(HexFormat.of().parseHex("05" + named))).isEqualTo(ring);
     assertThat(RingCodec.decode(HexFormat.of().parseHex("06" + named))).isEqualTo(together);
     refused("05" + named.replace("000000bc", "00000000"), "lease name");
     refused("05" + named.replace("000000bc", "80000000"), "lease name");
   }
 
   @Test
+  void identityFollowsTheFounder() {
+    String bytes =
+        "07" + SMALL_BYTES.substring(2).replace("00bb", "00bb" + "0a" + "0000000000001234" + "03");
+    Ring ring =
+        SMALL.withTogether(true).with(new ClusterIdentity(new NodeId(0xbb), 10, 0x1234, true));
+    assertThat(HexFormat.of().formatHex(RingCodec.encode(ring))).isEqualTo(bytes);
+    assertThat(RingCodec.decode(HexFormat.of().parseHex(bytes))).isEqualTo(ring);
+    refused(bytes.replace("bb0a", "bb09"), "cluster version");
+    refused(bytes.replace("123403", "123404"), "flags");
+  }
+
+  @Test
   void firstVersionUsesProposerAsFounder() {
     String first = "01" + SMALL_BYTES.substring(2).replace("00000000000000bb", "");
     Ring ring = RingCodec.decode(HexFormat.of().parseHex(first));
-    assertThat(ring.founder()).isEqualTo(ring.proposer());
+    assertThat(ring.identity().founder()).isEqualTo(ring.proposer());
     assertThat(ring.hasSameSlotsAs(SMALL)).isTrue();
   }
 

@@ -3,6 +3,7 @@ package dev.rondo.cluster.ring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
@@ -34,7 +35,14 @@ class RingTest {
         owners[slot]++;
       }
     }
-    return new Ring(epoch, id(proposer), id(proposer), replicas, false, list, owners);
+    return new Ring(
+        epoch,
+        id(proposer),
+        ClusterIdentity.of(id(proposer), ClusterVersion.CURRENT),
+        replicas,
+        false,
+        list,
+        owners);
   }
 
   private static String letters(Iterable<NodeId> ids) {

@@ -3,6 +3,7 @@ package dev.rondo.cluster.ring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.ring.Plan.Kind;
 import dev.rondo.cluster.ring.Plan.Phase;
@@ -166,7 +167,15 @@ final class TopologyTest {
 
   @Test
   void bytesAreFixed() {
-    Ring one = new Ring(3, KEEPER, KEEPER, 1, false, List.of(node(1)), new int[Slots.COUNT]);
+    Ring one =
+        new Ring(
+            3,
+            KEEPER,
+            ClusterIdentity.of(KEEPER, ClusterVersion.OLDEST),
+            1,
+            false,
+            List.of(node(1)),
+            new int[Slots.COUNT]);
     Topology topology =
         new Topology(
             one, new Plan(Kind.REPLACE, Phase.SWITCH, one, List.of(new NodeId(9), new NodeId(10))));

@@ -73,9 +73,6 @@ final class MessageCodecTest {
         new Golden(new ReadReply(5, Status.OK, ascii("")), "0103050001/"),
         new Golden(new ReadReply(5, Status.OVERLOADED, null), "0103050200/"),
         new Golden(
-            new ReadReply(5, Status.OK, ascii("row"), new NodeId(7), 0), "010305000307/726f77"),
-        new Golden(new ReadReply(5, Status.OK, null, new NodeId(7), 0), "010305000207/"),
-        new Golden(
             new Write(-1, 9, key, ascii("row"), null), "0104ffffffffffffffffff010900026b31/726f77"),
         new Golden(new Write(1, 9, key, ascii("r"), new NodeId(130)), "010401098201026b31/72"),
         new Golden(new ReadMessages.ReadRanges(1, 9, key, ascii("r")), "011c0109026b31/72"),
@@ -88,7 +85,7 @@ final class MessageCodecTest {
         new Golden(new LeaseRequest(1, 2, 300, 5, ascii("s"), ascii("")), "010c0102ac0205/73"),
         new Golden(
             new LeaseRequest(1, 2, 300, 5, ascii("s"), ascii("tt")), "010c0102ac020501/737474"),
-        new Golden(new ReadReply(5, Status.OK, ascii("row"), null, 300), "0103050005ac02/726f77"),
+        new Golden(new ReadReply(5, Status.OK, ascii("row"), 300), "0103050005ac02/726f77"),
         new Golden(
             new ReadMessages.ReadConfirmed(1, 9, key, ReadKind.VERSION), "0128010901026b31/"),
         new Golden(new LeaseReply(1, 300, 4, ascii("s")), "010d01ac0204/73"),

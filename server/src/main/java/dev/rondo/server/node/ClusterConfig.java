@@ -1,5 +1,6 @@
 package dev.rondo.server.node;
 
+import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.antientropy.RepairSettings;
 import dev.rondo.cluster.gossip.Member;
@@ -43,7 +44,7 @@ final class ClusterConfig {
         config.get(ClusterSettings.DATA_CENTRE),
         config.get(ClusterSettings.WEIGHT),
         0,
-        Member.PROTOCOL_VERSION,
+        ClusterVersion.CURRENT,
         ClusterSettings.announced(
             config, ClusterSettings.ANNOUNCE_TLS_PORT, config.get(TlsSettings.PORT)),
         0,

@@ -250,8 +250,7 @@ final class ClusterMember implements OtherNodes {
 
   @Override
   public boolean needsOneSlot() {
-    return !node.state().keepsTogether()
-        && (node.state().isUpgrading() || !base.config().get(ClusterSettings.ALLOW_CROSS_SLOT));
+    return !node.state().keepsTogether() && !base.config().get(ClusterSettings.ALLOW_CROSS_SLOT);
   }
 
   @Override

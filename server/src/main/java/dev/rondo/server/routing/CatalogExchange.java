@@ -10,7 +10,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +31,6 @@ public final class CatalogExchange implements RequestHandlers.Feature, Exchange 
   private final Function<byte[], ForwardRequest> showing;
   private final Function<String, ForwardRequest> asking;
   private final BiConsumer<CatalogExchange, RequestHandlers> handlers;
-  private final Predicate<NodeId> knowsIt;
   private final Peers peers;
   private final Executor background;
   private final SharedCatalog catalog;
@@ -43,7 +41,6 @@ public final class CatalogExchange implements RequestHandlers.Feature, Exchange 
    * @param showing the request that sends a catalog
    * @param asking the request that asks for a catalog, given the digest of the local one
    * @param handlers registers both requests
-   * @param knowsIt whether a node knows these requests
    * @param background merges other nodes' catalogs, which writes to the disk
    */
   private CatalogExchange(
@@ -51,7 +48,6 @@ public final class CatalogExchange implements RequestHandlers.Feature, Exchange 
       Function<byte[], ForwardRequest> showing,
       Function<String, ForwardRequest> asking,
       BiConsumer<CatalogExchange, RequestHandlers> handlers,
-      Predicate<NodeId> knowsIt,
       Peers peers,
       Executor background,
       SharedCatalog catalog) {
@@ -59,7 +55,6 @@ public final class CatalogExchange implements RequestHandlers.Feature, Exchange 
     this.showing = showing;
     this.asking = asking;
     this.handlers = handlers;
-    this.knowsIt = knowsIt;
     this.peers = peers;
     this.background = background;
     this.catalog = catalog;
@@ -78,7 +73,6 @@ public final class CatalogExchange implements RequestHandlers.Feature, Exchange 
                 .on(
                     ForwardRequest.MissedLibraries.class,
                     (at, m, done) -> done.success(own.missedBy(m.digest()))),
-        node -> true,
         peers,
         background,
         libraries);
@@ -96,7 +90,6 @@ public final class CatalogExchange implements RequestHandlers.Feature, Exchange 
                 .on(
                     ForwardRequest.MissedUsers.class,
                     (at, m, done) -> done.success(own.missedBy(m.digest()))),
-        node -> true,
         peers,
         background,
         users);
@@ -114,14 +107,9 @@ public final class CatalogExchange implements RequestHandlers.Feature, Exchange 
                 .on(
                     ForwardRequest.MissedLogbook.class,
                     (at, m, done) -> done.success(own.missedBy(m.digest()))),
-        peers.state()::isUpgraded,
         peers,
         background,
         logbook);
-  }
-
-  private List<NodeId> liveOthers() {
-    return peers.state().liveOthers().stream().filter(knowsIt).toList();
   }
 
   /** Starts polling the other nodes for their catalogs. */
@@ -130,7 +118,7 @@ public final class CatalogExchange implements RequestHandlers.Feature, Exchange 
   }
 
   private void ask() {
-    List<NodeId> live = liveOthers();
+    List<NodeId> live = peers.state().liveOthers();
     if (live.isEmpty()) {
       start();
       return;
@@ -163,7 +151,7 @@ public final class CatalogExchange implements RequestHandlers.Feature, Exchange 
   /** A node that misses it gets the catalog by polling. */
   @Override
   public void show(byte[] shown, Runnable done) {
-    peers.tell(liveOthers(), showing.apply(shown), missed -> done.run());
+    peers.tell(peers.state().liveOthers(), showing.apply(shown), missed -> done.run());
   }
 
   /** Merges another node's catalog. */

@@ -413,7 +413,7 @@ sealed interface ForwardRequest {
         new Kind<>(17, (m, out) -> out.text(m.digest), in -> new MissedUsers(in.text()));
   }
 
-  /** A logbook to be merged; answered with nothing. Only for nodes of protocol version 9. */
+  /** A logbook to be merged; answered with nothing. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Logbook(byte[] catalog) implements ForwardRequest {
     static final Kind<Logbook, RequestReader> KIND =

@@ -63,9 +63,7 @@ final class FailedWriteSimulationTest {
 
     private Entry writtenByB(Key key) {
       VectorClock seen = Entry.clockOf(b.applied(key));
-      Dot dot =
-          new Dot(
-              b.node().state().leasedActor(b.id().actor()), seen.latest() + 1, seen.latest() + 1);
+      Dot dot = new Dot(b.node().state().leasedActor(), seen.latest() + 1, seen.latest() + 1);
       return new Entry(
           DataType.STRING,
           seen.advance(dot.actor(), dot.counter()),

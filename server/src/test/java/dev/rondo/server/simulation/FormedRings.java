@@ -41,6 +41,6 @@ final class FormedRings {
         cluster.members.stream()
             .map(member -> new RingNode(member.id(), 100, "", member.dataCentre()))
             .toList();
-    return new TokenAllocator(new NodeId(1)).create(nodes, cluster.replicas).named();
+    return new TokenAllocator(new NodeId(1)).create(nodes, cluster.replicas);
   }
 }

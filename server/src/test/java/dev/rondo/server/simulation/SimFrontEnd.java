@@ -108,7 +108,7 @@ final class SimFrontEnd implements ForwardHandler {
             clock,
             nanoClock,
             () -> policy,
-            new ClusterRouting(peers, replica, () -> state.isUpgrading() && !state.keepsTogether()),
+            new ClusterRouting(peers, replica, () -> false),
             blocked,
             DataLimit.NONE,
             new AccessControl(new AccessLog(clock, () -> 0), session -> ""));

@@ -1,5 +1,6 @@
 package dev.rondo.server.simulation;
 
+import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
@@ -57,7 +58,7 @@ final class SimMember implements Inbox {
   final SimDisk disk;
 
   /** What the node reports from its next start on. */
-  int protocolVersion = Member.PROTOCOL_VERSION;
+  int protocolVersion = ClusterVersion.CURRENT;
 
   private final Simulation simulation;
   private final History history;
@@ -284,7 +285,7 @@ final class SimMember implements Inbox {
   private boolean hasMade(Key key, VectorClock version) {
     return version.madeBy(id().actor()) != 0
         || (node != null
-            && version.madeBy(node.state().leasedActor(id().actor())) != 0
+            && version.madeBy(node.state().leasedActor()) != 0
             && id().equals(node.leases().holder(key.slot())));
   }
 

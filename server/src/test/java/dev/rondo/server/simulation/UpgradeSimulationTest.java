@@ -2,13 +2,15 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.gossip.Member;
+import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** When a ring gets its lease name. The older nodes have today's code, and report version 8. */
+/**
+ * When the cluster version rises. The older nodes have today's code, and report an older version.
+ */
 final class UpgradeSimulationTest {
   private static final Duration LIMIT = Duration.ofSeconds(40);
   private static final Duration A_WHILE = Duration.ofSeconds(3);
@@ -17,18 +19,18 @@ final class UpgradeSimulationTest {
     SimCluster cluster = new SimCluster(simulation, 3, 3, true, 0);
     cluster.members.stream()
         .skip(3L - olderNodes)
-        .forEach(member -> member.protocolVersion = Member.PREVIOUS_PROTOCOL_VERSION);
+        .forEach(member -> member.protocolVersion = ClusterVersion.PREVIOUS);
     cluster.members.forEach(SimMember::start);
     cluster.awaitService(LIMIT);
     return cluster;
   }
 
-  private static int leaseName(SimMember member) {
-    return member.node().state().leaseName();
+  private static int version(SimMember member) {
+    return member.node().ring().identity().version();
   }
 
   @Test
-  void ringIsNamedOnceWhenAllNodesAreUpgradedAndUp() {
+  void versionRisesOnceWhenAllNodesAreUpgradedAndUp() {
     Seeds.run(
         Seeds.count(1),
         simulation -> {
@@ -39,46 +41,46 @@ final class UpgradeSimulationTest {
 
           cluster.member(1).crash();
           cluster.member(2).crash();
-          cluster.member(2).protocolVersion = Member.PROTOCOL_VERSION;
+          cluster.member(2).protocolVersion = ClusterVersion.CURRENT;
           cluster.member(2).start();
           simulation.runFor(A_WHILE.multipliedBy(3));
-          assertThat(leaseName(first)).isZero();
+          assertThat(version(first)).isEqualTo(ClusterVersion.PREVIOUS);
 
           cluster.member(1).start();
-          simulation.runUntil("the ring is named", LIMIT, () -> leaseName(first) > 0);
+          simulation.runUntil(
+              "the version rises", LIMIT, () -> version(first) == ClusterVersion.CURRENT);
           for (SimMember member : cluster.members) {
             assertThat(cluster.ask(member, "SET a 1").text()).isEqualTo("OK");
           }
           cluster.awaitService(LIMIT);
           simulation.runFor(A_WHILE);
           assertThat(first.node().state().epoch()).isEqualTo(epoch + 1);
-          assertThat(cluster.members).allMatch(member -> leaseName(member) == leaseName(first));
+          assertThat(cluster.members).allMatch(member -> version(member) == version(first));
         });
   }
 
   @Test
-  void newRingIsNamedAndAdmitsOnlyUpgradedNodes() {
+  void newClusterHasTheNewVersionAndAdmitsOnlyUpgradedNodes() {
     Seeds.run(
         Seeds.count(1),
         simulation -> {
           SimCluster cluster = founded(simulation, 0);
           SimMember first = cluster.member(0);
-          int name = leaseName(first);
-          assertThat(name).isPositive();
+          assertThat(version(first)).isEqualTo(ClusterVersion.CURRENT);
           assertThat(first.node().state().epoch()).isOne();
 
           SimMember late = cluster.add();
-          late.protocolVersion = Member.PREVIOUS_PROTOCOL_VERSION;
+          late.protocolVersion = ClusterVersion.PREVIOUS;
           late.start();
           simulation.runFor(A_WHILE);
           assertThat(first.node().members().member(late.id())).isNull();
 
           late.crash();
           late.disk.wipe();
-          late.protocolVersion = Member.PROTOCOL_VERSION;
+          late.protocolVersion = ClusterVersion.CURRENT;
           late.start();
           cluster.awaitService(LIMIT);
-          assertThat(cluster.members).allMatch(member -> leaseName(member) == name);
+          assertThat(cluster.members).allMatch(member -> version(member) == ClusterVersion.CURRENT);
         });
   }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param ranges of the ring in use; empty while there is none
  * @param levels the default levels of reads and writes
  * @param change of the ring; null for none
- * @param isUpgrading whether there is a ring, but it has no lease name yet
+ * @param isUpgrading whether there is a ring, but its cluster version is that of an earlier release
  */
 public record Layout(
     NodeId self,

@@ -1,5 +1,6 @@
 package dev.rondo.server.admin.status;
 
+import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.antientropy.RepairStatus;
 import dev.rondo.cluster.gossip.Member;
@@ -121,7 +122,7 @@ public final class MemberClusterView implements ClusterView {
             .distinct()
             .toList(),
         topology == null ? null : change(topology),
-        topology != null && topology.ring().leaseName() == 0);
+        topology != null && topology.identity().version() < ClusterVersion.CURRENT);
   }
 
   private Layout.Node describe(Member member, MembershipView view, long clockOffsetMillis) {
@@ -139,7 +140,7 @@ public final class MemberClusterView implements ClusterView {
         member.rack(),
         view.isLive(member.id()) ? state : Layout.State.DOWN,
         clockOffsetMillis,
-        member.isUpgraded(),
+        member.protocolVersion() >= ClusterVersion.CURRENT,
         events.nameOf(member.id()),
         events.downSinceMillis(member.id()));
   }

@@ -236,7 +236,7 @@ class VerdictTest {
   }
 
   @Test
-  void aRingWithoutALeaseNameIsAnIncompleteUpgrade() {
+  void anOlderClusterVersionIsAnIncompleteUpgrade() {
     isUpgrading = true;
 
     assertThat(verdict("uuu", "123").findings())

@@ -1,5 +1,6 @@
 package dev.rondo.server.command.cluster;
 
+import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
@@ -63,7 +64,7 @@ final class ClusterFixture {
         dataCentre,
         100 * node,
         0,
-        Member.PROTOCOL_VERSION,
+        ClusterVersion.CURRENT,
         0,
         0,
         false);

@@ -1,5 +1,6 @@
 package dev.rondo.server.edge.sentinel;
 
+import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
@@ -24,7 +25,7 @@ final class Nodes {
             "",
             1,
             0,
-            Member.PROTOCOL_VERSION,
+            ClusterVersion.CURRENT,
             0,
             0,
             false)

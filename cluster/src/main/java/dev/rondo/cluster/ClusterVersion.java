@@ -1,0 +1,19 @@
+package dev.rondo.cluster;
+
+/**
+ * The versions of the protocol between nodes. Each node reports the one that it speaks. The ring
+ * has that of the cluster: it rises when all nodes speak a later one, and enables each {@link
+ * Feature} of that version. {@code cluster/RING.md} has the rules.
+ */
+public final class ClusterVersion {
+  /** The version of this release. */
+  public static final int CURRENT = 10;
+
+  /** The version of the previous release. Older nodes are refused. */
+  public static final int PREVIOUS = 9;
+
+  /** The version of all rings of earlier releases. */
+  public static final int OLDEST = 8;
+
+  private ClusterVersion() {}
+}

@@ -1,0 +1,23 @@
+package dev.rondo.cluster;
+
+/**
+ * Something that the previous release cannot read: a message, a field or a stored form. A node uses
+ * it only when the {@link ClusterVersion} has it, so every node can be downgraded until then. Nodes
+ * learn of a new version at different moments, so receivers always accept the new form.
+ */
+public enum Feature {
+  /** A ring says when its cluster was bootstrapped, and whether it is provisional. */
+  CLUSTER_IDENTITY(10),
+  ;
+
+  private final int version;
+
+  Feature(int version) {
+    this.version = version;
+  }
+
+  /** Whether a cluster of this version has the feature. */
+  public boolean isIn(int clusterVersion) {
+    return clusterVersion >= version;
+  }
+}
