@@ -40,10 +40,7 @@ public interface ClusterState {
     return true;
   }
 
-  /** Always true. */
-  default boolean isUpgraded(NodeId node) {
-    return true;
-  }
+  
 
   /**
    * The name of the cluster's leased writes in vector clocks; positive. It changes only if the ring
@@ -53,10 +50,7 @@ public interface ClusterState {
     return 1;
   }
 
-  /** Always false. */
-  default boolean isUpgrading() {
-    return false;
-  }
+  
 
   /** The actor of all leased writes in vector clocks. */
   default long leasedActor() {

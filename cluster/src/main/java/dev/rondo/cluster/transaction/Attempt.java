@@ -63,25 +63,10 @@ final class Attempt implements AutoCloseable {
 
   /** Sends the write of one key to its holder. */
   void write(Key key, Level level, HolderRequest write, Completion<Done> done) {
-    List<Key> keys = List.of(key);
-    NodeId older;
-    synchronized (this) {
-      older = OlderNodes.holderOf(node.state(), holdings, key);
-    }
-    if (older == null) {
-      holders.<Key>atEach(
-          keys,
-          same -> same,
-          level,
-          (holder, one, ended) -> finish(holder, one, write, ended),
-          done);
-    } else {
-      // it also releases the key if the write fails
-      finish(older, keys, write, Completions.after(() -> released(older, keys), done));
-    }
+    holders.<Key>atEach(List.of(key), same -> same, level, (holder, one, ended) -> finish(holder, one, write, ended), done);
   }
 
-  synchronized Done released(NodeId holder, List<Key> keys) {
+  private synchronized Done released(NodeId holder, List<Key> keys) {
     Set<Key> left = holdings.get(holder);
     if (left != null) {
       keys.forEach(left::remove);

@@ -282,7 +282,7 @@ final class ClusterTransaction implements OpenTransaction {
     boolean hasOneCoordinator = all.haveOneCoordinator(Parts.keysOf(used));
     boolean fitsLedger = Parts.bytesOf(used) <= MAX_LEDGER_BYTES;
     boolean wantsMarks =
-        !isClone && !node.state().isUpgrading() && needsLeases(used, level) && fitsLedger;
+        !isClone  && needsLeases(used, level) && fitsLedger;
     boolean moves = plan.work().kind() == Transaction.Kind.MOVES;
     if (wantsMarks && isLeased) {
       Runnable committed =

@@ -18,7 +18,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The end of an attempt without marks: for one key, for weak writes, during an upgrade, and for a
+ * The end of an attempt without marks: for one key, for weak writes,  and for a
  * large collection that a key adopts. It fails with an {@link UnknownOutcomeException} unless
  * nothing was done.
  */

@@ -46,15 +46,7 @@ final class HolderCodec {
   // An index is a wire code, so new values must be appended.
   private static final List<Claims.Kind> KINDS =
       List.of(Claims.Kind.COMMAND, Claims.Kind.CLONE, Claims.Kind.OPTIMISTIC);
-  private static final List<Insertion.Place> PLACES =
-      List.of(Insertion.Place.LIST_HEAD, Insertion.Place.LIST_TAIL, Insertion.Place.SET);
-  private static final List<HolderReply.Status> STATUSES =
-      List.of(
-          HolderReply.Status.DONE,
-          HolderReply.Status.GIVE_WAY,
-          HolderReply.Status.WRONG_TYPE,
-          HolderReply.Status.CONFLICT,
-          HolderReply.Status.DISK_FULL);
+  
 
   private HolderCodec() {}
 
@@ -118,17 +110,7 @@ final class HolderCodec {
             new UsedKey(key(in), in.clock(), in.i64(), in.list(1, MAX_EFFECTS, () -> effect(in))));
   }
 
-  static void write(Insertion insertion, FieldWriter out) {
-    out.u8(PLACES.indexOf(insertion.place()))
-        .bytes(insertion.value())
-        .text(insertion.event().name());
-  }
-
-  static Insertion insertion(FieldReader in) {
-    Insertion.Place place = in.oneOf(PLACES);
-    KeyEvent.Kind events = place == Insertion.Place.SET ? KeyEvent.Kind.SET : KeyEvent.Kind.LIST;
-    return new Insertion(place, bytes(in), new KeyEvent(events, text(in)));
-  }
+  
 
   static void write(Change.Effect effect, FieldWriter out) {
     if (effect instanceof Change.Delete) {
@@ -188,12 +170,12 @@ final class HolderCodec {
   }
 
   static byte[] encode(HolderReply reply) {
-    return new FieldWriter().u8(STATUSES.indexOf(reply.status())).bytes(reply.bytes()).done();
+    return new FieldWriter().u8(reply.status().code).bytes(reply.bytes()).done();
   }
 
   /** Throws an unchecked exception when the bytes cannot be decoded. */
   static HolderReply decodeReply(byte[] bytes) {
     FieldReader in = new FieldReader(bytes);
-    return new HolderReply(in.oneOf(STATUSES), bytes(in));
+    return new HolderReply(HolderReply.Status.ofCode(in.u8()), bytes(in));
   }
 }

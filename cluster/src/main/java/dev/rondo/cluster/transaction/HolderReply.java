@@ -1,5 +1,6 @@
 package dev.rondo.cluster.transaction;
 
+import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
@@ -13,14 +14,22 @@ record HolderReply(Status status, byte[] bytes) {
 
   /** After all but the first, the request has not had its effect. */
   enum Status {
-    DONE,
-    /** The attempt has to release its keys, and wait for one. The bytes may name it. */
-    GIVE_WAY,
-    /** The key of an insertion has another type. */
-    WRONG_TYPE,
+    DONE(0),
+    /** The attempt has to release its keys, and wait for the one that the bytes name. */
+    GIVE_WAY(1),
     /** A key is not as it was read, or another transaction has it. */
-    CONFLICT,
-    DISK_FULL
+    CONFLICT(3),
+    DISK_FULL(4);
+
+    /** On the wire. */
+    final int code;
+
+    Status(int code) { this.code = code; }
+
+    static Status ofCode(int code) {
+      for (Status status : values()) { if (status.code == code) { return status; } }
+      throw new MalformedMessageException("no status " + code);
+    }
   }
 
   HolderReply(Status status) {
@@ -48,7 +57,7 @@ record HolderReply(Status status, byte[] bytes) {
             case DONE -> done.success(Done.DONE);
             case DISK_FULL ->
                 done.failure(StoreException.diskFull("a node has no room for new data"));
-            case GIVE_WAY, WRONG_TYPE, CONFLICT -> done.failure(new ConflictException(null));
+            case GIVE_WAY,  CONFLICT -> done.failure(new ConflictException(null));
           }
         });
   }

@@ -172,14 +172,7 @@ sealed interface HolderRequest {
             in -> new WriteAll(in.claimant, HolderCodec.used(in), in.flag()));
   }
 
-  /** Claims a key, and reads its version. Only for {@link OlderNodes}. */
-  record Acquire(Claimant claimant, Key key, boolean hasOtherKeys) implements HolderRequest {
-    static final Kind<Acquire, Reader> KIND =
-        new Kind<>(
-            1,
-            (m, out) -> out.key(m.key).flag(m.hasOtherKeys),
-            in -> new Acquire(in.claimant, HolderCodec.key(in), in.flag()));
-  }
+  
 
   /**
    * Changes one of several keys without marks, and releases it. Without effects it only releases
@@ -216,16 +209,7 @@ sealed interface HolderRequest {
     }
   }
 
-  /**
-   * Claims the target of a move, inserts an element, and releases it. Only from {@link OlderNodes}.
-   */
-  record Insert(Claimant claimant, Key key, Insertion insertion) implements HolderRequest {
-    static final Kind<Insert, Reader> KIND =
-        new Kind<>(
-            3,
-            (m, out) -> HolderCodec.write(m.insertion, out.key(m.key)),
-            in -> new Insert(in.claimant, HolderCodec.key(in), HolderCodec.insertion(in)));
-  }
+  
 
   /** The attempt is still running. */
   record Renew(Claimant claimant) implements HolderRequest {

@@ -23,9 +23,7 @@ final class HolderService {
     this.node = node;
     this.keys = keys;
     this.handlers =
-        OlderNodes.addHandlers(
-                keys,
-                new Handlers<HolderRequest, Client, Completion<HolderReply>>(HolderRequest.class))
+        new Handlers<HolderRequest, Client, Completion<HolderReply>>(HolderRequest.class)
             .on(HolderRequest.Read.class, (client, m, done) -> readForOther(m, done))
             .on(HolderRequest.Pages.class, (client, m, done) -> keys.pages(m, done))
             .on(HolderRequest.Validate.class, (client, m, done) -> keys.validate(m, done))

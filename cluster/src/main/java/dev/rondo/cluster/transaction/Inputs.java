@@ -149,21 +149,9 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   }
 
   private void read(NodeId holder, HolderRequest.Read read, Completion<Rows> done) {
-    boolean isOlder = !holders.isSelf(holder) && !node.state().isUpgraded(holder);
-    if (isOlder && (!way.claims() || read.needsElements())) {
-      holders.own().read(asReader(read), done);
-    } else if (way.claims()) {
+    if (way.claims()) {
       attempt.holds(holder, read.keys());
-      Completion<Rows> claimed = Completions.after(() -> attempt.holds(holder, read.keys()), done);
-      if (isOlder) {
-        OlderNodes.claim(
-            node.state(),
-            read,
-            (one, reply) -> holders.ask(holder, one, Client.NONE, reply),
-            claimed);
-      } else {
-        readAt(holder, read, claimed);
-      }
+      readAt(holder, read, Completions.after(() -> attempt.holds(holder, read.keys()), done));
     } else if (way.asWriter() || holders.isSelf(holder)) {
       readAt(holder, read, done);
     } else {
@@ -172,10 +160,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
     }
   }
 
-  private HolderRequest.Read asReader(HolderRequest.Read read) {
-    return new HolderRequest.Read(
-        atMajority(), read.keys(), Claiming.NO, false, read.needsElements());
-  }
+  
 
   /** The level of reads beside a write, which may need more replicas or fewer. */
   private Claimant atMajority() {
@@ -336,9 +321,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
           Consumer<Completion<HolderReply>> here =
               reply -> holders.own().run(request, Client.NONE, reply);
           List<Key> released = releases ? Parts.keysOf(some) : List.of();
-          if (!holders.isSelf(holder) && !node.state().isUpgraded(holder)) {
-            here.accept(HolderReply.required(ended));
-          } else if (way.claims() || way.asWriter() || holders.isSelf(holder)) {
+          if (way.claims() || way.asWriter() || holders.isSelf(holder)) {
             attempt.finish(holder, released, request, ended);
           } else {
             Hedge<HolderReply> first = new Hedge<>(HolderReply.required(ended), late -> {}, here);

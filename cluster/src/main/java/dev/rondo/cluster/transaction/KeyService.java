@@ -54,7 +54,7 @@ final class KeyService {
     }
   }
 
-  void claim(Claimant claimant, List<Key> keys, Claiming claiming, Completion<Done> done) {
+  private void claim(Claimant claimant, List<Key> keys, Claiming claiming, Completion<Done> done) {
     Claims.Claim claim = holdings.open(claimant, keys).claim;
     long deadlineNanos = node.deadline(keys.size(), 0);
     Loop.forEach(
@@ -110,15 +110,7 @@ final class KeyService {
     }
 
     private void asWriter(List<Key> keys, Completion<Done> done) {
-      // without a lease name a write-back changes the version, so the first read only makes that
-      if (node.state().leaseName() == 0) {
-        snapshot(keys, Completions.then(done, first -> snapshot(keys, done)));
-      } else {
-        snapshot(keys, done);
-      }
-    }
-
-    private void snapshot(List<Key> keys, Completion<Done> done) {
+      
       node.coordinated()
           .transact(
               WriteAdmission.Request.of(keys, read.claimant().level(), deadlineNanos),
@@ -287,8 +279,7 @@ final class KeyService {
   }
 
   /** Runs a write under the attempt's claim, and releases its keys as soon as it is applied. */
-  void write(
-      Claimant claimant,
+  private void write(Claimant claimant,
       List<UsedKey> used,
       WriteAdmission.Mode mode,
       Client client,

@@ -120,10 +120,7 @@ final class LedgerService {
       long bytes,
       BiFunction<Ledger, ElementEdits, HolderReply> work,
       Completion<HolderReply> done) {
-    if (node.state().leaseName() == 0) {
-      done.failure(ClusterException.unavailable("this node does not have the newest ring yet"));
-      return;
-    }
+    
     node.coordinated()
         .update(
             new WriteAdmission.Request(

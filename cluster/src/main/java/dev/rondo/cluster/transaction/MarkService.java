@@ -64,7 +64,7 @@ final class MarkService {
 
   private void set(HolderRequest.SetMarks asked, List<UsedKey> group, Completion<Done> done) {
     WriteAdmission.Request request = requestOf(asked.claimant(), group, asked.keys().size());
-    if (node.state().leaseName() == 0 || node.writes().hasToWait(request)) {
+    if ( node.writes().hasToWait(request)) {
       done.failure(ClusterException.unavailable("a slot's lease was not granted in time"));
       return;
     }
@@ -95,10 +95,7 @@ final class MarkService {
 
   /** Succeeds when a majority has each key without the mark. */
   void end(HolderRequest.EndMarks asked, Client client, Completion<HolderReply> done) {
-    if (node.state().leaseName() == 0) {
-      done.failure(ClusterException.unavailable("this node does not have the newest ring yet"));
-      return;
-    }
+    
     Collection<List<UsedKey>> groups = node.byCoordinator(asked.keys(), UsedKey::key);
     AllOf<HolderReply> all = new AllOf<>(groups.size(), HolderReply.DONE, done);
     // a group that fails keeps no other from its end

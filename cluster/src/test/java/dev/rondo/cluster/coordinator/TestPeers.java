@@ -70,8 +70,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   /** Which slots are changing hands. */
   public IntPredicate handedOver = slot -> false;
 
-  /** The nodes of the previous release. */
-  public Set<NodeId> previous = Set.of();
+  
 
   /** The nodes of another data centre. */
   public Set<NodeId> far = Set.of();
@@ -239,10 +238,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
     return !suspected.contains(node);
   }
 
-  @Override
-  public boolean isUpgraded(NodeId node) {
-    return !previous.contains(node);
-  }
+  
 
   @Override
   public boolean isCaughtUp(NodeId node) {

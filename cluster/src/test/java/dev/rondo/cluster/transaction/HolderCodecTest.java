@@ -45,12 +45,7 @@ class HolderCodecTest {
 
   @Test
   void requests() {
-    assertBytes(new HolderRequest.Acquire(CLAIMANT, KEY, true), "01" + OF_KEY + "01");
-    Insertion push =
-        new Insertion(
-            Insertion.Place.LIST_TAIL, new byte[] {'v'}, new KeyEvent(KeyEvent.Kind.LIST, "rpush"));
-    assertBytes(
-        new HolderRequest.Insert(CLAIMANT, KEY, push), "03" + OF_KEY + "01 0176 057270757368");
+    
     assertBytes(new HolderRequest.Renew(CLAIMANT), "04");
     assertBytes(new HolderRequest.Release(CLAIMANT), "05");
   }
@@ -104,7 +99,7 @@ class HolderCodecTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"DONE, 00", "GIVE_WAY, 01", "WRONG_TYPE, 02", "CONFLICT, 03", "DISK_FULL, 04"})
+  @CsvSource({"DONE, 00", "GIVE_WAY, 01", "CONFLICT, 03", "DISK_FULL, 04"})
   void replies(HolderReply.Status status, String code) {
     byte[] bytes = HolderCodec.encode(new HolderReply(status, new byte[] {7}));
 
