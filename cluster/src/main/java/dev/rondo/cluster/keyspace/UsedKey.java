@@ -17,6 +17,15 @@ import org.jspecify.annotations.Nullable;
  */
 public record UsedKey(
     Key key, VectorClock version, long validUntilMillis, List<Change.Effect> effects) {
+  public static List<Key> keysOf(List<UsedKey> used) {
+    return used.stream().map(UsedKey::key).toList();
+  }
+
+  /** The sum of their {@link #valueBytes}. */
+  public static long bytesOf(List<UsedKey> used) {
+    return used.stream().mapToLong(UsedKey::valueBytes).sum();
+  }
+
   public boolean isChanged() {
     return !effects.isEmpty();
   }

@@ -40,8 +40,6 @@ public interface ClusterState {
     return true;
   }
 
-  
-
   /**
    * The name of the cluster's leased writes in vector clocks; positive. It changes only if the ring
    * of a separately bootstrapped cluster replaces this one.
@@ -49,8 +47,6 @@ public interface ClusterState {
   default int leaseName() {
     return 1;
   }
-
-  
 
   /** The actor of all leased writes in vector clocks. */
   default long leasedActor() {

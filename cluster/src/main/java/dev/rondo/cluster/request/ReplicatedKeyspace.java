@@ -37,7 +37,6 @@ import dev.rondo.cluster.replication.Hints;
 import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.cluster.replication.ReplicaQueues;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
-import dev.rondo.cluster.transaction.Parts;
 import dev.rondo.cluster.transaction.Transactions;
 import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.cluster.transport.Message;
@@ -156,18 +155,17 @@ public final class ReplicatedKeyspace implements Keyspace {
     this.cloneDelivery = new CloneDelivery(state, timers, client, availability, waitPolicy);
     this.transactions =
         new Transactions(
-            new Parts(
-                state,
-                local,
-                timers,
-                forwarder,
-                waitPolicy,
-                availability,
-                leases,
-                reads,
-                writes,
-                coordinated,
-                cloneDelivery));
+            state,
+            local,
+            timers,
+            forwarder,
+            waitPolicy,
+            availability,
+            leases,
+            reads,
+            writes,
+            coordinated,
+            cloneDelivery);
   }
 
   @Override

@@ -93,10 +93,10 @@ public final class LocalTransaction implements OpenTransaction {
   }
 
   @Override
-  public void commit(Completion<Boolean> done) {
+  public void commit(Completion<Outcome> done) {
     ScratchView scratch = Objects.requireNonNull(view);
     if (!scratch.isChanged() && !scratch.hasEvents() && !hasReadMore) {
-      done.success(true);
+      done.success(Outcome.ENDED);
       return;
     }
     Transaction<Boolean> changes =
@@ -114,7 +114,7 @@ public final class LocalTransaction implements OpenTransaction {
     }
   }
 
-  private void ended(boolean isApplied, Set<Key> used, Completion<Boolean> done) {
+  private void ended(boolean isApplied, Set<Key> used, Completion<Outcome> done) {
     if (!isApplied && ++conflicts == MAX_CONFLICTS) {
       done.failure(OpenTransaction.tooManyConflicts());
       return;
@@ -123,13 +123,13 @@ public final class LocalTransaction implements OpenTransaction {
       claim = claim == null ? replica.claims().open() : claim;
       claim(used);
     }
-    done.success(isApplied);
+    done.success(isApplied ? Outcome.ENDED : Outcome.RUN_AGAIN);
   }
 
   /** Here no failure comes from the attempt itself. */
   @Override
-  public void validate(Completion<Boolean> done) {
-    done.success(true);
+  public void validate(Completion<Outcome> done) {
+    done.success(Outcome.ENDED);
   }
 
   private void claim(Collection<Key> more) {

@@ -19,6 +19,14 @@ public interface OpenTransaction extends AutoCloseable {
   /** Conflicts with claims come only from other claims, failures and weak writes. */
   int MAX_CONFLICTS = 100;
 
+  /** How an attempt has ended. */
+  enum Outcome {
+    /** The result of its work is that of the transaction. */
+    ENDED,
+    /** Nothing was done, and another attempt is needed. */
+    RUN_AGAIN
+  }
+
   /** Makes them. */
   interface Factory {
     /**
@@ -62,15 +70,11 @@ public interface OpenTransaction extends AutoCloseable {
     return false;
   }
 
-  /**
-   * Makes the changes of the last view.
-   *
-   * @param done receives false if nothing was done, and another attempt is needed
-   */
-  void commit(Completion<Boolean> done);
+  /** Makes the changes of the last view. */
+  void commit(Completion<Outcome> done);
 
   /** As {@link #commit}, without the changes: checks that a failure of the work is its result. */
-  void validate(Completion<Boolean> done);
+  void validate(Completion<Outcome> done);
 
   /** Ends it, and lets other writes continue. */
   @Override

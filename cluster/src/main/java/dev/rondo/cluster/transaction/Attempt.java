@@ -2,6 +2,7 @@ package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.transaction.HolderRequest.Claimant;
 import dev.rondo.storage.Completion;
@@ -21,10 +22,10 @@ final class Attempt implements AutoCloseable {
   private static final long RENEWAL_MILLIS = Holdings.LIFE_MILLIS / 5;
 
   final Claimant claimant;
+  final Client client;
 
-  private final Parts node;
+  private final Timers timers;
   private final Holders holders;
-  private final Client client;
 
   // Guarded by this.
   /** The keys that it may have claimed, marked or exported on each node. */
@@ -33,12 +34,12 @@ final class Attempt implements AutoCloseable {
   private boolean isClosed;
   private long renewalNanos;
 
-  Attempt(Parts node, Holders holders, Claimant claimant, Client client) {
-    this.node = node;
+  Attempt(Timers timers, Holders holders, Claimant claimant, Client client) {
+    this.timers = timers;
     this.holders = holders;
     this.claimant = claimant;
     this.client = client;
-    this.renewalNanos = node.timers().deadlineIn(RENEWAL_MILLIS);
+    this.renewalNanos = timers.deadlineIn(RENEWAL_MILLIS);
   }
 
   /** A node has some keys for this attempt, or is about to. */
@@ -63,7 +64,12 @@ final class Attempt implements AutoCloseable {
 
   /** Sends the write of one key to its holder. */
   void write(Key key, Level level, HolderRequest write, Completion<Done> done) {
-    holders.<Key>atEach(List.of(key), same -> same, level, (holder, one, ended) -> finish(holder, one, write, ended), done);
+    holders.<Key>atEach(
+        List.of(key),
+        same -> same,
+        level,
+        (holder, one, ended) -> finish(holder, one, write, ended),
+        done);
   }
 
   private synchronized Done released(NodeId holder, List<Key> keys) {
@@ -87,7 +93,7 @@ final class Attempt implements AutoCloseable {
       if (isClosed || nowNanos - renewalNanos < 0) {
         return;
       }
-      renewalNanos = node.timers().deadlineIn(RENEWAL_MILLIS);
+      renewalNanos = timers.deadlineIn(RENEWAL_MILLIS);
     }
     nodes().forEach(holder -> holders.tell(holder, new HolderRequest.Renew(claimant)));
   }

@@ -4,6 +4,8 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.UsedKey;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transaction.HolderRequest.Claimant;
 import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.storage.Completion;
@@ -13,7 +15,8 @@ import java.util.List;
 
 /** Steps 3 to 7 of one attempt: it marks, validates, enters the ledger, and applies. */
 final class Commit {
-  private final Parts node;
+  private final ClusterState state;
+  private final Replica local;
   private final Holders holders;
   private final Resolver resolver;
   private final Attempt attempt;
@@ -27,21 +30,25 @@ final class Commit {
    * @param level a majority at least
    */
   Commit(
-      Transactions all,
-      Attempt attempt,
-      Inputs inputs,
+      ClusterState state,
+      Replica local,
+      Holders holders,
+      Resolver resolver,
+      Committer.Result result,
       Level level,
-      long nowMillis,
       List<UsedKey> used) {
-    this.node = all.node;
-    this.holders = all.holders;
-    this.resolver = all.resolver;
-    this.attempt = attempt;
-    this.inputs = inputs;
+    this.state = state;
+    this.local = local;
+    this.holders = holders;
+    this.resolver = resolver;
+    this.attempt = result.attempt();
+    this.inputs = result.inputs();
     this.claimant = attempt.claimant.at(level);
-    this.entry = new LedgerEntry(nowMillis, used.stream().filter(UsedKey::isChanged).toList());
+    this.entry =
+        new LedgerEntry(
+            result.view().nowMillis(), used.stream().filter(UsedKey::isChanged).toList());
     this.onlyRead = used.stream().filter(key -> !key.isChanged()).toList();
-    this.mark = Mark.of(node.local().nextHybridTime(), node.state().self().actor(), ledgerSlot());
+    this.mark = Mark.of(local.nextHybridTime(), state.self().actor(), ledgerSlot());
   }
 
   /**
@@ -50,7 +57,7 @@ final class Commit {
   private int ledgerSlot() {
     return entry.keys().stream()
         .mapToInt(used -> used.key().slot())
-        .filter(slot -> node.state().self().equals(holders.holderOf(slot, claimant.level())))
+        .filter(slot -> state.self().equals(holders.holderOf(slot, claimant.level())))
         .findFirst()
         .orElse(entry.keys().get(0).key().slot());
   }
@@ -80,7 +87,7 @@ final class Commit {
 
   /** The transaction takes effect with its last mark, so the keys before must have lasted. */
   private void validate(Completion<Done> done) {
-    long nowMillis = node.local().nowMillis();
+    long nowMillis = local.nowMillis();
     if (entry.keys().stream().anyMatch(used -> nowMillis > used.validUntilMillis())) {
       done.failure(new ConflictException(null));
     } else {
@@ -89,7 +96,7 @@ final class Commit {
   }
 
   private void setMarks(NodeId holder, List<UsedKey> keys, Completion<Done> done) {
-    attempt.holds(holder, Parts.keysOf(keys));
+    attempt.holds(holder, UsedKey.keysOf(keys));
     boolean addsData = keys.stream().anyMatch(UsedKey::addsData);
     holders.ask(
         holder,
@@ -108,12 +115,12 @@ final class Commit {
               if (reply.isDone()) {
                 apply.run();
               } else {
-                node.local().observe(new FieldReader(reply.bytes()).i64());
+                local.observe(new FieldReader(reply.bytes()).i64());
                 abort(new ConflictException(null), done);
               }
             },
             cause -> {
-              if (Parts.didNothing(cause)) {
+              if (UnknownOutcomeException.didNothing(cause)) {
                 abort(cause, done);
               } else {
                 findOut(cause, apply, done);
@@ -126,7 +133,6 @@ final class Commit {
     Throwable unknown = new UnknownOutcomeException("the transaction may have run", cause);
     resolver.decide(
         mark,
-        node.deadline(0, 0),
         Completions.of(
             found -> found.ifPresentOrElse(same -> apply.run(), () -> abort(unknown, done)),
             undecided -> done.failure(unknown)));
@@ -145,7 +151,7 @@ final class Commit {
    * promises.
    */
   private void apply(Completion<Done> done) {
-    int replicas = node.state().replicas(mark.ledgerSlot()).size();
+    int replicas = state.replicas(mark.ledgerSlot()).size();
     boolean needsMore =
         claimant.level() == Level.Named.EACH_QUORUM
             || claimant.level().required(replicas) > replicas / 2 + 1;
@@ -176,7 +182,7 @@ final class Commit {
         (holder, some, ended) ->
             attempt.finish(
                 holder,
-                Parts.keysOf(some),
+                UsedKey.keysOf(some),
                 new HolderRequest.EndMarks(by, mark, entry.nowMillis(), some),
                 ended),
         done);

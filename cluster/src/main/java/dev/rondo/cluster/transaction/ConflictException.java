@@ -1,7 +1,6 @@
 package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.ring.Plan.Kind;
 import dev.rondo.storage.key.Key;
 import org.jspecify.annotations.Nullable;
 

@@ -3,6 +3,7 @@ package dev.rondo.cluster.transaction;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
+import dev.rondo.cluster.clone.CloneDelivery;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.UsedKey;
@@ -18,19 +19,21 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The end of an attempt without marks: for one key, for weak writes,  and for a
- * large collection that a key adopts. It fails with an {@link UnknownOutcomeException} unless
- * nothing was done.
+ * The end of an attempt without marks: for one key, for weak writes, and for a large collection
+ * that a key adopts. It fails with an {@link UnknownOutcomeException} unless nothing was done.
  */
 final class DirectWrites {
-  private final Parts node;
+  private final Deadlines deadlines;
+  private final CloneDelivery clones;
   private final Holders holders;
   private final Attempt attempt;
   private final Claimant claimant;
 
-  DirectWrites(Transactions all, Attempt attempt, Level level) {
-    this.node = all.node;
-    this.holders = all.holders;
+  DirectWrites(
+      Deadlines deadlines, Holders holders, CloneDelivery clones, Attempt attempt, Level level) {
+    this.deadlines = deadlines;
+    this.holders = holders;
+    this.clones = clones;
     this.attempt = attempt;
     this.claimant = attempt.claimant.at(level);
   }
@@ -47,12 +50,14 @@ final class DirectWrites {
         used.subList(0, 1),
         UsedKey::key,
         claimant.level(),
-        (holder, first, ended) -> attempt.finish(holder, Parts.keysOf(used), write, ended),
+        (holder, first, ended) -> attempt.finish(holder, UsedKey.keysOf(used), write, ended),
         Completions.of(
             done::success,
             cause ->
                 done.failure(
-                    changes && cause instanceof ClusterException && !Parts.didNothing(cause)
+                    changes
+                            && cause instanceof ClusterException
+                            && !UnknownOutcomeException.didNothing(cause)
                         ? new UnknownOutcomeException("the write may have been applied", cause)
                         : cause)));
   }
@@ -73,7 +78,7 @@ final class DirectWrites {
                 done.failure(new UnknownOutcomeException("the command may be half done", cause)));
     Loop.forEach(
         others,
-        Parts.KEYS_AT_ONCE,
+        KeyGroups.KEYS_AT_ONCE,
         (used, one) -> write(used, view, !last.isEmpty(), one),
         Completions.then(
             all,
@@ -84,7 +89,7 @@ final class DirectWrites {
   void release(Key key) {
     HolderRequest release =
         new HolderRequest.Write(claimant, key, VectorClock.EMPTY, List.of(), false);
-    send(key, release, node.deadline(0, 0), Completions.always(() -> {}));
+    send(key, release, deadlines.of(0, 0), Completions.always(() -> {}));
   }
 
   private void write(UsedKey used, ScratchView view, boolean isTarget, Completion<Done> done) {
@@ -92,20 +97,19 @@ final class DirectWrites {
     if (!(used.effects().get(used.effects().size() - 1) instanceof Change.Adopt adopt)) {
       HolderRequest write =
           new HolderRequest.Write(claimant, key, used.version(), used.effects(), isTarget);
-      send(key, write, node.deadline(0, 0), done);
+      send(key, write, deadlines.of(0, 0), done);
       return;
     }
     // the replicas fetch the elements, and a write of the coordinator confirms them
     Entry copy = Objects.requireNonNull(view.peek(key));
     List<Change.Effect> touch = List.of(new Change.Expire(copy.expireAtMillis()));
     HolderRequest confirm = new HolderRequest.Write(claimant, key, copy.clock(), touch, isTarget);
-    node.clones()
-        .deliver(
-            key,
-            copy,
-            adopt.source(),
-            claimant.level(),
-            Completions.then(done, delivered -> send(key, confirm, node.deadline(0, 0), done)));
+    clones.deliver(
+        key,
+        copy,
+        adopt.source(),
+        claimant.level(),
+        Completions.then(done, delivered -> send(key, confirm, deadlines.of(0, 0), done)));
   }
 
   private void send(Key key, HolderRequest write, long deadlineNanos, Completion<Done> done) {
@@ -116,9 +120,8 @@ final class DirectWrites {
         Completions.of(
             done::success,
             cause -> {
-              if (Parts.didNothing(cause) && node.hasTime(deadlineNanos)) {
-                node.timers()
-                    .later(Parts.RETRY_MILLIS, () -> send(key, write, deadlineNanos, done));
+              if (UnknownOutcomeException.didNothing(cause) && deadlines.hasTime(deadlineNanos)) {
+                deadlines.afterPause(() -> send(key, write, deadlineNanos, done));
               } else {
                 done.failure(cause);
               }

@@ -2,8 +2,6 @@ package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Claims;
-import dev.rondo.cluster.keyspace.Insertion;
-import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.transaction.HolderRequest.Claimant;
@@ -46,7 +44,6 @@ final class HolderCodec {
   // An index is a wire code, so new values must be appended.
   private static final List<Claims.Kind> KINDS =
       List.of(Claims.Kind.COMMAND, Claims.Kind.CLONE, Claims.Kind.OPTIMISTIC);
-  
 
   private HolderCodec() {}
 
@@ -109,8 +106,6 @@ final class HolderCodec {
         () ->
             new UsedKey(key(in), in.clock(), in.i64(), in.list(1, MAX_EFFECTS, () -> effect(in))));
   }
-
-  
 
   static void write(Change.Effect effect, FieldWriter out) {
     if (effect instanceof Change.Delete) {

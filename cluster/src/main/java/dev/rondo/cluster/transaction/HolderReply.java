@@ -1,7 +1,7 @@
 package dev.rondo.cluster.transaction;
 
-import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.StoreException;
@@ -24,10 +24,16 @@ record HolderReply(Status status, byte[] bytes) {
     /** On the wire. */
     final int code;
 
-    Status(int code) { this.code = code; }
+    Status(int code) {
+      this.code = code;
+    }
 
     static Status ofCode(int code) {
-      for (Status status : values()) { if (status.code == code) { return status; } }
+      for (Status status : values()) {
+        if (status.code == code) {
+          return status;
+        }
+      }
       throw new MalformedMessageException("no status " + code);
     }
   }
@@ -57,7 +63,7 @@ record HolderReply(Status status, byte[] bytes) {
             case DONE -> done.success(Done.DONE);
             case DISK_FULL ->
                 done.failure(StoreException.diskFull("a node has no room for new data"));
-            case GIVE_WAY,  CONFLICT -> done.failure(new ConflictException(null));
+            case GIVE_WAY, CONFLICT -> done.failure(new ConflictException(null));
           }
         });
   }

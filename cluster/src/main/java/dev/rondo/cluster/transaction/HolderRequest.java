@@ -2,7 +2,6 @@ package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Claims;
-import dev.rondo.cluster.keyspace.Insertion;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.transport.FieldReader;
@@ -172,8 +171,6 @@ sealed interface HolderRequest {
             in -> new WriteAll(in.claimant, HolderCodec.used(in), in.flag()));
   }
 
-  
-
   /**
    * Changes one of several keys without marks, and releases it. Without effects it only releases
    * the key.
@@ -208,8 +205,6 @@ sealed interface HolderRequest {
       return new UsedKey(key, version.changes(), Entry.NO_EXPIRY, effects);
     }
   }
-
-  
 
   /** The attempt is still running. */
   record Renew(Claimant claimant) implements HolderRequest {

@@ -2,6 +2,7 @@ package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.MalformedMessageException;
@@ -14,13 +15,13 @@ import java.util.function.Consumer;
  * Thread-safe.
  */
 final class HolderService {
-  private final Parts node;
+  private final Replica local;
   private final KeyService keys;
   private final Handlers<HolderRequest, Client, Completion<HolderReply>> handlers;
 
   HolderService(
-      Parts node, Holdings holdings, KeyService keys, MarkService marks, LedgerService ledgers) {
-    this.node = node;
+      Replica local, Holdings holdings, KeyService keys, MarkService marks, LedgerService ledgers) {
+    this.local = local;
     this.keys = keys;
     this.handlers =
         new Handlers<HolderRequest, Client, Completion<HolderReply>>(HolderRequest.class)
@@ -49,23 +50,22 @@ final class HolderService {
 
   /** Runs the request of another node. */
   void answer(byte[] forwarded, Completion<byte[]> done) {
-    node.local()
-        .runBySize(
-            forwarded.length,
-            () -> {
-              HolderRequest request;
-              try {
-                request = HolderCodec.decode(forwarded);
-              } catch (MalformedMessageException malformed) {
-                done.failure(ClusterException.unavailable(String.valueOf(malformed.getMessage())));
-                return;
-              }
-              run(
-                  request,
-                  Client.NONE,
-                  Completions.<HolderReply, byte[]>map(done, HolderCodec::encode));
-            },
-            done::failure);
+    local.runBySize(
+        forwarded.length,
+        () -> {
+          HolderRequest request;
+          try {
+            request = HolderCodec.decode(forwarded);
+          } catch (MalformedMessageException malformed) {
+            done.failure(ClusterException.unavailable(String.valueOf(malformed.getMessage())));
+            return;
+          }
+          run(
+              request,
+              Client.NONE,
+              Completions.<HolderReply, byte[]>map(done, HolderCodec::encode));
+        },
+        done::failure);
   }
 
   void run(HolderRequest request, Client client, Completion<HolderReply> done) {

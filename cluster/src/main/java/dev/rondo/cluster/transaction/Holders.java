@@ -5,9 +5,11 @@ import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.forward.MovedException;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.transaction.HolderRequest.Claiming;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
@@ -32,11 +34,13 @@ final class Holders {
     void send(NodeId holder, List<I> items, Completion<Done> done);
   }
 
-  private final Parts node;
+  private final ClusterState state;
+  private final Forwarder forwarder;
   private final Supplier<HolderService> own;
 
-  Holders(Parts node, Supplier<HolderService> own) {
-    this.node = node;
+  Holders(ClusterState state, Forwarder forwarder, Supplier<HolderService> own) {
+    this.state = state;
+    this.forwarder = forwarder;
     this.own = own;
   }
 
@@ -54,7 +58,8 @@ final class Holders {
       return;
     }
     Map<Optional<NodeId>, List<I>> byHolder =
-        Parts.grouped(items, item -> Optional.ofNullable(holderOf(key.apply(item).slot(), level)));
+        KeyGroups.grouped(
+            items, item -> Optional.ofNullable(holderOf(key.apply(item).slot(), level)));
     AllOf.each(
         byHolder.entrySet(),
         (some, ended) ->
@@ -72,13 +77,13 @@ final class Holders {
       NodeId holder, List<I> items, Function<I, Key> key, Step<I> step, Completion<Done> done) {
     Consumer<MovedException> elsewhere =
         moved -> {
-          Collection<List<I>> groups = node.byCoordinator(items, key);
+          Collection<List<I>> groups = KeyGroups.byCoordinator(state, items, key);
           if (groups.size() == 1) {
             follow(moved, other -> step.send(other, items, done), done);
           } else {
             Loop.forEach(
                 groups,
-                Parts.KEYS_AT_ONCE,
+                KeyGroups.KEYS_AT_ONCE,
                 (group, next) -> at(holder, group, key, step, next),
                 done);
           }
@@ -104,7 +109,7 @@ final class Holders {
   }
 
   private void follow(MovedException moved, Consumer<NodeId> again, Completion<?> done) {
-    if (node.state().isLive(moved.coordinator())) {
+    if (state.isLive(moved.coordinator())) {
       again.accept(moved.coordinator());
     } else {
       done.failure(noReplica());
@@ -112,7 +117,7 @@ final class Holders {
   }
 
   @Nullable NodeId holderOf(int slot, Level level) {
-    return node.state().writeCoordinator(slot, level);
+    return state.writeCoordinator(slot, level);
   }
 
   private static ClusterException noReplica() {
@@ -120,7 +125,7 @@ final class Holders {
   }
 
   boolean isSelf(NodeId holder) {
-    return holder.equals(node.state().self());
+    return holder.equals(state.self());
   }
 
   HolderService own() {
@@ -140,9 +145,9 @@ final class Holders {
             && read.claiming() != Claiming.NO
             && read.claimant().kind() == Claims.Kind.OPTIMISTIC;
     if (mayWait || bytes.length > LONG_BYTES) {
-      node.forwarder().forwardLong(holder, bytes, decoding);
+      forwarder.forwardLong(holder, bytes, decoding);
     } else {
-      node.forwarder().forward(holder, bytes, decoding);
+      forwarder.forward(holder, bytes, decoding);
     }
   }
 
@@ -152,12 +157,11 @@ final class Holders {
    * @param slow runs once at most, before the end, if the reply takes longer than most
    */
   void askToRead(NodeId other, HolderRequest request, Runnable slow, Completion<HolderReply> done) {
-    node.forwarder()
-        .forwardRead(
-            other,
-            HolderCodec.encode(request),
-            slow,
-            Completions.attempt(done, HolderCodec::decodeReply));
+    forwarder.forwardRead(
+        other,
+        HolderCodec.encode(request),
+        slow,
+        Completions.attempt(done, HolderCodec::decodeReply));
   }
 
   /** Sends a request whose failure time mends. */

@@ -1,7 +1,10 @@
 package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.keyspace.Claims;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transaction.HolderRequest.Claimant;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.StoreTransaction.Held;
@@ -33,15 +36,19 @@ final class Holdings {
 
   private record Export(Held row, PageExport pages) {}
 
-  private final Parts node;
+  private final ClusterState state;
+  private final Replica local;
+  private final Timers timers;
   private final BiConsumer<Key, Mark> abandoned;
   private final Map<Id, Holding> holdings = new ConcurrentHashMap<>();
 
   /**
    * @param abandoned receives the marks that a holding has when it ends
    */
-  Holdings(Parts node, BiConsumer<Key, Mark> abandoned) {
-    this.node = node;
+  Holdings(ClusterState state, Replica local, Timers timers, BiConsumer<Key, Mark> abandoned) {
+    this.state = state;
+    this.local = local;
+    this.timers = timers;
     this.abandoned = abandoned;
   }
 
@@ -63,12 +70,12 @@ final class Holdings {
 
     private Holding(Claimant claimant) {
       this.id = Id.of(claimant);
-      this.claim = node.local().claims().open(claimant.kind(), claimant.age());
+      this.claim = local.claims().open(claimant.kind(), claimant.age());
       renew();
     }
 
     private void renew() {
-      endNanos = node.timers().deadlineIn(LIFE_MILLIS);
+      endNanos = timers.deadlineIn(LIFE_MILLIS);
     }
 
     /** Keeps a tree until its key is released. */
@@ -174,11 +181,10 @@ final class Holdings {
   /** Ends the holdings of silent executors, and the waits for claims that take too long. */
   void tick(long nowNanos) {
     for (Holding holding : holdings.values()) {
-      if (nowNanos - holding.endNanos >= 0
-          || !node.state().isLive(new NodeId(holding.id.executor()))) {
+      if (nowNanos - holding.endNanos >= 0 || !state.isLive(new NodeId(holding.id.executor()))) {
         holding.close();
       }
     }
-    node.local().claims().tick(nowNanos);
+    local.claims().tick(nowNanos);
   }
 }

@@ -4,6 +4,8 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.UsedKey;
+import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.cluster.scratch.ScratchView;
 import dev.rondo.cluster.transaction.HolderRequest.Claimant;
@@ -41,7 +43,8 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
    */
   record Way(boolean claims, boolean asWriter, boolean keepsRows) {}
 
-  private final Parts node;
+  private final Replica local;
+  private final SlotLeases leases;
   private final Holders holders;
   private final Attempt attempt;
   private final Way way;
@@ -66,8 +69,15 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   /** EXEC and {@code redis.pcall} swallow exceptions, so the first is kept. */
   private volatile @Nullable RuntimeException obstacle;
 
-  Inputs(Parts node, Holders holders, Attempt attempt, Way way, OpenTransaction.Host host) {
-    this.node = node;
+  Inputs(
+      Replica local,
+      SlotLeases leases,
+      Holders holders,
+      Attempt attempt,
+      Way way,
+      OpenTransaction.Host host) {
+    this.local = local;
+    this.leases = leases;
     this.holders = holders;
     this.attempt = attempt;
     this.way = way;
@@ -94,10 +104,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   }
 
   private boolean mayUseOwnCopy(int slot) {
-    return way.asWriter()
-        && !way.claims()
-        && node.leases().held(slot) != null
-        && node.leases().isSettled(slot);
+    return way.asWriter() && !way.claims() && leases.held(slot) != null && leases.isSettled(slot);
   }
 
   /**
@@ -105,22 +112,21 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
    */
   private void fetchOwn(List<Key> one, Completion<Done> done) {
     Completion<Rows> found = Completions.attempt(done, own -> add(one, own));
-    node.local()
-        .stored(
-            one.get(0),
-            true,
-            Completions.<@Nullable Entry>then(
-                done,
-                stored -> {
-                  if (stored != null && stored.isMarked()) {
-                    fetchFromHolders(one, true, done);
-                  } else {
-                    synchronized (this) {
-                      isConfirmed = false;
-                    }
-                    found.success(new Rows(List.of(Held.pinning(stored)), true, true));
-                  }
-                }));
+    local.stored(
+        one.get(0),
+        true,
+        Completions.<@Nullable Entry>then(
+            done,
+            stored -> {
+              if (stored != null && stored.isMarked()) {
+                fetchFromHolders(one, true, done);
+              } else {
+                synchronized (this) {
+                  isConfirmed = false;
+                }
+                found.success(new Rows(List.of(Held.pinning(stored)), true, true));
+              }
+            }));
   }
 
   private void fetchFromHolders(List<Key> keys, boolean needsElements, Completion<Done> done) {
@@ -159,8 +165,6 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
       holders.askToRead(holder, read, first::askOther, decoding(holder, read, first));
     }
   }
-
-  
 
   /** The level of reads beside a write, which may need more replicas or fewer. */
   private Claimant atMajority() {
@@ -320,7 +324,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
           HolderRequest request = new HolderRequest.Validate(atMajority(), some, releases);
           Consumer<Completion<HolderReply>> here =
               reply -> holders.own().run(request, Client.NONE, reply);
-          List<Key> released = releases ? Parts.keysOf(some) : List.of();
+          List<Key> released = releases ? UsedKey.keysOf(some) : List.of();
           if (way.claims() || way.asWriter() || holders.isSelf(holder)) {
             attempt.finish(holder, released, request, ended);
           } else {
@@ -336,6 +340,10 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
     return versions.entrySet().stream()
         .map(each -> new UsedKey(each.getKey(), each.getValue(), Entry.NO_EXPIRY, List.of()))
         .toList();
+  }
+
+  boolean areClaimed() {
+    return way.claims();
   }
 
   synchronized int moments() {

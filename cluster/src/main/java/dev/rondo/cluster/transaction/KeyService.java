@@ -9,7 +9,9 @@ import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.UsedKey;
+import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.read.Reads;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transaction.HolderRequest.Claimant;
 import dev.rondo.cluster.transaction.HolderRequest.Claiming;
 import dev.rondo.cluster.transaction.Holdings.Holding;
@@ -31,11 +33,25 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class KeyService {
-  private final Parts node;
+  private final ClusterState state;
+  private final Replica local;
+  private final Deadlines deadlines;
+  private final Reads reads;
+  private final CoordinatedWrites coordinated;
   private final Holdings holdings;
 
-  KeyService(Parts node, Holdings holdings) {
-    this.node = node;
+  KeyService(
+      ClusterState state,
+      Replica local,
+      Deadlines deadlines,
+      Reads reads,
+      CoordinatedWrites coordinated,
+      Holdings holdings) {
+    this.state = state;
+    this.local = local;
+    this.deadlines = deadlines;
+    this.reads = reads;
+    this.coordinated = coordinated;
     this.holdings = holdings;
   }
 
@@ -56,7 +72,7 @@ final class KeyService {
 
   private void claim(Claimant claimant, List<Key> keys, Claiming claiming, Completion<Done> done) {
     Claims.Claim claim = holdings.open(claimant, keys).claim;
-    long deadlineNanos = node.deadline(keys.size(), 0);
+    long deadlineNanos = deadlines.of(keys.size(), 0);
     Loop.forEach(
         keys,
         1,
@@ -89,17 +105,17 @@ final class KeyService {
 
     Reading(HolderRequest.Read read) {
       this.read = read;
-      this.deadlineNanos = node.deadline(read.keys().size(), 0);
+      this.deadlineNanos = deadlines.of(read.keys().size(), 0);
     }
 
     void start(Completion<Rows> done) {
       Collection<List<Key>> groups =
           read.asWriter()
-              ? node.byCoordinator(read.keys(), key -> key)
+              ? KeyGroups.byCoordinator(state, read.keys(), key -> key)
               : read.keys().stream().map(List::of).toList();
       Loop.forEach(
           groups,
-          Parts.KEYS_AT_ONCE,
+          KeyGroups.KEYS_AT_ONCE,
           read.asWriter() ? this::asWriter : (one, ended) -> asReader(one.get(0), ended),
           Completions.of(
               all -> done.success(result(groups.size() == 1)),
@@ -110,20 +126,19 @@ final class KeyService {
     }
 
     private void asWriter(List<Key> keys, Completion<Done> done) {
-      
-      node.coordinated()
-          .transact(
-              WriteAdmission.Request.of(keys, read.claimant().level(), deadlineNanos),
-              null,
-              hasLease ->
-                  Transaction.of(
-                      Transaction.Kind.READS,
-                      view -> {
-                        keys.forEach(key -> put(key, hold(key, view)));
-                        return hasLease;
-                      }),
-              () -> {},
-              Completions.map(done, this::noteLease));
+
+      coordinated.transact(
+          WriteAdmission.Request.of(keys, read.claimant().level(), deadlineNanos),
+          null,
+          hasLease ->
+              Transaction.of(
+                  Transaction.Kind.READS,
+                  view -> {
+                    keys.forEach(key -> put(key, hold(key, view)));
+                    return hasLease;
+                  }),
+          () -> {},
+          Completions.map(done, this::noteLease));
     }
 
     private Held hold(Key key, Transaction.View view) {
@@ -135,13 +150,11 @@ final class KeyService {
 
     private void asReader(Key key, Completion<Done> done) {
       Level level = read.claimant().level();
-      node.reads()
-          .read(
-              read.needsElements()
-                  ? new Reads.Request(key, true, level, deadlineNanos)
-                  : Reads.Request.withoutLarge(key, level, deadlineNanos),
-              Completions.<@Nullable Entry, Done>map(
-                  done, stored -> put(key, Held.pinning(stored))));
+      reads.read(
+          read.needsElements()
+              ? new Reads.Request(key, true, level, deadlineNanos)
+              : Reads.Request.withoutLarge(key, level, deadlineNanos),
+          Completions.<@Nullable Entry, Done>map(done, stored -> put(key, Held.pinning(stored))));
     }
 
     private synchronized Done noteLease(boolean hasLease) {
@@ -176,7 +189,7 @@ final class KeyService {
     Rows.Exports exports =
         (key, row, pages) -> holdings.open(read.claimant(), List.of(key)).export(key, row, pages);
     Supplier<HolderReply> reply =
-        () -> HolderReply.of(rows.encode(read, node.local().encoding(), exports));
+        () -> HolderReply.of(rows.encode(read, local.encoding(), exports));
     Completion<HolderReply> closing =
         Completions.of(
             done::success,
@@ -185,7 +198,7 @@ final class KeyService {
               done.failure(cause);
             });
     if (rows.isHeavy()) {
-      node.local().store().execute(reply, closing);
+      local.store().execute(reply, closing);
     } else {
       Completions.<Done, HolderReply>attempt(closing, now -> reply.get()).success(Done.DONE);
     }
@@ -197,36 +210,33 @@ final class KeyService {
     if (export == null) {
       done.success(HolderReply.CONFLICT);
     } else {
-      node.local()
-          .store()
-          .execute(() -> HolderReply.of(export.pages(asked.id(), asked.more())), done);
+      local.store().execute(() -> HolderReply.of(export.pages(asked.id(), asked.more())), done);
     }
   }
 
   /** It never waits at a mark: two transactions may each have marked what the other has read. */
   void validate(HolderRequest.Validate asked, Completion<HolderReply> done) {
-    long deadlineNanos = node.deadline(asked.keys().size(), 0);
+    long deadlineNanos = deadlines.of(asked.keys().size(), 0);
     Loop.forEach(
         asked.keys(),
-        Parts.KEYS_AT_ONCE,
+        KeyGroups.KEYS_AT_ONCE,
         (used, valid) ->
-            node.reads()
-                .read(
-                    Reads.Request.ofVersionOrMark(
-                        used.key(), asked.claimant().level(), deadlineNanos),
-                    Completions.<@Nullable Entry, HolderReply>map(
-                        HolderReply.required(valid),
-                        stored ->
-                            HolderReply.of(
-                                Entry.clockOf(stored).mark() == null
-                                    && used.isCurrent(stored, node.local().nowMillis())))),
+            reads.read(
+                Reads.Request.ofVersionOrMark(used.key(), asked.claimant().level(), deadlineNanos),
+                Completions.<@Nullable Entry, HolderReply>map(
+                    HolderReply.required(valid),
+                    stored ->
+                        HolderReply.of(
+                            Entry.clockOf(stored).mark() == null
+                                && used.isCurrent(stored, local.nowMillis())))),
         Completions.orElseOn(
             ConflictException.class,
             Completions.map(
                 done,
                 all -> {
                   holdings.release(
-                      asked.claimant(), asked.releases() ? Parts.keysOf(asked.keys()) : List.of());
+                      asked.claimant(),
+                      asked.releases() ? UsedKey.keysOf(asked.keys()) : List.of());
                   return HolderReply.DONE;
                 }),
             conflict -> done.success(HolderReply.CONFLICT)));
@@ -279,35 +289,31 @@ final class KeyService {
   }
 
   /** Runs a write under the attempt's claim, and releases its keys as soon as it is applied. */
-  private void write(Claimant claimant,
+  private void write(
+      Claimant claimant,
       List<UsedKey> used,
       WriteAdmission.Mode mode,
       Client client,
       CoordinatedWrites.Work<HolderReply> work,
       Completion<HolderReply> done) {
-    List<Key> keys = Parts.keysOf(used);
+    List<Key> keys = UsedKey.keysOf(used);
     long deadlineNanos = deadlineOfWrite(claimant, used);
     Runnable release = () -> holdings.release(claimant, keys);
-    node.coordinated()
-        .transact(
-            WriteAdmission.Request.of(keys, claimant.level(), deadlineNanos).in(mode),
-            client.turn(),
-            hasLease ->
-                work.choose(hasLease)
-                    .by(client.origin(), null, null)
-                    .under(holdings.claimOf(claimant)),
-            release,
-            Completions.after(release, done));
+    coordinated.transact(
+        WriteAdmission.Request.of(keys, claimant.level(), deadlineNanos).in(mode),
+        client.turn(),
+        hasLease ->
+            work.choose(hasLease).by(client.origin(), null, null).under(holdings.claimOf(claimant)),
+        release,
+        Completions.after(release, done));
   }
 
   /** If the attempt has waited in vain for a majority, it does not wait again. */
   private long deadlineOfWrite(Claimant claimant, List<UsedKey> used) {
     Holding holding = holdings.find(claimant);
     Long ofRead = holding == null ? null : holding.unleasedDeadlineNanos;
-    if (ofRead == null) {
-      return node.deadline(used.size(), Parts.bytesOf(used));
-    }
-    long soon = node.waitPolicy().deadlineAfterWaiting();
-    return ofRead - soon > 0 ? ofRead : soon;
+    return ofRead == null
+        ? deadlines.of(used.size(), UsedKey.bytesOf(used))
+        : deadlines.afterWaiting(ofRead);
   }
 }

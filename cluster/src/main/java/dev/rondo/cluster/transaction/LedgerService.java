@@ -1,7 +1,8 @@
 package dev.rondo.cluster.transaction;
 
-import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.coordinator.CoordinatedWrites;
 import dev.rondo.cluster.coordinator.WriteAdmission;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Level;
@@ -27,13 +28,17 @@ final class LedgerService {
 
   private record Finished(long dueNanos, List<Mark> marks) {}
 
-  private final Parts node;
+  private final Timers timers;
+  private final Deadlines deadlines;
+  private final CoordinatedWrites coordinated;
 
   /** By their slots, the oldest first. Guarded by this. */
   private final Map<Integer, Finished> finished = new LinkedHashMap<>();
 
-  LedgerService(Parts node) {
-    this.node = node;
+  LedgerService(Timers timers, Deadlines deadlines, CoordinatedWrites coordinated) {
+    this.timers = timers;
+    this.deadlines = deadlines;
+    this.coordinated = coordinated;
   }
 
   void enter(HolderRequest.Enter asked, Completion<HolderReply> done) {
@@ -79,7 +84,7 @@ final class LedgerService {
     finished
         .computeIfAbsent(
             mark.ledgerSlot(),
-            slot -> new Finished(node.timers().deadlineIn(FORGET_MILLIS), new ArrayList<>(1)))
+            slot -> new Finished(timers.deadlineIn(FORGET_MILLIS), new ArrayList<>(1)))
         .marks()
         .add(mark);
   }
@@ -120,19 +125,18 @@ final class LedgerService {
       long bytes,
       BiFunction<Ledger, ElementEdits, HolderReply> work,
       Completion<HolderReply> done) {
-    
-    node.coordinated()
-        .update(
-            new WriteAdmission.Request(
-                List.of(Ledger.keyOf(slot)),
-                null,
-                level,
-                WriteAdmission.Mode.LEASED,
-                node.deadline(0, bytes)),
-            (current, nowMillis) -> {
-              ElementEdits edits = new ElementEdits();
-              return Change.edit(work.apply(new Ledger(current), edits), DataType.HASH, edits);
-            },
-            done);
+
+    coordinated.update(
+        new WriteAdmission.Request(
+            List.of(Ledger.keyOf(slot)),
+            null,
+            level,
+            WriteAdmission.Mode.LEASED,
+            deadlines.of(0, bytes)),
+        (current, nowMillis) -> {
+          ElementEdits edits = new ElementEdits();
+          return Change.edit(work.apply(new Ledger(current), edits), DataType.HASH, edits);
+        },
+        done);
   }
 }

@@ -4,11 +4,14 @@ import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
+import dev.rondo.cluster.coordinator.CoordinatedWrites;
 import dev.rondo.cluster.coordinator.WriteAdmission;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.CommitStep;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.UsedKey;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transaction.HolderRequest.Claimant;
 import dev.rondo.cluster.transaction.Holdings.Holding;
 import dev.rondo.storage.Completion;
@@ -23,23 +26,38 @@ import org.jspecify.annotations.Nullable;
 
 /** Sets and ends the marks of the keys whose leases this node holds. Thread-safe. */
 final class MarkService {
-  private final Parts node;
+  private final ClusterState state;
+  private final Replica local;
+  private final Deadlines deadlines;
+  private final WriteAdmission writes;
+  private final CoordinatedWrites coordinated;
   private final Holdings holdings;
   private final OpenMarks open;
 
-  MarkService(Parts node, Holdings holdings, OpenMarks open) {
-    this.node = node;
+  MarkService(
+      ClusterState state,
+      Replica local,
+      Deadlines deadlines,
+      WriteAdmission writes,
+      CoordinatedWrites coordinated,
+      Holdings holdings,
+      OpenMarks open) {
+    this.state = state;
+    this.local = local;
+    this.deadlines = deadlines;
+    this.writes = writes;
+    this.coordinated = coordinated;
     this.holdings = holdings;
     this.open = open;
   }
 
   /** Waits for nothing, because readers wait at the marks that other holders have set. */
   void set(HolderRequest.SetMarks asked, Completion<HolderReply> done) {
-    if (asked.addsData() && !node.local().store().isWritable()) {
+    if (asked.addsData() && !local.store().isWritable()) {
       done.success(new HolderReply(HolderReply.Status.DISK_FULL));
       return;
     }
-    List<Key> keys = Parts.keysOf(asked.keys());
+    List<Key> keys = UsedKey.keysOf(asked.keys());
     Holding holding = holdings.open(asked.claimant(), keys);
     holding.claim.add(keys);
     if (!keys.stream().allMatch(holding.claim::has)) {
@@ -53,8 +71,8 @@ final class MarkService {
       return;
     }
     Loop.forEach(
-        node.byCoordinator(asked.keys(), UsedKey::key),
-        Parts.KEYS_AT_ONCE,
+        KeyGroups.byCoordinator(state, asked.keys(), UsedKey::key),
+        KeyGroups.KEYS_AT_ONCE,
         (group, marked) -> set(asked, group, marked),
         Completions.orElseOn(
             ConflictException.class,
@@ -64,7 +82,7 @@ final class MarkService {
 
   private void set(HolderRequest.SetMarks asked, List<UsedKey> group, Completion<Done> done) {
     WriteAdmission.Request request = requestOf(asked.claimant(), group, asked.keys().size());
-    if ( node.writes().hasToWait(request)) {
+    if (writes.hasToWait(request)) {
       done.failure(ClusterException.unavailable("a slot's lease was not granted in time"));
       return;
     }
@@ -76,32 +94,30 @@ final class MarkService {
           group.forEach(used -> setMark(used.key(), asked.mark(), view));
           return Done.DONE;
         };
-    node.coordinated().transact(request, new CommitStep(asked.nowMillis(), 0, work), done);
+    coordinated.transact(request, new CommitStep(asked.nowMillis(), 0, work), done);
   }
 
   /** A key may have the mark already: a write-back is repeated if no majority confirms it. */
   private boolean mayMark(UsedKey used, Mark mark, Transaction.View view) {
     Entry stored = view.stored(used.key());
     Mark present = Entry.clockOf(stored).mark();
-    return (present == null || present.equals(mark))
-        && used.isCurrent(stored, node.local().nowMillis());
+    return (present == null || present.equals(mark)) && used.isCurrent(stored, local.nowMillis());
   }
 
   private void setMark(Key key, @Nullable Mark mark, Transaction.View view) {
-    Change.Effect effect =
-        new Change.SetMark(mark, node.local().store().flushedUpTo(key.database()));
+    Change.Effect effect = new Change.SetMark(mark, local.store().flushedUpTo(key.database()));
     view.update(key, (current, nowMillis) -> new Change<>(true, effect, Change.PUBLISHED));
   }
 
   /** Succeeds when a majority has each key without the mark. */
   void end(HolderRequest.EndMarks asked, Client client, Completion<HolderReply> done) {
-    
-    Collection<List<UsedKey>> groups = node.byCoordinator(asked.keys(), UsedKey::key);
+
+    Collection<List<UsedKey>> groups = KeyGroups.byCoordinator(state, asked.keys(), UsedKey::key);
     AllOf<HolderReply> all = new AllOf<>(groups.size(), HolderReply.DONE, done);
     // a group that fails keeps no other from its end
     Loop.forEach(
         groups,
-        Parts.KEYS_AT_ONCE,
+        KeyGroups.KEYS_AT_ONCE,
         (group, next) ->
             end(asked, group, client, Completions.after(() -> next.success(Done.DONE), all)),
         Completions.always(() -> {}));
@@ -109,7 +125,7 @@ final class MarkService {
 
   private void end(
       HolderRequest.EndMarks asked, List<UsedKey> group, Client client, Completion<Done> done) {
-    List<Key> keys = Parts.keysOf(group);
+    List<Key> keys = UsedKey.keysOf(group);
     Holding holding = holdings.find(asked.claimant());
     if (holding != null) {
       holding.ending(keys);
@@ -124,13 +140,12 @@ final class MarkService {
           group.forEach(used -> end(used, asked.mark(), view));
           return Done.DONE;
         };
-    node.coordinated()
-        .transact(
-            requestOf(asked.claimant(), group, asked.keys().size()),
-            null,
-            hasLease -> new CommitStep(asked.nowMillis(), client.origin(), work),
-            wake,
-            Completions.after(wake, done));
+    coordinated.transact(
+        requestOf(asked.claimant(), group, asked.keys().size()),
+        null,
+        hasLease -> new CommitStep(asked.nowMillis(), client.origin(), work),
+        wake,
+        Completions.after(wake, done));
   }
 
   private void end(UsedKey used, Mark mark, Transaction.View view) {
@@ -153,8 +168,8 @@ final class MarkService {
   }
 
   private WriteAdmission.Request requestOf(Claimant claimant, List<UsedKey> group, int allKeys) {
-    long deadlineNanos = node.deadline(allKeys, Parts.bytesOf(group));
-    return WriteAdmission.Request.of(Parts.keysOf(group), claimant.level(), deadlineNanos)
+    long deadlineNanos = deadlines.of(allKeys, UsedKey.bytesOf(group));
+    return WriteAdmission.Request.of(UsedKey.keysOf(group), claimant.level(), deadlineNanos)
         .in(WriteAdmission.Mode.LEASED);
   }
 }

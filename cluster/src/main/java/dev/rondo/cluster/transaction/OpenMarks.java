@@ -1,6 +1,7 @@
 package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.keyspace.MarkedException;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
@@ -27,14 +28,16 @@ final class OpenMarks {
 
   private record Waiter(MarkedException marked, long deadlineNanos, Completion<Done> done) {}
 
-  private final Parts node;
+  private final Timers timers;
+  private final Deadlines deadlines;
   private final Resolving resolver;
 
   /** Guarded by this. */
   private final Map<Place, List<Waiter>> open = new LinkedHashMap<>();
 
-  OpenMarks(Parts node, Resolving resolver) {
-    this.node = node;
+  OpenMarks(Timers timers, Deadlines deadlines, Resolving resolver) {
+    this.timers = timers;
+    this.deadlines = deadlines;
     this.resolver = resolver;
   }
 
@@ -44,7 +47,7 @@ final class OpenMarks {
 
   /** As {@link MarkedException.Waiting#await}. */
   void await(MarkedException marked, long deadlineNanos, Completion<Done> done) {
-    if (node.timers().nowNanos() - deadlineNanos >= 0) {
+    if (timers.nowNanos() - deadlineNanos >= 0) {
       done.failure(marked);
       return;
     }
@@ -64,9 +67,7 @@ final class OpenMarks {
   void abandoned(Key key, Mark mark) {
     Runnable wake = () -> ended(key, mark);
     resolver.resolve(
-        key,
-        mark,
-        Completions.of(gone -> wake.run(), cause -> node.timers().later(Parts.RETRY_MILLIS, wake)));
+        key, mark, Completions.of(gone -> wake.run(), cause -> deadlines.afterPause(wake)));
   }
 
   /** A mark has ended, or its end has failed; those that wait may run on this thread. */

@@ -1,9 +1,13 @@
 package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.UsedKey;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transaction.HolderRequest.Claimant;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
@@ -45,7 +49,11 @@ final class Resolver {
 
   private record Failure(StuckTransaction what, long forgetNanos) {}
 
-  private final Parts node;
+  private final ClusterState state;
+  private final Replica local;
+  private final Timers timers;
+  private final Deadlines deadlines;
+  private final SlotLeases leases;
   private final Holders holders;
   private final TransactionCounts counts;
 
@@ -62,8 +70,19 @@ final class Resolver {
   /** Used only by the thread that sweeps. */
   private int nextSlot;
 
-  Resolver(Parts node, Holders holders, TransactionCounts counts) {
-    this.node = node;
+  Resolver(
+      ClusterState state,
+      Replica local,
+      Timers timers,
+      Deadlines deadlines,
+      SlotLeases leases,
+      Holders holders,
+      TransactionCounts counts) {
+    this.state = state;
+    this.local = local;
+    this.timers = timers;
+    this.deadlines = deadlines;
+    this.leases = leases;
     this.holders = holders;
     this.counts = counts;
   }
@@ -72,22 +91,18 @@ final class Resolver {
    * Ends a mark if this node's copy of a key has it. Those of the transaction's other keys follow.
    */
   void resolve(Key key, Mark mark, Completion<Done> done) {
-    node.local()
-        .stored(
-            key,
-            false,
-            Completions.<@Nullable Entry>then(
-                done,
-                own -> {
-                  if (mark.equals(Entry.clockOf(own).mark())) {
-                    decide(
-                        mark,
-                        node.deadline(0, 0),
-                        Completions.then(done, found -> end(key, mark, found, done)));
-                  } else {
-                    done.success(Done.DONE);
-                  }
-                }));
+    local.stored(
+        key,
+        false,
+        Completions.<@Nullable Entry>then(
+            done,
+            own -> {
+              if (mark.equals(Entry.clockOf(own).mark())) {
+                decide(mark, Completions.then(done, found -> end(key, mark, found, done)));
+              } else {
+                done.success(Done.DONE);
+              }
+            }));
   }
 
   private void end(Key key, Mark mark, Optional<LedgerEntry> committed, Completion<Done> done) {
@@ -96,7 +111,7 @@ final class Resolver {
     LedgerEntry entry = committed.orElse(new LedgerEntry(0, List.of(unchanged)));
     List<UsedKey> together =
         entry.keys().stream()
-            .filter(used -> node.state().keepsTogether() || used.key().slot() == key.slot())
+            .filter(used -> state.keepsTogether() || used.key().slot() == key.slot())
             .toList();
     endMarks(
         mark,
@@ -107,7 +122,7 @@ final class Resolver {
   /**
    * Finds out whether a transaction is committed and not finished. If not, it can commit no longer.
    */
-  void decide(Mark mark, long deadlineNanos, Completion<Optional<LedgerEntry>> done) {
+  void decide(Mark mark, Completion<Optional<LedgerEntry>> done) {
     synchronized (this) {
       List<Completion<Optional<LedgerEntry>>> waiting =
           deciding.computeIfAbsent(mark, first -> new ArrayList<>(1));
@@ -123,7 +138,7 @@ final class Resolver {
     this.<HolderReply>insist(
         mark,
         reply -> holders.atLedger(mark, new HolderRequest.Decide(claimant(), mark), reply),
-        deadlineNanos,
+        deadlines.of(0, 0),
         Completions.attempt(
             all,
             reply ->
@@ -142,7 +157,7 @@ final class Resolver {
       this.<Done>insist(
           mark,
           done -> endMarks(mark, entry, done),
-          node.deadline(entry.keys().size(), 0),
+          deadlines.of(entry.keys().size(), 0),
           Completions.after(
               () -> finishing.remove(mark),
               Completions.of(
@@ -181,14 +196,13 @@ final class Resolver {
               done.success(result);
             },
             cause -> {
-              if (node.hasTime(deadlineNanos)) {
-                node.timers()
-                    .later(Parts.RETRY_MILLIS, () -> insist(mark, step, deadlineNanos, done));
+              if (deadlines.hasTime(deadlineNanos)) {
+                deadlines.afterPause(() -> insist(mark, step, deadlineNanos, done));
                 return;
               }
               StuckTransaction what =
                   new StuckTransaction(mark, String.valueOf(cause.getMessage()));
-              lastFailure.set(new Failure(what, node.timers().deadlineIn(STUCK_MILLIS)));
+              lastFailure.set(new Failure(what, timers.deadlineIn(STUCK_MILLIS)));
               done.failure(cause);
             }));
   }
@@ -196,42 +210,40 @@ final class Resolver {
   /** The last transaction that this node has recently failed to end; null for none. */
   @Nullable StuckTransaction stuck() {
     Failure last = lastFailure.get();
-    return last != null && node.timers().nowNanos() - last.forgetNanos() < 0 ? last.what() : null;
+    return last != null && timers.nowNanos() - last.forgetNanos() < 0 ? last.what() : null;
   }
 
   /** One that claims nothing. */
   private Claimant claimant() {
     return new Claimant(
-        Claims.Kind.COMMAND, new Claims.Age(0, node.state().self().actor()), 0, Level.Named.QUORUM);
+        Claims.Kind.COMMAND, new Claims.Age(0, state.self().actor()), 0, Level.Named.QUORUM);
   }
 
   /** Looks for old entries in some of this node's ledgers; called by one thread. */
   void sweep() {
-    if (node.local().store().size(Key.HIDDEN_DATABASE) == 0) {
+    if (local.store().size(Key.HIDDEN_DATABASE) == 0) {
       return;
     }
     for (int i = 0; i < SLOTS_PER_SWEEP; i++) {
       int slot = nextSlot;
       nextSlot = (slot + 1) % Slots.COUNT;
-      if (node.leases().held(slot) != null) {
-        node.local()
-            .stored(
-                Ledger.keyOf(slot),
-                true,
-                Completions.<@Nullable Entry>of(
-                    this::finishOld,
-                    cause -> LOG.warn("the ledger of slot {} cannot be read", slot, cause)));
+      if (leases.held(slot) != null) {
+        local.stored(
+            Ledger.keyOf(slot),
+            true,
+            Completions.<@Nullable Entry>of(
+                this::finishOld,
+                cause -> LOG.warn("the ledger of slot {} cannot be read", slot, cause)));
       }
     }
   }
 
   private void finishOld(@Nullable Entry own) {
-    long nowMillis = node.local().nowMillis();
-    for (Mark mark : new Ledger(node.local().visible(own)).marks()) {
+    long nowMillis = local.nowMillis();
+    for (Mark mark : new Ledger(local.visible(own)).marks()) {
       if (Math.abs(nowMillis - HybridClock.millisOf(mark.time())) > OLD_MILLIS) {
         decide(
             mark,
-            node.deadline(0, 0),
             Completions.of(
                 found -> found.ifPresent(entry -> finish(mark, entry)),
                 cause -> LOG.debug("a ledger did not answer", cause)));

@@ -1,7 +1,6 @@
 package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.scratch.OpenTransaction;
@@ -9,6 +8,7 @@ import dev.rondo.storage.Completion;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,15 +33,17 @@ final class TransactionRun<T extends @Nullable Object> implements OpenTransactio
   /** What the work waits for; null for nothing. */
   private @Nullable CompletableFuture<?> missing;
 
+  /**
+   * @param opening opens the transaction for a host
+   */
   TransactionRun(
-      Transactions all,
-      Keyspace keyspace,
-      ClusterTransaction.Plan plan,
+      Replica local,
+      Function<OpenTransaction.Host, ClusterTransaction> opening,
       Transaction<T> work,
       Completion<T> done) {
-    this.local = all.node.local();
+    this.local = local;
     this.work = work;
-    this.open = new ClusterTransaction(all, keyspace, plan, this);
+    this.open = opening.apply(this);
     this.done = Completions.after(open::close, done);
   }
 
@@ -67,8 +69,11 @@ final class TransactionRun<T extends @Nullable Object> implements OpenTransactio
     open.commit(unlessRepeated(() -> done.success(result)));
   }
 
-  private Completion<Boolean> unlessRepeated(Runnable reply) {
-    return Completions.then(done, hasEnded -> (hasEnded ? reply : (Runnable) this::start).run());
+  private Completion<OpenTransaction.Outcome> unlessRepeated(Runnable reply) {
+    return Completions.then(
+        done,
+        outcome ->
+            (outcome == OpenTransaction.Outcome.ENDED ? reply : (Runnable) this::start).run());
   }
 
   @Override

@@ -1,6 +1,13 @@
 package dev.rondo.cluster.transaction;
 
+import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.clone.CloneDelivery;
+import dev.rondo.cluster.coordinator.CoordinatedWrites;
+import dev.rondo.cluster.coordinator.WriteAdmission;
+import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Keyspace;
@@ -8,17 +15,19 @@ import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.MarkedException;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.WriteOrder;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.quorum.ReplicaAvailability;
+import dev.rondo.cluster.quorum.WaitPolicy;
 import dev.rondo.cluster.read.Reads;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.scratch.OpenTransaction;
-import dev.rondo.cluster.transaction.ClusterTransaction.Plan;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,10 +40,18 @@ public final class Transactions implements OpenTransaction.Factory {
   /** About a tenth of a second of work for a small cluster. */
   private static final int MAX_CLAIMED_KEYS = 512;
 
-  final Parts node;
-  final Holders holders;
-  final Resolver resolver;
-  final TransactionCounts counts = new TransactionCounts();
+  private final ClusterState state;
+  private final Replica local;
+  private final Timers timers;
+  private final WaitPolicy waitPolicy;
+  private final ReplicaAvailability availability;
+  private final SlotLeases leases;
+  private final Reads reads;
+  private final Deadlines deadlines;
+  private final Resolver resolver;
+  private final OpenAttempts attempts;
+  private final Committer committer;
+  private final TransactionCounts counts = new TransactionCounts();
 
   private final OpenMarks marks;
   private final Holdings holdings;
@@ -42,22 +59,39 @@ public final class Transactions implements OpenTransaction.Factory {
   private final HolderService service;
   private final Admission admission = new Admission(MAX_CLAIMED_KEYS);
 
-  /** By their hybrid times, so that renewals have the same order in each run of a simulation. */
-  private final Map<Long, Attempt> attempts = new ConcurrentHashMap<>();
-
-  public Transactions(Parts node) {
-    this.node = node;
-    this.holders = new Holders(node, this::service);
-    this.resolver = new Resolver(node, holders, counts);
-    this.marks = new OpenMarks(node, resolver::resolve);
-    this.holdings = new Holdings(node, marks::abandoned);
-    this.ledgers = new LedgerService(node);
+  public Transactions(
+      ClusterState state,
+      Replica local,
+      Timers timers,
+      Forwarder forwarder,
+      WaitPolicy waitPolicy,
+      ReplicaAvailability availability,
+      SlotLeases leases,
+      Reads reads,
+      WriteAdmission writes,
+      CoordinatedWrites coordinated,
+      CloneDelivery clones) {
+    this.state = state;
+    this.local = local;
+    this.timers = timers;
+    this.waitPolicy = waitPolicy;
+    this.availability = availability;
+    this.leases = leases;
+    this.reads = reads;
+    this.deadlines = new Deadlines(timers, waitPolicy);
+    Holders holders = new Holders(state, forwarder, this::service);
+    this.resolver = new Resolver(state, local, timers, deadlines, leases, holders, counts);
+    this.attempts = new OpenAttempts(state, local, timers, leases, holders);
+    this.committer = new Committer(state, local, deadlines, holders, resolver, clones, counts);
+    this.marks = new OpenMarks(timers, deadlines, resolver::resolve);
+    this.holdings = new Holdings(state, local, timers, marks::abandoned);
+    this.ledgers = new LedgerService(timers, deadlines, coordinated);
     this.service =
         new HolderService(
-            node,
+            local,
             holdings,
-            new KeyService(node, holdings),
-            new MarkService(node, holdings, marks),
+            new KeyService(state, local, deadlines, reads, coordinated, holdings),
+            new MarkService(state, local, deadlines, writes, coordinated, holdings, marks),
             ledgers);
   }
 
@@ -66,8 +100,7 @@ public final class Transactions implements OpenTransaction.Factory {
   }
 
   public boolean haveOneCoordinator(List<Key> keys) {
-    return node.state().keepsTogether()
-        || keys.stream().allMatch(key -> key.slot() == keys.get(0).slot());
+    return KeyGroups.haveOneCoordinator(state, keys);
   }
 
   // As executor.
@@ -96,7 +129,8 @@ public final class Transactions implements OpenTransaction.Factory {
     }
     Plan plan = planOf(keys, consistency, kind, work, keyspace.replicas());
     Consumer<Completion<T>> start =
-        ended -> new TransactionRun<>(this, keyspace, plan, work, ended).start();
+        ended ->
+            new TransactionRun<>(local, host -> open(keyspace, plan, host), work, ended).start();
     if (isSpread && work.kind() == Transaction.Kind.WRITES && kind == Claims.Kind.COMMAND) {
       admission.run(keys.size(), done, start);
     } else {
@@ -119,8 +153,7 @@ public final class Transactions implements OpenTransaction.Factory {
     }
     boolean asWriter = work.kind() == Transaction.Kind.READS_AS_WRITER;
     Level read = asWriter ? consistency.write() : consistency.read();
-    boolean validates =
-        asWriter || !isSpread || node.state().isLeased(read, node.state().replicas(0));
+    boolean validates = asWriter || !isSpread || state.isLeased(read, state.replicas(0));
     return new Plan(keys, read.orMajority(replicas), false, validates, kind, work);
   }
 
@@ -133,19 +166,25 @@ public final class Transactions implements OpenTransaction.Factory {
       Transaction<?> work,
       OpenTransaction.Host host) {
     List<Key> distinct = List.copyOf(new LinkedHashSet<>(keys));
-    boolean asReader =
-        work.kind() == Transaction.Kind.READS && node.state().readsAtOwnLevel(consistency);
+    boolean asReader = work.kind() == Transaction.Kind.READS && state.readsAtOwnLevel(consistency);
     Level level = asReader ? consistency.read() : consistency.write();
     Plan plan = new Plan(distinct, level, !asReader, true, Claims.Kind.OPTIMISTIC, work);
-    return new ClusterTransaction(this, keyspace, plan, host);
+    return open(keyspace, plan, host);
   }
 
-  void began(Attempt attempt) {
-    attempts.put(attempt.claimant.attempt(), attempt);
+  private ClusterTransaction open(Keyspace keyspace, Plan plan, OpenTransaction.Host host) {
+    Retries retries = new Retries(deadlines, this::maySucceed, counts, plan);
+    return new ClusterTransaction(
+        local, timers, leases, attempts, committer, retries, keyspace, plan, host);
   }
 
-  void ended(Attempt attempt) {
-    attempts.remove(attempt.claimant.attempt());
+  private boolean maySucceed(Plan plan, int slot, long deadlineNanos) {
+    List<NodeId> replicas = state.replicas(slot);
+    ClusterException refusal =
+        plan.asWriter()
+            ? availability.writers(slot, plan.level())
+            : availability.readers(plan.level(), state.replicasOfLevel(plan.level(), replicas));
+    return refusal == null || waitPolicy.isWorthWaiting(refusal, replicas, deadlineNanos);
   }
 
   // As holder.
@@ -167,12 +206,11 @@ public final class Transactions implements OpenTransaction.Factory {
 
   /** Ends the mark that this node's copy of a key has, if this node holds its lease. */
   public void resolve(Key key) {
-    if (node.leases().held(key.slot()) != null) {
-      node.reads()
-          .readAsHolder(
-              new Reads.Request(key, false, Level.Named.QUORUM, node.deadline(0, 0)),
-              Completions.<@Nullable Entry>of(
-                  unmarked -> {}, cause -> LOG.debug("a mark stays", cause)));
+    if (leases.held(key.slot()) != null) {
+      reads.readAsHolder(
+          new Reads.Request(key, false, Level.Named.QUORUM, deadlines.of(0, 0)),
+          Completions.<@Nullable Entry>of(
+              unmarked -> {}, cause -> LOG.debug("a mark stays", cause)));
     }
   }
 
@@ -187,7 +225,7 @@ public final class Transactions implements OpenTransaction.Factory {
 
   /** Renews and ends claims and waits; to be called every 10 to 50 ms, by one thread. */
   public void tick(long nowNanos) {
-    attempts.values().forEach(attempt -> attempt.tick(nowNanos));
+    attempts.tick(nowNanos);
     holdings.tick(nowNanos);
     marks.tick(nowNanos);
     ledgers.tick(nowNanos);

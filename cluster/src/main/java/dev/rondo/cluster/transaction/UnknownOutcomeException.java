@@ -1,7 +1,6 @@
 package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.ring.Plan.Kind;
 
 /** A transaction may have changed keys, so it must not run again. */
 final class UnknownOutcomeException extends ClusterException {
@@ -9,5 +8,10 @@ final class UnknownOutcomeException extends ClusterException {
 
   UnknownOutcomeException(String what, Throwable cause) {
     super(Kind.TIMEOUT, what + ": " + cause.getMessage());
+  }
+
+  /** Whether a failure shows that its request has changed nothing. */
+  static boolean didNothing(Throwable cause) {
+    return cause instanceof ClusterException known && known.kind() != Kind.TIMEOUT;
   }
 }

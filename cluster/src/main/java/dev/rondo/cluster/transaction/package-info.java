@@ -3,7 +3,7 @@
  *
  * <ul>
  *   <li>The <i>executor</i> runs the work: a {@code ClusterTransaction} reads its {@code Inputs},
- *       and ends with a {@code Commit}, or with {@code DirectWrites} where there are no leases.
+ *       and the {@code Committer} ends each attempt in its {@code CommitMode}.
  *   <li>The <i>holders</i> of the keys answer it: {@code HolderService} passes its requests to
  *       {@code KeyService}, {@code MarkService} and {@code LedgerService}.
  *   <li>The {@code Resolver} ends what an executor has left open.
@@ -12,8 +12,8 @@
  * <p>{@link dev.rondo.cluster.transaction.Transactions} connects them.
  *
  * <p>In this module it may use {@code clone}, {@code coordinator}, {@code forward}, {@code
- * keyspace}, {@code peer}, {@code quorum}, {@code read}, {@code replica}, {@code ring}, {@code
- * scratch}, {@code transport} and {@code vectorclock}.
+ * keyspace}, {@code peer}, {@code quorum}, {@code read}, {@code replica}, {@code scratch}, {@code
+ * transport} and {@code vectorclock}.
  */
 @NullMarked
 package dev.rondo.cluster.transaction;

@@ -70,8 +70,6 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   /** Which slots are changing hands. */
   public IntPredicate handedOver = slot -> false;
 
-  
-
   /** The nodes of another data centre. */
   public Set<NodeId> far = Set.of();
 
@@ -237,8 +235,6 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   public boolean isLive(NodeId node) {
     return !suspected.contains(node);
   }
-
-  
 
   @Override
   public boolean isCaughtUp(NodeId node) {

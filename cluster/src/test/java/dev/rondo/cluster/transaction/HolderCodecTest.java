@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Claims;
-import dev.rondo.cluster.keyspace.Insertion;
-import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.transaction.HolderRequest.Claimant;
@@ -45,7 +43,7 @@ class HolderCodecTest {
 
   @Test
   void requests() {
-    
+
     assertBytes(new HolderRequest.Renew(CLAIMANT), "04");
     assertBytes(new HolderRequest.Release(CLAIMANT), "05");
   }

@@ -104,9 +104,11 @@ final class Payments {
       open.commit(unlessRepeated(() -> succeed(sum)));
     }
 
-    private Completion<Boolean> unlessRepeated(Runnable reply) {
+    private Completion<OpenTransaction.Outcome> unlessRepeated(Runnable reply) {
       return Completions.of(
-          hasEnded -> (hasEnded ? reply : (Runnable) this::begin).run(), this::fail);
+          outcome ->
+              (outcome == OpenTransaction.Outcome.ENDED ? reply : (Runnable) this::begin).run(),
+          this::fail);
     }
 
     private void succeed(long sum) {

@@ -174,7 +174,7 @@ final class ScriptRun<T extends @Nullable Object>
 
   /** A convoy keeps its thread until it is committed: the next one would only conflict with it. */
   private void commit(OpenTransaction transaction, T result) {
-    Completion<Boolean> committed = unlessRepeated(() -> succeed(result));
+    Completion<OpenTransaction.Outcome> committed = unlessRepeated(() -> succeed(result));
     if (convoy.isEmpty()) {
       transaction.commit(committed);
       return;
@@ -182,8 +182,8 @@ final class ScriptRun<T extends @Nullable Object>
     CompletableFuture<Boolean> ended = new CompletableFuture<>();
     transaction.commit(
         Completions.of(
-            hasEnded -> {
-              committed.success(hasEnded);
+            outcome -> {
+              committed.success(outcome);
               ended.complete(true);
             },
             cause -> {
@@ -193,10 +193,10 @@ final class ScriptRun<T extends @Nullable Object>
     boolean unused = isDoneInTime(ended);
   }
 
-  private Completion<Boolean> unlessRepeated(Runnable whenEnded) {
+  private Completion<OpenTransaction.Outcome> unlessRepeated(Runnable whenEnded) {
     return Completions.of(
-        hasEnded -> {
-          if (hasEnded) {
+        outcome -> {
+          if (outcome == OpenTransaction.Outcome.ENDED) {
             whenEnded.run();
           } else {
             repeat();

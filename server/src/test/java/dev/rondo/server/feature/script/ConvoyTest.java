@@ -76,7 +76,7 @@ class ConvoyTest {
     }
 
     @Override
-    public void commit(Completion<Boolean> done) {
+    public void commit(Completion<Outcome> done) {
       commits.incrementAndGet();
       RuntimeException failure = failuresOfCommits.poll();
       if (failure == null) {
@@ -87,7 +87,7 @@ class ConvoyTest {
     }
 
     @Override
-    public void validate(Completion<Boolean> done) {
+    public void validate(Completion<Outcome> done) {
       real.validate(done);
     }
 

@@ -1,0 +1,66 @@
+package dev.rondo.cluster.transaction;
+
+/** How the changes of an attempt take effect: {@code cluster/TRANSACTIONS.md}, "Commit modes". */
+enum CommitMode {
+  /** One write, which checks the key's version. */
+  SINGLE_KEY,
+  /** Marks, and an entry in a ledger. */
+  TWO_PHASE,
+  /** One write of all keys, which each replica takes whole. */
+  ONE_BATCH,
+  /** Claims, and one write for each key. A failure may leave some keys unchanged. */
+  NON_ATOMIC,
+  /** Rejected: the work must be atomic, and its changes do not fit a ledger. */
+  TOO_LARGE,
+  /** Rejected: the work must be atomic, and a slot has no majority. */
+  NO_MAJORITY;
+
+  /** Where the keys are. */
+  enum Spread {
+    ONE_KEY,
+    ONE_COORDINATOR,
+    SEVERAL_COORDINATORS
+  }
+
+  /** The leases under which the keys were read. */
+  enum Leases {
+    /** The level is a weak one. */
+    NOT_NEEDED,
+    /** The level needs them, but a slot had no majority. */
+    MISSING,
+    HELD
+  }
+
+  /** What the work needs. */
+  enum Work {
+    COMMAND,
+    /** It takes something from one key to another. */
+    MOVE,
+    /** A key adopts a large collection, which the replicas fetch. */
+    CLONE,
+    /** MULTI or a script. It is rejected where other clients could see a part of it. */
+    ISOLATED,
+    /** As ISOLATED, at a LOCAL level, which accepts non-atomic writes. */
+    ISOLATED_LOCALLY
+  }
+
+  static CommitMode choose(Work work, Spread spread, Leases leases, boolean fitsLedger) {
+    if (work == Work.CLONE) {
+      return NON_ATOMIC;
+    }
+    if (spread == Spread.ONE_KEY) {
+      return SINGLE_KEY;
+    }
+    if (leases == Leases.HELD && fitsLedger) {
+      return TWO_PHASE;
+    }
+    // a failed move could come back in its source alone, so it is no single write under a lease
+    if (spread == Spread.ONE_COORDINATOR && !(work == Work.MOVE && leases == Leases.HELD)) {
+      return ONE_BATCH;
+    }
+    if (!fitsLedger && (work == Work.ISOLATED || work == Work.ISOLATED_LOCALLY)) {
+      return TOO_LARGE;
+    }
+    return work == Work.ISOLATED ? NO_MAJORITY : NON_ATOMIC;
+  }
+}

@@ -1,0 +1,176 @@
+package dev.rondo.cluster.transaction;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.clone.CloneDelivery;
+import dev.rondo.cluster.keyspace.Claims;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.keyspace.UsedKey;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.scratch.ScratchView;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.key.Key;
+import java.util.List;
+
+/** Ends the attempts whose work has run, each in its {@link CommitMode}. Thread-safe. */
+final class Committer {
+  /** The ledger has the values in memory several times. Larger ones are written directly. */
+  private static final long MAX_LEDGER_BYTES =
+      Math.min(256L << 20, MapElements.MAX_COPIED_BYTES / 2);
+
+  /**
+   * An attempt whose work has run.
+   *
+   * @param replicas the replication factor
+   */
+  record Result(Plan plan, Attempt attempt, Inputs inputs, ScratchView view, int replicas) {}
+
+  private final ClusterState state;
+  private final Replica local;
+  private final Deadlines deadlines;
+  private final Holders holders;
+  private final Resolver resolver;
+  private final CloneDelivery clones;
+  private final TransactionCounts counts;
+
+  Committer(
+      ClusterState state,
+      Replica local,
+      Deadlines deadlines,
+      Holders holders,
+      Resolver resolver,
+      CloneDelivery clones,
+      TransactionCounts counts) {
+    this.state = state;
+    this.local = local;
+    this.deadlines = deadlines;
+    this.holders = holders;
+    this.resolver = resolver;
+    this.clones = clones;
+    this.counts = counts;
+  }
+
+  /** Checks that the keys are as they were read, and changes nothing. */
+  void validate(Result result, Completion<Done> done) {
+    Plan plan = result.plan();
+    List<UsedKey> used = result.view().usedKeys().stream().map(UsedKey::asRead).toList();
+    if (used.isEmpty()
+        || result.inputs().isSnapshotAt(result.view().nowMillis())
+        || !plan.validatesReads()) {
+      done.success(Done.DONE);
+    } else if (!plan.asWriter()
+        || leasesOf(result, used, levelOf(result, used)) == CommitMode.Leases.HELD) {
+      result.inputs().validate(used, true, done);
+    } else if (spreadOf(used) != CommitMode.Spread.SEVERAL_COORDINATORS) {
+      directWrites(result, plan.level()).together(used, false, done);
+    } else if (plan.needs() == CommitMode.Work.ISOLATED) {
+      done.failure(noMajority());
+    } else if (result.inputs().areClaimed()) {
+      done.success(Done.DONE);
+    } else {
+      done.failure(new ConflictException(null));
+    }
+  }
+
+  /** Makes the changes. Fails with an {@link UnknownOutcomeException} unless nothing was done. */
+  void commit(Result result, Completion<Done> done) {
+    List<UsedKey> used = result.view().usedKeys();
+    Level level = levelOf(result, used);
+    CommitMode.Leases leases = leasesOf(result, used, level);
+    boolean fitsLedger = UsedKey.bytesOf(used) <= MAX_LEDGER_BYTES;
+    switch (CommitMode.choose(result.plan().needs(), spreadOf(used), leases, fitsLedger)) {
+      case SINGLE_KEY -> directWrites(result, level).together(used, false, done);
+      case TWO_PHASE -> commitInTwoPhases(result, used, level, done);
+      case ONE_BATCH ->
+          directWrites(result, level)
+              .together(used, leases == CommitMode.Leases.MISSING && fitsLedger, done);
+      case NON_ATOMIC -> writeOneByOne(result, used, level, done);
+      case TOO_LARGE ->
+          done.failure(
+              StoreException.tooLarge(
+                  "a transaction over several slots can change at most "
+                      + (MAX_LEDGER_BYTES >> 20)
+                      + " MB"));
+      case NO_MAJORITY -> done.failure(noMajority());
+    }
+  }
+
+  private void commitInTwoPhases(
+      Result result, List<UsedKey> used, Level level, Completion<Done> done) {
+    Runnable committed =
+        () -> {
+          counts.commits.increment();
+          result.attempt().client.endTurn();
+        };
+    new Commit(state, local, holders, resolver, result, level, used).start(committed, done);
+  }
+
+  private void writeOneByOne(
+      Result result, List<UsedKey> used, Level level, Completion<Done> done) {
+    if (!result.inputs().areClaimed()) {
+      done.failure(new ConflictException(null)); // the next attempt claims its keys
+      return;
+    }
+    Plan plan = result.plan();
+    DirectWrites writes = directWrites(result, level);
+    List<UsedKey> changed = used.stream().filter(UsedKey::isChanged).toList();
+    List<UsedKey> onlyRead = used.stream().filter(key -> !key.isChanged()).toList();
+    Key source = plan.work().kind() == Transaction.Kind.MOVES ? plan.keys().get(0) : null;
+    // a claim may have ended before a later one was granted; a write notices that by its version
+    result
+        .inputs()
+        .validate(
+            onlyRead.stream()
+                .filter(key -> leasesOf(result, List.of(key), level) == CommitMode.Leases.HELD)
+                .toList(),
+            false,
+            Completions.then(
+                done,
+                valid -> {
+                  if (plan.kind() == Claims.Kind.CLONE) {
+                    // the source of COPY is read from a snapshot, so its writers need not wait
+                    onlyRead.forEach(key -> writes.release(key.key()));
+                  }
+                  writes.oneByOne(changed, source, result.view(), done);
+                }));
+  }
+
+  private DirectWrites directWrites(Result result, Level level) {
+    return new DirectWrites(deadlines, holders, clones, result.attempt(), level);
+  }
+
+  private static ClusterException noMajority() {
+    return ClusterException.unavailable("a transaction needs a majority of each of its slots");
+  }
+
+  private CommitMode.Spread spreadOf(List<UsedKey> used) {
+    if (used.size() == 1) {
+      return CommitMode.Spread.ONE_KEY;
+    }
+    return KeyGroups.haveOneCoordinator(state, UsedKey.keysOf(used))
+        ? CommitMode.Spread.ONE_COORDINATOR
+        : CommitMode.Spread.SEVERAL_COORDINATORS;
+  }
+
+  /** Keys without one coordinator need majorities at least, if only of one data centre. */
+  private Level levelOf(Result result, List<UsedKey> used) {
+    Level level = result.plan().level();
+    return spreadOf(used) == CommitMode.Spread.SEVERAL_COORDINATORS
+        ? level.orMajority(result.replicas())
+        : level;
+  }
+
+  private CommitMode.Leases leasesOf(Result result, List<UsedKey> used, Level level) {
+    if (!state.isLeased(level, state.replicas(used.get(0).key().slot()))) {
+      return CommitMode.Leases.NOT_NEEDED;
+    }
+    return used.stream().allMatch(key -> result.inputs().isLeased(key.key()))
+        ? CommitMode.Leases.HELD
+        : CommitMode.Leases.MISSING;
+  }
+}

@@ -1,0 +1,43 @@
+package dev.rondo.cluster.transaction;
+
+import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.quorum.WaitPolicy;
+
+/** The deadlines of a transaction's steps, and the pause between their retries. Thread-safe. */
+final class Deadlines {
+  /** The pause after a failure; leaseholders change within half a second. */
+  private static final long RETRY_MILLIS = 20;
+
+  private static final long NANOS_PER_KEY = 200_000;
+
+  /** One second for 8 MB. */
+  private static final long NANOS_PER_BYTE = 120;
+
+  private final Timers timers;
+  private final WaitPolicy waitPolicy;
+
+  Deadlines(Timers timers, WaitPolicy waitPolicy) {
+    this.timers = timers;
+    this.waitPolicy = waitPolicy;
+  }
+
+  /** The deadline of a step that begins now. */
+  long of(int keys, long valueBytes) {
+    return waitPolicy.deadline() + keys * NANOS_PER_KEY + valueBytes * NANOS_PER_BYTE;
+  }
+
+  /** The deadline of a step that does not wait for replicas, because an earlier one has. */
+  long afterWaiting(long earlierNanos) {
+    long soon = waitPolicy.deadlineAfterWaiting();
+    return earlierNanos - soon > 0 ? earlierNanos : soon;
+  }
+
+  /** Whether there is time for a pause and a retry. */
+  boolean hasTime(long deadlineNanos) {
+    return timers.deadlineIn(RETRY_MILLIS) - deadlineNanos < 0;
+  }
+
+  void afterPause(Runnable retry) {
+    timers.later(RETRY_MILLIS, retry);
+  }
+}

@@ -1,0 +1,39 @@
+package dev.rondo.cluster.transaction;
+
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.storage.key.Key;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/** Divides the keys of a transaction among its requests and writes. */
+final class KeyGroups {
+  /** Requests for more keys at once could fill the limits of open requests. */
+  static final int KEYS_AT_ONCE = 128;
+
+  private KeyGroups() {}
+
+  /** Whether one write can take all the keys. */
+  static boolean haveOneCoordinator(ClusterState state, List<Key> keys) {
+    return state.keepsTogether() || keys.stream().allMatch(key -> key.slot() == keys.get(0).slot());
+  }
+
+  /** Divides items by their keys into those that one write can take. */
+  static <I> Collection<List<I>> byCoordinator(
+      ClusterState state, List<I> items, Function<I, Key> key) {
+    return state.keepsTogether() || items.size() == 1
+        ? List.of(items)
+        : grouped(items, item -> key.apply(item).slot()).values();
+  }
+
+  /** Keeps the order, so that a simulation replays. */
+  static <I, G> Map<G, List<I>> grouped(List<I> items, Function<I, G> group) {
+    Map<G, List<I>> groups = new LinkedHashMap<>();
+    items.forEach(
+        item -> groups.computeIfAbsent(group.apply(item), first -> new ArrayList<>(2)).add(item));
+    return groups;
+  }
+}

@@ -1,0 +1,58 @@
+package dev.rondo.cluster.transaction;
+
+import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.keyspace.Claims;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.scratch.OpenTransaction;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The attempts that this node executes. Thread-safe. */
+final class OpenAttempts {
+  private final ClusterState state;
+  private final Replica local;
+  private final Timers timers;
+  private final SlotLeases leases;
+  private final Holders holders;
+
+  /** By their hybrid times, so that renewals have the same order in each run of a simulation. */
+  private final Map<Long, Attempt> attempts = new ConcurrentHashMap<>();
+
+  OpenAttempts(
+      ClusterState state, Replica local, Timers timers, SlotLeases leases, Holders holders) {
+    this.state = state;
+    this.local = local;
+    this.timers = timers;
+    this.leases = leases;
+    this.holders = holders;
+  }
+
+  /** The age of a transaction that begins now. */
+  Claims.Age newAge() {
+    return new Claims.Age(local.nextHybridTime(), state.self().actor());
+  }
+
+  Attempt begin(Plan plan, Claims.Age age, Client client) {
+    var claimant =
+        new HolderRequest.Claimant(plan.kind(), age, local.nextHybridTime(), plan.level());
+    Attempt attempt = new Attempt(timers, holders, claimant, client);
+    attempts.put(claimant.attempt(), attempt);
+    return attempt;
+  }
+
+  Inputs inputsOf(Attempt attempt, Inputs.Way way, OpenTransaction.Host host) {
+    return new Inputs(local, leases, holders, attempt, way, host);
+  }
+
+  void end(Attempt attempt) {
+    attempts.remove(attempt.claimant.attempt());
+    attempt.close();
+  }
+
+  /** Renews their claims. */
+  void tick(long nowNanos) {
+    attempts.values().forEach(attempt -> attempt.tick(nowNanos));
+  }
+}

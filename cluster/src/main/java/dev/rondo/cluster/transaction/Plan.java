@@ -1,0 +1,37 @@
+package dev.rondo.cluster.transaction;
+
+import dev.rondo.cluster.keyspace.Claims;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.storage.key.Key;
+import java.util.List;
+
+/**
+ * What a transaction is.
+ *
+ * @param keys those that are known in advance
+ * @param level of its writes, or of its reads if it reads at their level
+ * @param kind OPTIMISTIC for work on a thread that may wait, such as a script
+ * @param validatesReads whether work that only reads needs one moment
+ */
+record Plan(
+    List<Key> keys,
+    Level level,
+    boolean asWriter,
+    boolean validatesReads,
+    Claims.Kind kind,
+    Transaction<?> work) {
+  boolean isScript() {
+    return kind == Claims.Kind.OPTIMISTIC;
+  }
+
+  CommitMode.Work needs() {
+    if (kind == Claims.Kind.CLONE) {
+      return CommitMode.Work.CLONE;
+    }
+    if (isScript() || work.kind() == Transaction.Kind.ISOLATED) {
+      return level.isLocal() ? CommitMode.Work.ISOLATED_LOCALLY : CommitMode.Work.ISOLATED;
+    }
+    return work.kind() == Transaction.Kind.MOVES ? CommitMode.Work.MOVE : CommitMode.Work.COMMAND;
+  }
+}

@@ -1,0 +1,114 @@
+package dev.rondo.cluster.transaction;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.scratch.OpenTransaction;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.key.Key;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Decides whether a transaction gets another attempt, and what that reads and claims first. */
+final class Retries {
+  /** A reader disturbs no writer at first. */
+  private static final int CONFLICTS_BEFORE_A_READER_CLAIMS = 2;
+
+  /** Whether a slot is available to a transaction, or is likely to be before a deadline. */
+  interface Outlook {
+    boolean maySucceed(Plan plan, int slot, long deadlineNanos);
+  }
+
+  private final Deadlines deadlines;
+  private final Outlook outlook;
+  private final TransactionCounts counts;
+  private final Plan plan;
+
+  /** The keys that an attempt reads first; those of earlier attempts are added. */
+  private final Set<Key> known;
+
+  private boolean claims;
+  private int conflicts;
+
+  /**
+   * The key that ended the last attempt. It is claimed first: only an attempt without keys can wait
+   * for an older one.
+   */
+  private @Nullable Key awaited;
+
+  /** Null for a script that has met no failure yet, because it may run for long. */
+  private @Nullable Long deadlineNanos;
+
+  Retries(Deadlines deadlines, Outlook outlook, TransactionCounts counts, Plan plan) {
+    this.deadlines = deadlines;
+    this.outlook = outlook;
+    this.counts = counts;
+    this.plan = plan;
+    this.known = new LinkedHashSet<>(plan.keys());
+    this.claims = plan.asWriter() && !plan.isScript();
+    this.deadlineNanos = plan.isScript() ? null : deadlines.of(known.size(), 0);
+  }
+
+  /** Whether the next attempt claims its keys. */
+  boolean claims() {
+    return claims;
+  }
+
+  /** The keys that the next attempt reads before the {@link #known} ones. */
+  List<Key> first() {
+    return awaited == null ? List.of() : List.of(awaited);
+  }
+
+  Set<Key> known() {
+    return known;
+  }
+
+  /**
+   * Runs {@code again} after a failed attempt if another may succeed. Otherwise fails {@code done}.
+   *
+   * @param read the keys that the attempt has read
+   */
+  void after(Throwable cause, List<Key> read, Runnable again, Completion<?> done) {
+    known.addAll(read);
+    claims |= plan.asWriter();
+    if (cause instanceof ConflictException conflict) {
+      afterConflict(conflict, again, done);
+    } else if (!(cause instanceof ClusterException failure)
+        || cause instanceof UnknownOutcomeException
+        || failure.kind() == ClusterException.Kind.OVERLOADED
+        || failure.kind() == ClusterException.Kind.TOO_FEW_REPLICAS) {
+      done.failure(cause);
+    } else if (hasTime()
+        && known.stream().allMatch(key -> outlook.maySucceed(plan, key.slot(), deadline()))) {
+      counts.repetitions.increment();
+      deadlines.afterPause(again);
+    } else {
+      // also after a holder's timeout: nothing was changed
+      done.failure(ClusterException.unavailable(String.valueOf(failure.getMessage())));
+    }
+  }
+
+  private void afterConflict(ConflictException conflict, Runnable again, Completion<?> done) {
+    counts.conflicts.increment();
+    awaited = conflict.awaited();
+    conflicts += awaited == null ? 1 : 0;
+    claims |= conflicts >= CONFLICTS_BEFORE_A_READER_CLAIMS;
+    if (conflicts == OpenTransaction.MAX_CONFLICTS || (!plan.isScript() && !hasTime())) {
+      done.failure(plan.isScript() ? OpenTransaction.tooManyConflicts() : conflict);
+    } else {
+      counts.repetitions.increment();
+      again.run();
+    }
+  }
+
+  boolean hasTime() {
+    return deadlines.hasTime(deadline());
+  }
+
+  private long deadline() {
+    if (deadlineNanos == null) {
+      deadlineNanos = deadlines.of(known.size(), 0);
+    }
+    return deadlineNanos;
+  }
+}
