@@ -48,7 +48,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
     ReceivedBytes received = new ReceivedBytes(channel.alloc(), context.waitingMemory());
     ReplyQueue replies = new ReplyQueue(channel.alloc(), context.waitingMemory(), session);
     ReplySender sender = new ReplySender(context, channel, session, this::socketIsFree);
-    this.flow = new FlowControl(context, channel, session, received, replies, sender);
+    this.flow =
+        new FlowControl(context, channel, session, received, replies, sender, this::resumeInput);
     this.output = new ConnectionOutput(this, context, channel, loop.gate(), replies, sender, flow);
     this.input =
         new ConnectionInput(
@@ -84,6 +85,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext ctx) {
     output.writabilityChanged();
+  }
+
+  private void resumeInput() {
+    runOrClose(input::resumeIfStopped);
   }
 
   private void socketIsFree() {
@@ -134,13 +139,22 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
     if (channel.eventLoop().inEventLoop()) {
       task.run();
     } else {
-      channel.eventLoop().execute(task);
+      executeLater(task);
     }
   }
 
   @Override
   public void executeLater(Runnable task) {
-    channel.eventLoop().execute(task);
+    channel.eventLoop().execute(() -> runOrClose(task));
+  }
+
+  /** A task that fails may owe the client a reply, or have written half of one. */
+  void runOrClose(Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException | Error e) {
+      fail(e);
+    }
   }
 
   @Override

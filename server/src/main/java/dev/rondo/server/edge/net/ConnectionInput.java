@@ -112,7 +112,7 @@ final class ConnectionInput implements RequestSink {
         startDecoded();
       }
       for (ByteBuf next = received.next();
-          next != null && !stopped;
+          next != null && !stopped && violation == null;
           next = stopped ? null : received.more()) {
         decoder.decode(next, this);
       }
@@ -175,11 +175,7 @@ final class ConnectionInput implements RequestSink {
   }
 
   void lookaheadEnded() {
-    try {
-      resumeIfDecoded();
-    } catch (RuntimeException | Error e) {
-      connection.fail(e); // and not the connection that is decoding
-    }
+    connection.runOrClose(this::resumeIfDecoded); // and not the connection that is decoding
   }
 
   /** Runs the decoded requests without waiting for others. */
@@ -212,7 +208,7 @@ final class ConnectionInput implements RequestSink {
 
   /** Continues after a wait. */
   private void resume() {
-    if (decoding || heldBack) {
+    if (decoding) {
       return;
     }
     Command next = decoded.peek();
@@ -341,7 +337,7 @@ final class ConnectionInput implements RequestSink {
     @Override
     public void deliver(Reply reply) {
       if (!channel.eventLoop().inEventLoop()) {
-        channel.eventLoop().execute(() -> deliverLate(reply));
+        connection.executeLater(() -> deliver(reply));
         return;
       }
       if (delivered) {
@@ -381,12 +377,8 @@ final class ConnectionInput implements RequestSink {
               next.accept(false);
               return;
             }
-            try {
-              replies.givePart(Objects.requireNonNull(place), part, next);
-              output.enterGate();
-            } catch (RuntimeException | Error e) {
-              connection.fail(e);
-            }
+            replies.givePart(Objects.requireNonNull(place), part, next);
+            output.enterGate();
           });
     }
 
@@ -394,14 +386,6 @@ final class ConnectionInput implements RequestSink {
     public void abort(Throwable cause) {
       LOG.warn("client {} is disconnected: its reply failed", connection.remoteAddress(), cause);
       connection.closeNow();
-    }
-
-    private void deliverLate(Reply reply) {
-      try {
-        deliver(reply);
-      } catch (RuntimeException | Error e) {
-        connection.fail(e);
-      }
     }
 
     private void write(Reply reply) {

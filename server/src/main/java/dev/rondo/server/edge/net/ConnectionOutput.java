@@ -118,8 +118,7 @@ final class ConnectionOutput {
         gather();
       } else if (channel.isActive()) {
         cancelGatheringEnd();
-        sender.take(replies.buffer());
-        send();
+        send(() -> sender.take(replies.buffer()));
       }
     }
 
@@ -130,10 +129,7 @@ final class ConnectionOutput {
       return new CommitGate.Held() {
         @Override
         public void leave() {
-          sender.passGate(chunk);
-          if (channel.isActive()) {
-            send();
-          }
+          send(() -> sender.passGate(chunk));
         }
 
         @Override
@@ -192,8 +188,18 @@ final class ConnectionOutput {
   }
 
   private void send() {
+    send(() -> {});
+  }
+
+  /**
+   * @param handOver gives more replies to the sender, which may fail for lack of memory
+   */
+  private void send(Runnable handOver) {
     try {
-      flush();
+      handOver.run();
+      if (channel.isActive()) {
+        flush();
+      }
     } catch (RuntimeException | Error e) {
       connection.fail(e); // and not the other connections of this iteration
     }
@@ -204,13 +210,13 @@ final class ConnectionOutput {
     flow.account();
     if (sender.bytesInChannel() > 0) {
       flow.repliesWait();
-      sender.awaitSocket();
     }
     if (replies.isStreaming()) {
       connection.executeLater(flow::continueStream);
       connection.input().readOn();
     }
     if (closeWhenSent) {
+      connection.input().readOn();
       closeIfSent();
     } else {
       connection.input().resumeIfStopped();
@@ -274,7 +280,7 @@ final class ConnectionOutput {
   /** Writes the messages that were pushed until now, ahead of their tasks. */
   void writePushes() {
     for (int i = pushes.size(); i > 0; i--) {
-      writeOldestPush();
+      connection.runOrClose(this::writeOldestPush);
     }
   }
 

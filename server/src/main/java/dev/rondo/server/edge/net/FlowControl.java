@@ -17,6 +17,10 @@ import org.slf4j.LoggerFactory;
  * further request runs. Requests that wait for other requests stay in the socket. Requests that
  * wait for the client to read are received while {@link WaitingMemory} has room, because many
  * clients send all their requests before they read the first reply.
+ *
+ * <p>Every wait has an event that ends it. A wait for the node ends with a reply, and a wait for
+ * the client ends when the socket is free. Other clients free shared memory without notice, so a
+ * connection that may be waiting for that is checked periodically.
  */
 final class FlowControl {
   private static final Logger LOG = LoggerFactory.getLogger(FlowControl.class);
@@ -51,6 +55,7 @@ final class FlowControl {
   private final ReceivedBytes received;
   private final ReplyQueue replies;
   private final ReplySender sender;
+  private final Runnable resume;
 
   /** The memory of this connection that {@link NetworkMemory} counts. */
   private long accountedBytes;
@@ -61,16 +66,24 @@ final class FlowControl {
   /** Whether {@link #checkProgress} will be called. */
   private boolean isCheckScheduled;
 
+  /** The consecutive checks at which the client was not read from, and had read nothing. */
+  private int stalledChecks;
+
   /** Whether {@link #checkStream} will be called. */
   private boolean watchesStream;
 
+  /**
+   * @param resume runs the requests that may run, and calls {@link #readOn}
+   */
   FlowControl(
       NetworkContext context,
       Channel channel,
       Session session,
       ReceivedBytes received,
       ReplyQueue replies,
-      ReplySender sender) {
+      ReplySender sender,
+      Runnable resume) {
+    this.resume = resume;
     this.context = context;
     this.channel = channel;
     this.session = session;
@@ -130,21 +143,26 @@ final class FlowControl {
    * @param requestsWait whether there are received requests that may not run yet
    */
   void readOn(boolean requestsWait) {
-    if (!requestsWait && mayRunMore()) {
-      channel.config().setAutoRead(true);
-      return;
+    // The input of a closing client is discarded: it may not read before it has sent everything.
+    boolean reads =
+        session.closing()
+            || (!requestsWait && mayRunMore())
+            || (waitsForClient() && context.waitingMemory().hasRoom());
+    channel.config().setAutoRead(reads);
+    if (reads) {
+      stalledChecks = 0;
+    } else if (!isCheckScheduled && dependsOnSharedMemory()) {
+      scheduleCheck();
     }
-    boolean waits = waitsForClient();
-    boolean hasRoom = context.waitingMemory().hasRoom();
-    channel.config().setAutoRead(waits && hasRoom);
-    if (waits && !hasRoom && !isCheckScheduled) {
-      scheduleCheck(0, takenBytes());
-    }
+  }
+
+  private boolean dependsOnSharedMemory() {
+    return session.blocked() || isStreamDelayed() || unsentBytes() >= SMALL_BYTES;
   }
 
   /** Whether requests wait for the client, not for this node. */
   private boolean waitsForClient() {
-    return !session.closing() && (session.blocked() || isStreamDelayed() || !hasRoomForReplies());
+    return session.blocked() || isStreamDelayed() || !hasRoomForReplies();
   }
 
   private boolean isStreamDelayed() {
@@ -180,34 +198,38 @@ final class FlowControl {
     }
   }
 
-  private void scheduleCheck(int checks, long takenBefore) {
+  private void scheduleCheck() {
     isCheckScheduled = true;
+    long taken = takenBytes();
     var unused =
         channel
             .eventLoop()
-            .schedule(
-                () -> checkProgress(checks, takenBefore), CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            .schedule(() -> checkProgress(taken), CHECK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /**
    * Checks a client that is not read from because memory is scarce. If it does not read either,
-   * both sides wait for each other, and other clients must free memory.
+   * both sides wait for each other. Then the largest clients are disconnected, and if that frees
+   * too little, this one.
    */
-  private void checkProgress(int checks, long takenBefore) {
+  private void checkProgress(long takenBefore) {
     isCheckScheduled = false;
-    if (!channel.isActive() || !waitsForClient()) {
+    if (!channel.isActive() || channel.config().isAutoRead()) {
       return;
     }
-    long taken = takenBytes();
-    boolean isStuck = taken == takenBefore && checks + 1 >= MAX_CHECKS;
-    if (isStuck) {
+    boolean isStalled =
+        takenBytes() == takenBefore && waitsForClient() && !context.waitingMemory().hasRoom();
+    stalledChecks = isStalled ? stalledChecks + 1 : 0;
+    if (stalledChecks >= 2 * MAX_CHECKS && sender.bytesInChannel() > 0) {
+      LOG.warn(
+          "client {} is disconnected: it does not read its replies, and node-memory has no room"
+              + " for its requests",
+          session.connection().remoteAddress());
+      session.connection().closeNow();
+    } else if (isStalled && stalledChecks % MAX_CHECKS == 0) {
       context.disconnectLargest();
     }
-    if (context.waitingMemory().hasRoom()) {
-      channel.config().setAutoRead(!session.closing());
-    } else {
-      scheduleCheck(taken == takenBefore && !isStuck ? checks + 1 : 0, taken);
-    }
+    resume.run();
   }
 
   /** How many bytes of replies the socket has taken. */

@@ -52,9 +52,11 @@ final class ReplySender {
     chunksAtGate--;
     bytesAtGate -= chunk.buffer().readableBytes();
     directBytesAtGate -= chunk.buffer().directBytes();
-    if (channel.isActive()) {
-      unsent.appendAll(chunk.buffer());
-    } else {
+    try {
+      if (channel.isActive()) {
+        unsent.appendAll(chunk.buffer());
+      }
+    } finally {
       chunk.release();
     }
   }
@@ -69,10 +71,16 @@ final class ReplySender {
     }
   }
 
-  /** Writes as much as the socket accepts. */
+  /**
+   * Writes as much as the socket accepts. If anything is left, here or in the channel, {@link
+   * #whenSocketIsFree} will run: the socket may have taken all that it was offered.
+   */
   void flush() {
     drain(unsent);
     channel.flush();
+    if (hasUnsent() || bytesInChannel() > 0) {
+      awaitSocket();
+    }
   }
 
   /**
@@ -95,7 +103,7 @@ final class ReplySender {
   }
 
   /** Requests a call when the socket has accepted the channel's bytes. */
-  void awaitSocket() {
+  private void awaitSocket() {
     if (awaitsSocket || !channel.isActive()) {
       return;
     }

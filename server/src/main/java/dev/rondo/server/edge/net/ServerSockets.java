@@ -34,8 +34,7 @@ import org.slf4j.LoggerFactory;
 final class ServerSockets {
   private static final Logger LOG = LoggerFactory.getLogger(ServerSockets.class);
 
-  private static final WriteBufferWaterMark WATER_MARKS =
-      new WriteBufferWaterMark(128 << 10, 256 << 10);
+  static final WriteBufferWaterMark WATER_MARKS = new WriteBufferWaterMark(128 << 10, 256 << 10);
 
   private final EventLoopGroup loops;
   private final List<Channel> listening = new ArrayList<>();

@@ -161,6 +161,25 @@ final class FlowControlTest {
     assertThat(net.waitingMemory.heldBytes()).isZero();
   }
 
+  /** Eviction spares small clients, so it would wait for as long as others hold the memory. */
+  @Test
+  void smallClientThatIsStuckIsDisconnectedWhenEvictionFreesNothing() {
+    net.close();
+    net = new NetFixture(1 << 20, 1 << 20);
+    net.memory.changed(1 << 19);
+    net.waitingMemory.changed(950_000);
+    NetFixture.Client client = net.connect(new SlowSocket(4096));
+    client.send("BIG 20000", "BIG 20000", "BIG 20000");
+    net.endIteration();
+    net.endIteration();
+    for (int i = 0; i <= 2 * FlowControl.MAX_CHECKS; i++) {
+      assertThat(client.isOpen()).isTrue();
+      client.channel.advanceTimeBy(FlowControl.CHECK_MILLIS, TimeUnit.MILLISECONDS);
+      client.channel.runScheduledPendingTasks();
+    }
+    assertThat(client.isOpen()).isFalse();
+  }
+
   @Test
   void clientContinuesWhenMemoryIsFree() {
     net.close();

@@ -167,7 +167,11 @@ final class NetFixture implements AutoCloseable {
 
   /** One more client. */
   Client connect() {
-    return new Client();
+    return connect(new EmbeddedChannel());
+  }
+
+  Client connect(EmbeddedChannel channel) {
+    return new Client(channel);
   }
 
   /** Answers the call that waits longest with its argument. */
@@ -202,15 +206,13 @@ final class NetFixture implements AutoCloseable {
 
   /** A client and what it has received. */
   final class Client {
-    final EmbeddedChannel channel = new EmbeddedChannel();
-    final Connection connection =
-        new Connection(
-            context,
-            channel,
-            new ClientLoop(
-                0, new Lookahead(context.dispatcher().keyspace(), channel.eventLoop()), gate));
+    final EmbeddedChannel channel;
+    final Connection connection;
 
-    Client() {
+    Client(EmbeddedChannel channel) {
+      this.channel = channel;
+      Lookahead lookahead = new Lookahead(context.dispatcher().keyspace(), channel.eventLoop());
+      this.connection = new Connection(context, channel, new ClientLoop(0, lookahead, gate));
       channel.pipeline().addLast(connection);
       channels.add(channel);
     }
