@@ -19,10 +19,10 @@ public record PullRule(List<Long> flushedUpTo, long outdatedUpTo) {
       int database, @Nullable Entry mine, @Nullable Entry theirs, RepairAction.Sides sides) {
     long flushed = database < flushedUpTo.size() ? flushedUpTo.get(database) : 0;
     boolean discards =
-        mine != null && (mine.clock().lastChange() <= flushed || wasPurged(mine, theirs, sides));
+        mine != null && (mine.version().lastChange() <= flushed || wasPurged(mine, theirs, sides));
     boolean pulls =
         theirs != null
-            && theirs.clock().lastChange() > flushed
+            && theirs.version().lastChange() > flushed
             && theirs.clock().latest() > outdatedUpTo
             && isMissing(discards ? null : mine, theirs, sides);
     if (discards) {

@@ -187,7 +187,7 @@ final class SlotComparison {
   /** Whether the other node has not flushed the key's database yet. */
   private boolean wasFlushed(Key key, @Nullable Entry theirs) {
     return theirs != null
-        && theirs.clock().lastChange() <= parts.store().flushedUpTo(key.database());
+        && theirs.version().isFlushedBy(parts.store().flushedUpTo(key.database()));
   }
 
   private boolean isFresh(@Nullable Entry entry, RepairAction.Sides sides) {

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.coordinator;
 
+import dev.rondo.storage.version.RowVersion;
 import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
@@ -86,15 +87,15 @@ public final class CoordinatorTakeover {
                 key,
                 false,
                 Completions.<@Nullable Entry>then(
-                    merged, mine -> readFirst(request, key, Entry.clockOf(mine), merged))),
+                    merged, mine -> readFirst(request, key, Entry.versionOf(mine), merged))),
         Completions.then(done, all -> write.run()));
   }
 
   /** A version of this term was made after a majority had been read. */
   private void readFirst(
-      WriteAdmission.Request request, Key key, VectorClock mine, Completion<Done> done) {
+      WriteAdmission.Request request, Key key, RowVersion mine, Completion<Done> done) {
     int slot = key.slot();
-    if (mine.madeBy(state.leasedActor()) >= leases.term(slot)) {
+    if (mine.isOfTerm(state.leasedActor(), leases.term(slot))) {
       done.success(Done.DONE);
       return;
     }

@@ -53,16 +53,15 @@ record LeasePermit(
   }
 
   @Override
-  public boolean needsWriteBack(Key key, VectorClock version) {
+  public boolean needsWriteBack(Key key, VectorClock clock) {
     if (!isLeased) {
       return false;
     }
-    if (!allows(Math.max(version.latest(), node.local.nextHybridTime()))) {
-      node.local.observe(version.latest()); // so that the next lease allows it
+    if (!allows(Math.max(clock.latest(), node.local.nextHybridTime()))) {
+      node.local.observe(clock.latest()); // so that the next lease allows it
       throw new LeaseEndedException();
     }
     long term = Math.min(node.leases.term(key.slot()), lease.number());
-    return version.size() > 0
-        && (version.madeBy(node.state.leasedActor()) < term || node.unconfirmed.isDoubtful(key));
+    return clock.size() > 0 && (!clock.version().isOfTerm(node.state.leasedActor(), term) || node.unconfirmed.isDoubtful(key));
   }
 }

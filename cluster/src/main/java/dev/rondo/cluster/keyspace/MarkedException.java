@@ -33,8 +33,7 @@ public final class MarkedException extends ClusterException {
   }
 
   /** The failure of a request that meets a version; null if that has no mark. */
-  public static @Nullable MarkedException at(Key key, VectorClock version) {
-    Mark mark = version.mark();
+  public static @Nullable MarkedException at(Key key, VectorClock clock) { Mark mark = clock.version().intent();
     return mark == null ? null : new MarkedException(key, mark);
   }
 

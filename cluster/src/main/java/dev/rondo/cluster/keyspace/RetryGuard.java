@@ -67,7 +67,7 @@ public record RetryGuard(long since, boolean isLater, LongSupplier flushedAt) {
 
   /** Whether a row was written since the earlier attempt. */
   public boolean isChanged(@Nullable Entry stored) {
-    return (stored == null ? flushedAt.getAsLong() : stored.clock().lastChange()) > since;
+    return (stored == null ? flushedAt.getAsLong() : stored.version().lastChange()) > since;
   }
 
   /** Checks a row that the command only reads: the first attempt may have stored another result. */

@@ -106,7 +106,7 @@ public final class HolderReads {
         done.failure(new LeaseEndedException());
       } else if (stored != null && stored.isMarked() && !isMarkedSinceStart(stored)) {
         atMark(stored);
-      } else if (stored == null ? !leases.isSettled(request.slot()) : ballotOf(stored) < term) {
+      } else if (stored == null ? !leases.isSettled(request.slot()) : !isOfTerm(stored)) {
         writeBack();
       } else if (unconfirmed.isListed(request.key())) {
         awaitMajority(stored == null ? null : stored.owned());
@@ -126,7 +126,7 @@ public final class HolderReads {
         done.success(stored);
         return;
       }
-      firstMark = firstMark == null && ballotOf(stored) >= term ? stored.clock().mark() : firstMark;
+      firstMark = firstMark == null && isOfTerm(stored) ? stored.version().intent() : firstMark;
       repetitions--; // the deadline ends this
       marks.await(
           MarkedException.at(request.key(), stored.clock()),
@@ -140,12 +140,11 @@ public final class HolderReads {
      */
     private boolean isMarkedSinceStart(Entry stored) {
       return firstMark != null
-          && !firstMark.equals(stored.clock().mark())
+          && !firstMark.equals(stored.version().intent())
           && stored.firstEndMillis() >= local.nowMillis();
     }
 
-    private long ballotOf(Entry stored) {
-      return stored.clock().madeBy(state.leasedActor());
+    private boolean isOfTerm(Entry stored) { return stored.version().isOfTerm(state.leasedActor(), term);
     }
 
     private void awaitMajority(@Nullable Entry stored) {

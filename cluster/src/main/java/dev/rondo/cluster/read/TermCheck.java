@@ -112,7 +112,7 @@ final class TermCheck {
       return !version.isMarked();
     }
 
-    long ballot = version.clock().madeBy(state.leasedActor());
+    long ballot = version.version().ballot(state.leasedActor());
     if (ballot == 0) {
       return scope == Scope.LEASED;
     }

@@ -54,7 +54,7 @@ final class DeltaMerge extends RowWrite<Boolean> {
   }
 
   private boolean isNothingNew(@Nullable Entry stored) {
-    return delta.clock().lastChange() <= store.flushedUpTo(database)
+    return delta.clock().version().isFlushedBy(store.flushedUpTo(database))
         || (stored != null && stored.clock().covers(delta.clock()));
   }
 

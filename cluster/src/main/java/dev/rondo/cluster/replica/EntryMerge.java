@@ -61,7 +61,7 @@ record EntryMerge(
 
   @Override
   public Outcome<Result> apply(@Nullable Entry stored) {
-    if (incoming.clock().lastChange() <= store.flushedUpTo(key.database())) {
+    if (incoming.version().isFlushedBy(store.flushedUpTo(key.database()))) {
       return Outcome.keep(Result.UNCHANGED);
     }
     if (stored == null) {

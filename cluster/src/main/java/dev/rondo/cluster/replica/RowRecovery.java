@@ -198,7 +198,7 @@ final class RowRecovery {
 
     /** Whether the entry was flushed, or purged by another replica: see {@link EntryMerge}. */
     private boolean isDead(Entry merged) {
-      return merged.clock().lastChange() <= store.flushedUpTo(key.database())
+      return merged.version().isFlushedBy(store.flushedUpTo(key.database()))
           || (!everywhere && merged.clock().latest() <= store.settledUpTo(key.slot()));
     }
   }

@@ -287,7 +287,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
       return Outcome.keep(result);
     }
     writesBack = true;
-    VectorClock next = stored.clock().writtenBack(versioning.actor(), timeAfter(stored));
+    VectorClock next = stored.version().writtenBack(versioning.actor(), timeAfter(stored));
     boolean ends = stored.isExpired(nowMillis) && !stored.isMarked();
     return Outcome.put(result, (ends ? stored.asTombstone() : stored).with(next));
   }
@@ -301,7 +301,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
       // replicas drop a row whose last change is not after the last flush
       seen = seen.advance(versioning.actor(), set.flushedUpTo() + 1);
     }
-    VectorClock next = seen.marked(versioning.actor(), timeAfter(row.with(seen)), set.mark());
+    VectorClock next = seen.version().withIntent(versioning.actor(), timeAfter(row.with(seen)), set.mark());
     return Outcome.put(result, (row.isExpired(nowMillis) ? row.asTombstone() : row).with(next));
   }
 

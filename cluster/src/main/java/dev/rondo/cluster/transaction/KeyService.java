@@ -227,7 +227,7 @@ final class KeyService {
                     HolderReply.required(valid),
                     stored ->
                         HolderReply.of(
-                            Entry.clockOf(stored).mark() == null
+                            Entry.versionOf(stored).intent() == null
                                 && used.isCurrent(stored, local.nowMillis())))),
         Completions.orElseOn(
             ConflictException.class,

@@ -100,7 +100,7 @@ final class MarkService {
   /** A key may have the mark already: a write-back is repeated if no majority confirms it. */
   private boolean mayMark(UsedKey used, Mark mark, Transaction.View view) {
     Entry stored = view.stored(used.key());
-    Mark present = Entry.clockOf(stored).mark();
+    Mark present = Entry.versionOf(stored).intent();
     return (present == null || present.equals(mark)) && used.isCurrent(stored, local.nowMillis());
   }
 
@@ -149,12 +149,11 @@ final class MarkService {
   }
 
   private void end(UsedKey used, Mark mark, Transaction.View view) {
-    VectorClock version = Entry.clockOf(view.stored(used.key()));
-    if (!mark.equals(version.mark())) {
+    VectorClock clock = Entry.clockOf(view.stored(used.key())); if (!mark.equals(clock.version().intent())) {
       return; // it has ended before, or was never set, or its database was flushed
     }
-    (version.changes().equals(used.version()) ? used : besideWeakWrites(used)).applyTo(view);
-    if (Entry.clockOf(view.stored(used.key())).mark() != null) {
+    (clock.changes().equals(used.version()) ? used : besideWeakWrites(used)).applyTo(view);
+    if (Entry.versionOf(view.stored(used.key())).intent() != null) {
       setMark(used.key(), null, view);
     }
   }

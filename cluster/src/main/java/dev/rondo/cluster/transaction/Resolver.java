@@ -97,7 +97,7 @@ final class Resolver {
         Completions.<@Nullable Entry>then(
             done,
             own -> {
-              if (mark.equals(Entry.clockOf(own).mark())) {
+              if (mark.equals(Entry.versionOf(own).intent())) {
                 decide(mark, Completions.then(done, found -> end(key, mark, found, done)));
               } else {
                 done.success(Done.DONE);

@@ -69,7 +69,7 @@ final class CollectionHistory {
                 restated.add(element);
               }
             });
-    return after.clock().lastChange() != latest.counter() || after.isTombstone()
+    return after.version().lastChange() != latest.counter() || after.isTombstone()
         ? () -> {}
         : () -> add(key, latest, before, new Change.Edit(after.type(), restated));
   }

@@ -1,5 +1,6 @@
 package dev.rondo.storage.entry;
 
+import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.VectorClock;
 import java.util.Arrays;
@@ -69,6 +70,16 @@ public record Entry(
   /** The writes that a stored entry has seen; none if there is no entry. */
   public static VectorClock clockOf(@Nullable Entry stored) {
     return stored == null ? VectorClock.EMPTY : stored.clock();
+  }
+
+  /** The version of a stored entry; that of a key that was never written if there is no entry. */
+  public static RowVersion versionOf(@Nullable Entry stored) {
+    return clockOf(stored).version();
+  }
+
+  /** The ballot, last change and write intent. */
+  public RowVersion version() {
+    return clock.version();
   }
 
   /** Whether the entry has an expiry. */
@@ -147,7 +158,7 @@ public record Entry(
 
   /** Whether a transaction may change this entry. It is then neither swept nor purged. */
   public boolean isMarked() {
-    return clock.mark() != null;
+    return version().intent() != null;
   }
 
   /** The latest time in this version, for {@link HybridClock#observe}. */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * that it had seen. The floor is stored as the counter of actor 0, which is no node.
  *
  * <p>The writes under leases share one actor, so a later one replaces an earlier one that it has
- * not seen. See {@link ReservedActors}.
+ * not seen. {@link RowVersion} reads and writes what the write protocol keeps in a clock.
  *
  * <p>Immutable. Actors are in ascending order.
  */
@@ -120,7 +120,7 @@ public final class VectorClock {
   }
 
   /**
-   * This clock as it was before any {@linkplain #writtenBack write-backs} and marks. It stays equal
+   * This clock as it was before any {@linkplain RowVersion#writtenBack write-backs} and marks. It stays equal
    * for as long as nothing changes that clients see.
    */
   public VectorClock changes() {
@@ -139,12 +139,12 @@ public final class VectorClock {
     return changes;
   }
 
-  /** The highest number of any write that has changed something; 0 for none. */
-  public long lastChange() {
-    return changes().latest();
+  /** This clock in the terms of the write protocol. */
+  public RowVersion version() {
+    return new RowVersion(this);
   }
 
-  private long variant() {
+  long variant() {
     return counterOf(ReservedActors.VARIANT);
   }
 
@@ -215,7 +215,7 @@ public final class VectorClock {
         : next;
   }
 
-  private VectorClock withEvent(long actor, long counter) {
+  VectorClock withEvent(long actor, long counter) {
     if (actor == FLOOR_ACTOR || counter <= counterOf(actor)) {
       throw new IllegalArgumentException("event " + counter + " is not after " + this);
     }
@@ -223,46 +223,7 @@ public final class VectorClock {
     return next.size() == 1 ? next : next.without(other -> other == ReservedActors.VARIANT);
   }
 
-  /**
-   * This clock with a later write that changes nothing. A lease's actor notes its last change. A
-   * mark stays.
-   *
-   * @param counter as in {@link #advance}
-   */
-  public VectorClock writtenBack(long actor, long counter) {
-    VectorClock next = withEvent(actor, counter);
-    if (!ReservedActors.isLease(actor)) {
-      return next;
-    }
-    long note = ReservedActors.lastChangeOf(actor);
-    return next.with(note, indexOf(note) < 0 ? counterOf(actor) + 1 : counterOf(note));
-  }
-
-  /**
-   * This clock with a write-back that sets or removes the mark.
-   *
-   * @param counter as in {@link #advance}
-   */
-  public VectorClock marked(long lease, long counter, @Nullable Mark mark) {
-    VectorClock unmarked = writtenBack(lease, counter).without(ReservedActors::isMark);
-    return mark == null
-        ? unmarked
-        : unmarked
-            .with(ReservedActors.markTimeOf(lease), mark.time())
-            .with(ReservedActors.markOriginOf(lease), mark.origin());
-  }
-
-  /** The mark of the transaction that may change this version; null for none. */
-  public @Nullable Mark mark() {
-    for (int i = 1; i + 1 < size(); i++) {
-      if (ReservedActors.isMarkTime(actor(i))) {
-        return new Mark(counter(i), counter(i + 1));
-      }
-    }
-    return null;
-  }
-
-  private VectorClock with(long actor, long counter) {
+  VectorClock with(long actor, long counter) {
     int i = indexOf(actor);
     if (i < 0) {
       return join(of(actor, counter));
@@ -274,7 +235,7 @@ public final class VectorClock {
     return new VectorClock(firstActor, firstCounter, raised);
   }
 
-  private VectorClock without(LongPredicate isGone) {
+  VectorClock without(LongPredicate isGone) {
     long[] kept = new long[2 * size()];
     int length = 0;
     for (int i = 0; i < size(); i++) {
@@ -323,7 +284,7 @@ public final class VectorClock {
 
   /** Whether both have the same ballots, and neither is a variant. */
   private boolean mergesInAnyOrderWith(VectorClock other) {
-    return variant() == 0 && other.variant() == 0 && !isBehind(other) && !other.isBehind(this);
+    return !version().isVariant() && !other.version().isVariant() && !isBehind(other) && !other.isBehind(this);
   }
 
   /** Whether the other clock has a higher ballot under some lease name. */

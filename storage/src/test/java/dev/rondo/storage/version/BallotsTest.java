@@ -36,11 +36,11 @@ class BallotsTest {
 
   @Test
   void writeBackNotesLastChange() {
-    VectorClock twice = FIRST.writtenBack(LEASE, 20).writtenBack(LEASE, 30);
+    VectorClock twice = FIRST.version().writtenBack(LEASE, 20).version().writtenBack(LEASE, 30);
 
     assertThat(twice).hasToString("D([7ffffffc00000008,30],[7ffffffc00000009,11])");
     assertThat(twice.changes()).isEqualTo(FIRST);
-    assertThat(twice.lastChange()).isEqualTo(10);
+    assertThat(twice.version().lastChange()).isEqualTo(10);
     assertThat(twice.latest()).isEqualTo(30);
     assertThat(twice.advance(LEASE, 40)).isEqualTo(EMPTY.advance(LEASE, 40));
     assertThat(twice.advance(A, 40).changes()).isEqualTo(FIRST.advance(A, 40));
@@ -50,42 +50,42 @@ class BallotsTest {
   void writeBackOfWeakWritesHasNoLeasedChange() {
     VectorClock weak = EMPTY.advance(A, 5);
 
-    assertThat(weak.writtenBack(LEASE, 20).changes()).isEqualTo(weak);
+    assertThat(weak.version().writtenBack(LEASE, 20).changes()).isEqualTo(weak);
   }
 
   @Test
   void notesAreNotComparedAndFollowTheirBallot() {
-    VectorClock noted = FIRST.advance(LEASE, 12).marked(LEASE, 20, MARK);
+    VectorClock noted = FIRST.advance(LEASE, 12).version().withIntent(LEASE, 20, MARK);
     VectorClock higher = FIRST.advance(LEASE, 30);
 
     assertThat(higher.compare(noted)).isEqualTo(Order.AFTER);
     assertThat(noted.advance(A, 25).merge(higher).changes()).isEqualTo(higher.advance(A, 25));
-    assertThat(noted.merge(WEAK).lastChange()).isEqualTo(15);
+    assertThat(noted.merge(WEAK).version().lastChange()).isEqualTo(15);
   }
 
   @Test
   void markHasFixedActorsAndChangesNothing() {
-    VectorClock marked = FIRST.marked(LEASE, 20, MARK);
+    VectorClock marked = FIRST.version().withIntent(LEASE, 20, MARK);
 
     assertThat(marked)
         .hasToString(
             "D([7ffffffc00000008,20],[7ffffffc00000009,11],[7ffffffc0000000d,19],"
                 + "[7ffffffc0000000e,4611686018427551751])");
-    assertThat(marked.mark()).isEqualTo(MARK).extracting(Mark::ledgerSlot).isEqualTo(7);
+    assertThat(marked.version().intent()).isEqualTo(MARK).extracting(Mark::ledgerSlot).isEqualTo(7);
     assertThat(marked.changes()).isEqualTo(FIRST);
     assertThat(marked.madeBy(LEASE)).isEqualTo(20);
   }
 
   @Test
   void markOutlastsWriteBacksAndWeakWritesAndEndsWithALeasedOne() {
-    VectorClock marked = FIRST.marked(LEASE, 20, MARK);
+    VectorClock marked = FIRST.version().withIntent(LEASE, 20, MARK);
 
-    assertThat(marked.writtenBack(LEASE, 30).mark()).isEqualTo(MARK);
-    assertThat(marked.advance(A, 30).mark()).isEqualTo(MARK);
-    assertThat(marked.merge(WEAK).mark()).isEqualTo(MARK);
-    assertThat(marked.advance(LEASE, 30).mark()).isNull();
-    assertThat(marked.marked(LEASE, 30, null)).isEqualTo(FIRST.writtenBack(LEASE, 30));
-    assertThat(marked.advance(A, 25).merge(marked.advance(LEASE, 30)).mark()).isNull();
+    assertThat(marked.version().writtenBack(LEASE, 30).version().intent()).isEqualTo(MARK);
+    assertThat(marked.advance(A, 30).version().intent()).isEqualTo(MARK);
+    assertThat(marked.merge(WEAK).version().intent()).isEqualTo(MARK);
+    assertThat(marked.advance(LEASE, 30).version().intent()).isNull();
+    assertThat(marked.version().withIntent(LEASE, 30, null)).isEqualTo(FIRST.version().writtenBack(LEASE, 30));
+    assertThat(marked.advance(A, 25).merge(marked.advance(LEASE, 30)).version().intent()).isNull();
   }
 
   @Test
@@ -93,7 +93,7 @@ class BallotsTest {
     VectorClock deleted = VectorClock.of(LEASE, 10, new long[] {LEASE | 2, 10});
 
     assertThat(deleted.latest()).isEqualTo(10);
-    assertThat(deleted.writtenBack(LEASE, 20).changes()).isEqualTo(deleted.changes());
+    assertThat(deleted.version().writtenBack(LEASE, 20).changes()).isEqualTo(deleted.changes());
     assertThat(deleted.advance(LEASE, 20)).isEqualTo(FIRST.advance(LEASE, 20));
   }
 
@@ -128,7 +128,7 @@ class BallotsTest {
     assertThat(FIRST.madeBy(LEASE)).isEqualTo(10);
     assertThat(WEAK.madeBy(LEASE)).isZero();
     assertThat(WEAK.madeBy(A)).isEqualTo(15);
-    assertThat(WEAK.writtenBack(LEASE, 30).madeBy(LEASE)).isEqualTo(30);
+    assertThat(WEAK.version().writtenBack(LEASE, 30).madeBy(LEASE)).isEqualTo(30);
     assertThat(WEAK.merge(FIRST.advance(LEASE, 30)).madeBy(LEASE)).isZero();
   }
 
@@ -141,7 +141,7 @@ class BallotsTest {
   @Test
   void floorHidesNodesButNoBallotOrNote() {
     long transactions = 0x7FFF_FFFC_52C1_7E54L; // as in on-disk format 8
-    VectorClock pruned = WEAK.advance(transactions, 16).writtenBack(LEASE, 20).withFloor(25);
+    VectorClock pruned = WEAK.advance(transactions, 16).version().writtenBack(LEASE, 20).withFloor(25);
 
     assertThat(pruned).hasToString("D([0,25],[7ffffffc00000008,20],[7ffffffc00000009,11])");
     assertThat(pruned.counterOf(transactions)).isEqualTo(25);

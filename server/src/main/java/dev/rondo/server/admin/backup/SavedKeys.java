@@ -94,7 +94,7 @@ public final class SavedKeys implements AutoCloseable {
 
   private boolean isFlushed(Key key, Entry entry) {
     return readers.stream()
-        .anyMatch(reader -> entry.clock().lastChange() <= reader.flushedUpTo(key.database()));
+        .anyMatch(reader -> entry.version().isFlushedBy(reader.flushedUpTo(key.database())));
   }
 
   private static Entry merge(Entry one, Entry other) {
