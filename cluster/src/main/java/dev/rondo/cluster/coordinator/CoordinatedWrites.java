@@ -4,10 +4,8 @@ import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.keyspace.LeaseEndedException;
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.keyspace.MarkedException;
 import dev.rondo.cluster.keyspace.RefusedException;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
@@ -16,7 +14,6 @@ import dev.rondo.cluster.keyspace.WritePermit;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.peer.SlotLeases.Lease;
-import dev.rondo.cluster.quorum.WaitPolicy;
 import dev.rondo.cluster.replica.AppliedTransaction;
 import dev.rondo.cluster.replica.ChangeGuard;
 import dev.rondo.cluster.replica.Replica;
@@ -32,59 +29,37 @@ import dev.rondo.storage.version.VectorClock;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes that this node coordinates. Each waits until {@link WriteAdmission} allows it, for its
- * client's earlier writes, and for claims and marks on its keys. Then it is applied to this node's
- * copy, and the result is sent to the other replicas. Thread-safe.
+ * The writes that this node coordinates. {@link WriteRetries} lets each wait until nothing is in
+ * its way. Then it is applied to this node's copy, and the result is sent to the other replicas.
+ * Thread-safe.
  */
 public final class CoordinatedWrites {
-  /** A write that waits longer for its turn starts again: a change of the ring may wait for it. */
-  private static final long MAX_TURN_MILLIS = 100;
-
-  /** A write has to start again when it is its turn. */
-  private static final class EarlyException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
-    EarlyException() {
-      super("an earlier write of the client is open", null, false, false);
-    }
-  }
-
   private final ClusterState state;
   private final Replica local;
-  private final Timers timers;
   private final SlotLeases leases;
   private final UnconfirmedKeys unconfirmed;
-  private final WaitPolicy waitPolicy;
   private final LeasePermit.Holder holder;
-  private final WriteAdmission writes;
+  private final WriteRetries retries;
   private final Replication replication;
-  private final MarkedException.Waiting marks;
 
   public CoordinatedWrites(
       ClusterState state,
-      Timers timers,
       Replica local,
       SlotLeases leases,
       UnconfirmedKeys unconfirmed,
-      WaitPolicy waitPolicy,
       WriteAdmission writes,
-      Replication replication,
-      MarkedException.Waiting marks) {
-    this.marks = marks;
+      WriteRetries retries,
+      Replication replication) {
     this.state = state;
     this.local = local;
-    this.timers = timers;
     this.leases = leases;
     this.unconfirmed = unconfirmed;
-    this.waitPolicy = waitPolicy;
     this.holder = new LeasePermit.Holder(state, local, leases, unconfirmed, writes);
-    this.writes = writes;
+    this.retries = retries;
     this.replication = replication;
   }
 
@@ -93,7 +68,6 @@ public final class CoordinatedWrites {
       WriteAdmission.Request request, Update<T> update, Completion<T> done) {
     run(
         request,
-        request.deadlineNanos(),
         update.turn(),
         update.needsElements(),
         done,
@@ -116,16 +90,17 @@ public final class CoordinatedWrites {
     WriteAdmission.Request request =
         new WriteAdmission.Request(
             List.of(key), null, Level.Named.QUORUM, WriteAdmission.Mode.READ, deadlineNanos);
-    writes.run(
+    retries.run(
         request,
+        null,
         done,
-        (lease, ended) -> {
+        (present, lease, ended) -> {
           if (lease == null) {
             ended.failure(ClusterException.unavailable("most replicas cannot be reached"));
           } else {
             Completion<RowWrite<Boolean>> applied =
-                new Applied<>(request, lease, null, write -> write.basis().size() > 0, ended);
-            local.writes().writeBack(key, permit(request, lease), applied);
+                new Applied<>(present, lease, null, write -> write.basis().size() > 0, ended);
+            local.writes().writeBack(key, permit(present, lease), applied);
           }
         });
   }
@@ -159,7 +134,6 @@ public final class CoordinatedWrites {
         };
     run(
         request,
-        request.deadlineNanos(),
         turn,
         true,
         done,
@@ -181,7 +155,6 @@ public final class CoordinatedWrites {
       WriteAdmission.Request request, Transaction<T> work, Completion<T> done) {
     run(
         request,
-        request.deadlineNanos(),
         work.turn(),
         true,
         done,
@@ -197,65 +170,16 @@ public final class CoordinatedWrites {
         });
   }
 
-  private interface Allowed<T extends @Nullable Object> {
-    void run(WriteAdmission.Request request, @Nullable Lease lease, Completion<T> done);
-  }
-
-  /**
-   * @param waitUntilNanos the first deadline; a write that has waited gets a new one to replicate
-   */
   private <T extends @Nullable Object> void run(
       WriteAdmission.Request request,
-      long waitUntilNanos,
       WriteOrder.@Nullable Turn turn,
       boolean needsElements,
       Completion<T> done,
-      Allowed<T> write) {
-    Consumer<Completion<T>> again =
-        then ->
-            run(
-                request.until(waitPolicy.deadline()),
-                waitUntilNanos,
-                turn,
-                needsElements,
-                then,
-                write);
-    Completion<T> repeating =
-        Completions.orElseOn(
-            MarkedException.class,
-            local.claims().repeating(done, waitUntilNanos, again),
-            marked ->
-                marks.await(
-                    marked, waitUntilNanos, Completions.then(done, ended -> again.accept(done))));
-    if (turn == null || turn.isDue()) {
-      writes.run(request, repeating, (lease, ended) -> write.run(request, lease, ended));
-      return;
+      WriteRetries.Attempt<T> attempt) {
+    if (turn != null && !turn.isDue()) {
+      request.keys().forEach(key -> local.preload(key, needsElements));
     }
-    request.keys().forEach(key -> local.preload(key, needsElements));
-    writes.run(
-        request,
-        Completions.orElseOn(
-            EarlyException.class, repeating, early -> turn.whenDue(() -> again.accept(done))),
-        (lease, ended) -> inTurn(turn, () -> write.run(request, lease, ended), ended));
-  }
-
-  private void inTurn(WriteOrder.Turn turn, Runnable write, Completion<?> ended) {
-    AtomicBoolean isDecided = new AtomicBoolean();
-    turn.whenDue(
-        () -> {
-          if (isDecided.compareAndSet(false, true)) {
-            write.run();
-          }
-        });
-    if (!isDecided.get()) {
-      timers.later(
-          MAX_TURN_MILLIS,
-          () -> {
-            if (isDecided.compareAndSet(false, true)) {
-              ended.failure(new EarlyException());
-            }
-          });
-    }
+    retries.run(request, turn, done, attempt);
   }
 
   private static void end(WriteOrder.@Nullable Turn turn) {

@@ -1,6 +1,5 @@
 package dev.rondo.cluster.coordinator;
 
-import dev.rondo.storage.version.RowVersion;
 import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
@@ -17,7 +16,7 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -62,6 +62,8 @@ record LeasePermit(
       throw new LeaseEndedException();
     }
     long term = Math.min(node.leases.term(key.slot()), lease.number());
-    return clock.size() > 0 && (!clock.version().isOfTerm(node.state.leasedActor(), term) || node.unconfirmed.isDoubtful(key));
+    return clock.size() > 0
+        && (!clock.version().isOfTerm(node.state.leasedActor(), term)
+            || node.unconfirmed.isDoubtful(key));
   }
 }

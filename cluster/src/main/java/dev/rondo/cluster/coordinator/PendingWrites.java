@@ -1,10 +1,8 @@
 package dev.rondo.cluster.coordinator;
 
-import dev.rondo.storage.Completion;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the open writes that this node coordinates, by the epoch in which they began, so that a
@@ -34,23 +32,6 @@ final class PendingWrites {
 
     void end() {
       count.decrementAndGet();
-    }
-
-    /** A completion that ends this write and passes on its result. */
-    <T extends @Nullable Object> Completion<T> endedBy(Completion<T> done) {
-      return new Completion<>() {
-        @Override
-        public void success(T value) {
-          end();
-          done.success(value);
-        }
-
-        @Override
-        public void failure(Throwable cause) {
-          end();
-          done.failure(cause);
-        }
-      };
     }
   }
 

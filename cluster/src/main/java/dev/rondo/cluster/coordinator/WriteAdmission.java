@@ -2,16 +2,13 @@ package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.forward.MovedException;
-import dev.rondo.cluster.keyspace.LeaseEndedException;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.peer.SlotLeases.Lease;
 import dev.rondo.cluster.quorum.ReplicaAvailability;
 import dev.rondo.cluster.quorum.WaitPolicy;
-import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import java.util.Arrays;
@@ -22,34 +19,28 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when this node may coordinate a write, and lets it wait until then. In this order: the
- * slot must not be in the phase SWITCH, enough replicas must be reachable, and this node must hold
- * the lease of the slot, if leases are used for it. Thread-safe.
+ * Decides whether this node may coordinate a write; {@link WriteRetries} lets it wait until then.
+ * In this order: the slot must not be in the phase SWITCH, enough replicas must be reachable, and
+ * this node must hold the lease of the slot, if leases are used for it. Thread-safe.
  */
 public final class WriteAdmission {
   /** The pause between checks whether a slot has left the phase SWITCH, or a lease has come. */
-  private static final long HANDOVER_MILLIS = 5;
+  static final long HANDOVER_MILLIS = 5;
 
   private final ClusterState state;
-  private final Timers timers;
   private final ReplicaAvailability availability;
   private final SlotLeases leases;
-  private final CoordinatorTakeover takeover;
   private final WaitPolicy waitPolicy;
   private final PendingWrites pending = new PendingWrites();
 
   public WriteAdmission(
       ClusterState state,
-      Timers timers,
       ReplicaAvailability availability,
       SlotLeases leases,
-      CoordinatorTakeover takeover,
       WaitPolicy waitPolicy) {
     this.state = state;
-    this.timers = timers;
     this.availability = availability;
     this.leases = leases;
-    this.takeover = takeover;
     this.waitPolicy = waitPolicy;
   }
 
@@ -138,18 +129,8 @@ public final class WriteAdmission {
     }
   }
 
-  /** A write that this node coordinates. */
-  public interface Coordinated<T extends @Nullable Object> {
-    /**
-     * Carries it out.
-     *
-     * @param lease of the slot; null without one
-     */
-    void run(@Nullable Lease lease, Completion<T> done);
-  }
-
   /** Whether a write may run now. */
-  private sealed interface Decision {
+  sealed interface Decision {
     record Run(@Nullable Lease lease) implements Decision {}
 
     /** Not yet; the failure is for a request that has no more time. */
@@ -158,42 +139,9 @@ public final class WriteAdmission {
     record Refuse(ClusterException failure) implements Decision {}
   }
 
-  /** Runs a write as soon as this node may coordinate it, usually at once. */
-  public <T extends @Nullable Object> void run(
-      Request request, Completion<T> done, Coordinated<T> write) {
-    PendingWrites.PendingWrite open = pending.begin(state.epoch()); // before the ring is read
-    Decision decision = decide(request);
-    if (decision instanceof Decision.Run run) {
-      Completion<T> ended = open.endedBy(repeatingWithoutLease(request, done, write));
-      takeover.run(
-          request, run.lease(), () -> runLeased(request, run.lease(), write, ended), ended);
-      return;
-    }
-    open.end();
-    if (decision instanceof Decision.Wait wait
-        && timers.deadlineIn(wait.millis()) - request.deadlineNanos() < 0) {
-      timers.later(wait.millis(), () -> run(request, done, write));
-    } else {
-      done.failure(
-          decision instanceof Decision.Wait wait
-              ? wait.failure()
-              : ((Decision.Refuse) decision).failure());
-    }
-  }
-
-  /**
-   * Carries out a write after replicas were read, which may have taken long. The time of a change
-   * shows whether the lease has ended meanwhile, but a transaction also reads.
-   */
-  private <T extends @Nullable Object> void runLeased(
-      Request request, @Nullable Lease lease, Coordinated<T> write, Completion<T> done) {
-    boolean hasEnded =
-        lease != null && request.keys().size() > 1 && !isRenewed(request, lease, lease.lastTime());
-    if (hasEnded) {
-      done.failure(new LeaseEndedException());
-    } else {
-      write.run(lease, done);
-    }
+  /** Counts a write as in flight; to be called before {@link #decide} reads the ring. */
+  PendingWrites.PendingWrite begin() {
+    return pending.begin(state.epoch());
   }
 
   /** Whether a lease was renewed since the write began, and now allows a hybrid time. */
@@ -204,28 +152,7 @@ public final class WriteAdmission {
         && !request.isForAny(slot -> leases.renewed(slot, lease) == null);
   }
 
-  /** A completion that starts again if the lease ended before the write was applied. */
-  private <T extends @Nullable Object> Completion<T> repeatingWithoutLease(
-      Request request, Completion<T> done, Coordinated<T> write) {
-    return new Completion<>() {
-      @Override
-      public void success(T value) {
-        done.success(value);
-      }
-
-      @Override
-      public void failure(Throwable cause) {
-        if (cause instanceof LeaseEndedException
-            && timers.deadlineIn(HANDOVER_MILLIS) - request.deadlineNanos() < 0) {
-          timers.later(HANDOVER_MILLIS, () -> run(request, done, write));
-        } else {
-          done.failure(cause);
-        }
-      }
-    };
-  }
-
-  private Decision decide(Request request) {
+  Decision decide(Request request) {
     int slot = request.slot();
     // until SWITCH ends, a node may not know that slots are kept together, and read them one by one
     if (request.slots() != null ? state.isSwitching() : state.isSwitching(slot)) {

@@ -3,7 +3,8 @@
  * includes the sloppy quorum: fallback nodes take the writes of unreachable replicas.
  *
  * <pre>
- *   CoordinatedWrites -> WriteAdmission       waits for the slot, its lease and enough replicas
+ *   CoordinatedWrites -> WriteRetries         starts a write again until nothing is in its way
+ *                     -> WriteAdmission       checks the slot, its lease and the live replicas
  *                     -> CoordinatorTakeover  merges what an earlier coordinator wrote
  *                     -> VersionWriter        makes the new version in this node's copy
  *                     -> Replication          collects the writes of an iteration until its commit

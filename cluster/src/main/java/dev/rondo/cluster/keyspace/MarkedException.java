@@ -33,7 +33,8 @@ public final class MarkedException extends ClusterException {
   }
 
   /** The failure of a request that meets a version; null if that has no mark. */
-  public static @Nullable MarkedException at(Key key, VectorClock clock) { Mark mark = clock.version().intent();
+  public static @Nullable MarkedException at(Key key, VectorClock clock) {
+    Mark mark = clock.version().intent();
     return mark == null ? null : new MarkedException(key, mark);
   }
 

@@ -144,7 +144,8 @@ public final class HolderReads {
           && stored.firstEndMillis() >= local.nowMillis();
     }
 
-    private boolean isOfTerm(Entry stored) { return stored.version().isOfTerm(state.leasedActor(), term);
+    private boolean isOfTerm(Entry stored) {
+      return stored.version().isOfTerm(state.leasedActor(), term);
     }
 
     private void awaitMajority(@Nullable Entry stored) {

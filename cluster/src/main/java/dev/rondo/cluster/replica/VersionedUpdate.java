@@ -301,7 +301,8 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
       // replicas drop a row whose last change is not after the last flush
       seen = seen.advance(versioning.actor(), set.flushedUpTo() + 1);
     }
-    VectorClock next = seen.version().withIntent(versioning.actor(), timeAfter(row.with(seen)), set.mark());
+    VectorClock next =
+        seen.version().withIntent(versioning.actor(), timeAfter(row.with(seen)), set.mark());
     return Outcome.put(result, (row.isExpired(nowMillis) ? row.asTombstone() : row).with(next));
   }
 

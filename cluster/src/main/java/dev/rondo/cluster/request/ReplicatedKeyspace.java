@@ -10,6 +10,7 @@ import dev.rondo.cluster.coordinator.CoordinatorTakeover;
 import dev.rondo.cluster.coordinator.Replication;
 import dev.rondo.cluster.coordinator.Restatement;
 import dev.rondo.cluster.coordinator.WriteAdmission;
+import dev.rondo.cluster.coordinator.WriteRetries;
 import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.forward.MovedException;
 import dev.rondo.cluster.keyspace.Claims;
@@ -121,14 +122,15 @@ public final class ReplicatedKeyspace implements Keyspace {
             new HolderReads(state, local, leases, unconfirmed, this::writeBack, this::awaitMark),
             settings,
             waitPolicy);
-    this.writes =
-        new WriteAdmission(
-            state,
+    this.writes = new WriteAdmission(state, availability, leases, waitPolicy);
+    WriteRetries retries =
+        new WriteRetries(
             timers,
-            availability,
-            leases,
+            local,
+            waitPolicy,
+            writes,
             new CoordinatorTakeover(state, local, requests, leases, client, reads::merged),
-            waitPolicy);
+            this::awaitMark);
     this.replication =
         new Replication(
             state,
@@ -142,16 +144,7 @@ public final class ReplicatedKeyspace implements Keyspace {
             leases,
             this::restate);
     this.coordinated =
-        new CoordinatedWrites(
-            state,
-            timers,
-            local,
-            leases,
-            unconfirmed,
-            waitPolicy,
-            writes,
-            replication,
-            this::awaitMark);
+        new CoordinatedWrites(state, local, leases, unconfirmed, writes, retries, replication);
     this.cloneDelivery = new CloneDelivery(state, timers, client, availability, waitPolicy);
     this.transactions =
         new Transactions(

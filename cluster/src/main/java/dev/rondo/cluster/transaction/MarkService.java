@@ -149,7 +149,8 @@ final class MarkService {
   }
 
   private void end(UsedKey used, Mark mark, Transaction.View view) {
-    VectorClock clock = Entry.clockOf(view.stored(used.key())); if (!mark.equals(clock.version().intent())) {
+    VectorClock clock = Entry.clockOf(view.stored(used.key()));
+    if (!mark.equals(clock.version().intent())) {
       return; // it has ended before, or was never set, or its database was flushed
     }
     (clock.changes().equals(used.version()) ? used : besideWeakWrites(used)).applyTo(view);

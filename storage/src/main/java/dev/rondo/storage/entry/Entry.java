@@ -1,7 +1,7 @@
 package dev.rondo.storage.entry;
 
-import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.VectorClock;
 import java.util.Arrays;
 import java.util.Objects;

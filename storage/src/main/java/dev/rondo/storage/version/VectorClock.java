@@ -6,7 +6,6 @@ import java.util.Arrays;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The writes that a version of an entry has seen, as one counter for each node that ever
@@ -120,8 +119,8 @@ public final class VectorClock {
   }
 
   /**
-   * This clock as it was before any {@linkplain RowVersion#writtenBack write-backs} and marks. It stays equal
-   * for as long as nothing changes that clients see.
+   * This clock as it was before any {@linkplain RowVersion#writtenBack write-backs} and marks. It
+   * stays equal for as long as nothing changes that clients see.
    */
   public VectorClock changes() {
     if (size() < 2) {
@@ -284,7 +283,10 @@ public final class VectorClock {
 
   /** Whether both have the same ballots, and neither is a variant. */
   private boolean mergesInAnyOrderWith(VectorClock other) {
-    return !version().isVariant() && !other.version().isVariant() && !isBehind(other) && !other.isBehind(this);
+    return !version().isVariant()
+        && !other.version().isVariant()
+        && !isBehind(other)
+        && !other.isBehind(this);
   }
 
   /** Whether the other clock has a higher ballot under some lease name. */

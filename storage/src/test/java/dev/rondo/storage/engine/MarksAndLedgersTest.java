@@ -43,7 +43,8 @@ class MarksAndLedgersTest implements ExpiryRules.ExpiryListener {
 
   private static void mark(TestStore store, long ballot, @Nullable Mark mark) {
     store.mutate(
-        KEY, row -> Mutation.Outcome.put(true, row.with(row.version().withIntent(LEASE, ballot, mark))));
+        KEY,
+        row -> Mutation.Outcome.put(true, row.with(row.version().withIntent(LEASE, ballot, mark))));
   }
 
   private static void sweepAfter(TestStore store, long millis) {

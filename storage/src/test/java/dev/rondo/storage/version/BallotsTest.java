@@ -84,7 +84,8 @@ class BallotsTest {
     assertThat(marked.advance(A, 30).version().intent()).isEqualTo(MARK);
     assertThat(marked.merge(WEAK).version().intent()).isEqualTo(MARK);
     assertThat(marked.advance(LEASE, 30).version().intent()).isNull();
-    assertThat(marked.version().withIntent(LEASE, 30, null)).isEqualTo(FIRST.version().writtenBack(LEASE, 30));
+    assertThat(marked.version().withIntent(LEASE, 30, null))
+        .isEqualTo(FIRST.version().writtenBack(LEASE, 30));
     assertThat(marked.advance(A, 25).merge(marked.advance(LEASE, 30)).version().intent()).isNull();
   }
 
@@ -141,7 +142,8 @@ class BallotsTest {
   @Test
   void floorHidesNodesButNoBallotOrNote() {
     long transactions = 0x7FFF_FFFC_52C1_7E54L; // as in on-disk format 8
-    VectorClock pruned = WEAK.advance(transactions, 16).version().writtenBack(LEASE, 20).withFloor(25);
+    VectorClock pruned =
+        WEAK.advance(transactions, 16).version().writtenBack(LEASE, 20).withFloor(25);
 
     assertThat(pruned).hasToString("D([0,25],[7ffffffc00000008,20],[7ffffffc00000009,11])");
     assertThat(pruned.counterOf(transactions)).isEqualTo(25);
