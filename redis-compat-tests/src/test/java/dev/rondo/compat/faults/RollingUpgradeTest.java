@@ -20,6 +20,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Clusters of earlier versions become clusters of this one. */
 class RollingUpgradeTest {
@@ -28,31 +30,19 @@ class RollingUpgradeTest {
   private static final int HEAVY_FIELDS = 3000;
   private static final int FIELDS_AT_ONCE = 100;
   private static final String REFUSAL =
-      "Upgrade all nodes to release 6e2e7f4b first, or stop the whole cluster";
-  private static final String COMPLETE = "the upgrade is complete: the ring has the lease name ";
+      "Upgrade all nodes to release b733965d first, or stop the whole cluster";
+  private static final String COMPLETE = "the upgrade is complete: the cluster has version 10";
   private static final Duration LIMIT = Duration.ofSeconds(60);
-
-  /**
-   * The previous release has this fault among its own nodes, too: if a claimed key's coordinator
-   * changes, it sends the write to the new one, while the claim keeps the lease at the old one. The
-   * error names the lease, or the node that waited for it.
-   */
-  private static final String OLD_FAULT =
-      ".*(was not granted in time|may be half done: node \\w+ did not answer).*";
-
-  /**
-   * These run on the coordinator of their source, so an upgraded node may pass on an old one's
-   * error.
-   */
-  private static final String FORWARDED = "\\d+ ms (RENAME|COPY|LMOVE|SMOVE) .*";
 
   @TempDir Path backups;
 
   /** How often {@link #useValues} has run. */
   private int uses;
 
+  private int counts;
+
   @Test
-  void thePreviousReleaseIsUpgradedNodeByNodeUnderLoad() throws InterruptedException {
+  void thePreviousReleaseTakesARollingUpgradeAndARollbackUnderLoad() throws InterruptedException {
     RondoProcess.requirePackaged();
     try (RondoCluster cluster =
         RondoCluster.startFrom(
@@ -64,22 +54,25 @@ class RollingUpgradeTest {
             backups.toString())) {
       createValues(cluster.node(0));
       run("backup", "--port", Integer.toString(cluster.node(0).port()), "--all-nodes");
+      RondoProcess first = cluster.node(0);
+      restartUnderLoad(cluster, first, first::upgrade);
+      useValues(first);
+      restartUnderLoad(cluster, first, () -> first.upgradeTo(Release.PREVIOUS.lib()));
+      useValues(first);
       for (RondoProcess node : cluster.nodes()) {
         assertThat(cluster.nodes()).noneMatch(each -> hasLogged(each, COMPLETE));
         if (node.equals(cluster.node(NODES - 1))) {
-          anOldNodeThatIsDownHoldsMarksBack(cluster, node);
+          anOldNodeThatIsDownHoldsTheUpgradeBack(cluster, node);
         }
-        upgradeUnderLoad(cluster, node);
+        restartUnderLoad(cluster, node, node::upgrade);
         cluster.nodes().forEach(this::useValues);
         (Effort.IS_FULL ? cluster.nodes() : List.of(node))
             .forEach(RollingUpgradeTest::moveLargeValues);
         cluster.nodes().forEach(each -> reachAllNodes(cluster, each));
+        cluster.nodes().forEach(this::countInTwoSlots);
       }
       cluster.nodes().forEach(this::awaitOwnCopies);
-      for (int i = 0; i < NODES; i++) {
-        assertThat(countInTwoSlots(cluster.node(i)).children())
-            .containsExactly(number(i + 1), number(i + 1));
-      }
+
       overwritingKeepsTheTimeOfCreationOnAllReplicas(cluster);
       assertThat(cluster.nodes()).noneMatch(each -> hasLogged(each, "refused node"));
       aNewNodeOfThePreviousReleaseIsRefused(cluster);
@@ -87,12 +80,13 @@ class RollingUpgradeTest {
     oldBackupIsRestored();
   }
 
-  @Test
+  @ParameterizedTest
+  @EnumSource(names = {"FIRST", "BEFORE_PREVIOUS"})
   @Tag("slow")
-  void aClusterOfTheFirstReleaseIsStoppedAndStartedOnThisVersion() {
+  void anOlderClusterIsStoppedAndStartedOnThisVersion(Release older) {
     RondoProcess.requirePackaged();
     try (RondoCluster cluster =
-        RondoCluster.startFrom(Release.FIRST.lib(), NODES, "--backup-dir", backups.toString())) {
+        RondoCluster.startFrom(older.lib(), NODES, "--backup-dir", backups.toString())) {
       createValues(cluster.node(0));
       run("backup", "--port", Integer.toString(cluster.node(0).port()), "--all-nodes");
       cluster.nodes().forEach(this::useValues);
@@ -102,6 +96,8 @@ class RollingUpgradeTest {
       cluster.nodes().forEach(this::useValues);
       cluster.nodes().forEach(RollingUpgradeTest::moveLargeValues);
       awaitCompleteUpgrade(cluster);
+      assertThat(cluster.nodes())
+          .allMatch(each -> hasLogged(each, "cannot take a rolling upgrade"));
       cluster.nodes().forEach(this::awaitOwnCopies);
       overwritingKeepsTheTimeOfCreationOnAllReplicas(cluster);
       assertThat(cluster.nodes()).noneMatch(each -> hasLogged(each, "refused node"));
@@ -111,10 +107,10 @@ class RollingUpgradeTest {
 
   @Test
   @Tag("slow")
-  void aNodeOfTheFirstReleaseIsRefusedUntilItRunsThePreviousOne() {
+  void anOlderNodeIsRefusedUntilItRunsThePreviousRelease() {
     RondoProcess.requirePackaged();
     Path previous = Release.PREVIOUS.lib();
-    try (RondoCluster cluster = RondoCluster.startFrom(Release.FIRST.lib(), NODES)) {
+    try (RondoCluster cluster = RondoCluster.startFrom(Release.BEFORE_PREVIOUS.lib(), NODES)) {
       createValues(cluster.node(0));
       cluster.nodes().forEach(RondoProcess::terminate);
       List<RondoProcess> upgraded = cluster.nodes().subList(1, NODES);
@@ -163,28 +159,26 @@ class RollingUpgradeTest {
     }
   }
 
-  /** It could come back with its version, which does not know marks. */
-  private void anOldNodeThatIsDownHoldsMarksBack(RondoCluster cluster, RondoProcess old) {
+  /** It could come back with its version. */
+  private void anOldNodeThatIsDownHoldsTheUpgradeBack(RondoCluster cluster, RondoProcess old) {
     old.terminate();
     for (RondoProcess node : cluster.nodes().subList(0, NODES - 1)) {
       await().atMost(LIMIT).until(() -> RondoCluster.upNodes(node) == NODES - 1);
       useValues(node);
       moveLargeValues(node);
-      assertThat(countInTwoSlots(node).encode()).contains("CROSSSLOT");
+      assertThat(hasLogged(node, COMPLETE)).isFalse();
     }
     old.restart();
     cluster.awaitAllUp();
     useValues(old);
   }
 
-  private static Reply countInTwoSlots(RondoProcess node) {
+  private void countInTwoSlots(RondoProcess node) {
+    counts++;
+    String script = "return {redis.call('incr', KEYS[1]), redis.call('incr', KEYS[2])}";
     try (RawClient client = node.connect()) {
-      return client.call(
-          "EVAL",
-          "return {redis.call('incr', KEYS[1]), redis.call('incr', KEYS[2])}",
-          "2",
-          "a",
-          "b");
+      assertThat(client.call("EVAL", script, "2", "a", "b").children())
+          .containsExactly(number(counts), number(counts));
     }
   }
 
@@ -197,25 +191,27 @@ class RollingUpgradeTest {
     assertThat(RondoCluster.upNodes(cluster.node(0))).isEqualTo(NODES);
   }
 
-  /** The clients use the other nodes. After the last node they go on until the ring is named. */
-  private void upgradeUnderLoad(RondoCluster cluster, RondoProcess node)
+  /**
+   * The clients use the other nodes. After the last node they go on until the upgrade is complete.
+   */
+  private void restartUnderLoad(RondoCluster cluster, RondoProcess node, Runnable restart)
       throws InterruptedException {
     List<InetSocketAddress> all = cluster.nodes().stream().map(RondoProcess::address).toList();
     List<InetSocketAddress> others =
         all.stream().filter(other -> !other.equals(node.address())).toList();
-    Workload history = new RecordedClients(others, node.port() + ":");
+    Workload history = new RecordedClients(others, node.port() + ":" + uses + ":");
     history.start(new SplittableRandom());
     SteadyLoad load = SteadyLoad.on(others);
     others.forEach(load::addMover);
     try {
       load.awaitMore(Effort.of(60, 500));
-      node.upgrade();
+      restart.run();
       cluster.awaitAllUp();
       load.addMover(node.address());
       if (node.equals(cluster.node(NODES - 1))) {
         awaitCompleteUpgrade(cluster);
       } else {
-        awaitVerdict(node, true);
+        awaitVerdict(node, !node.runs(Release.PREVIOUS.lib()));
       }
       load.awaitMore(Effort.of(100, 3000));
       await().atMost(LIMIT).until(history::hasDoneEnough);
@@ -225,11 +221,7 @@ class RollingUpgradeTest {
     }
     load.report("upgrade of " + node.address() + " (" + history + ")");
     assertThat(load.failures()).isEmpty();
-    int upgraded = cluster.nodes().indexOf(node) + 1;
-    assertThat(all).flatMap(load::timeouts).allMatch(timeout -> timeout.matches(OLD_FAULT));
-    assertThat(all.subList(0, upgraded))
-        .flatMap(load::timeouts)
-        .allMatch(timeout -> timeout.matches(FORWARDED));
+    assertThat(all).flatMap(load::timeouts).isEmpty();
     assertThat(history.errors()).isEmpty();
     assertThat(history.violations()).isEmpty();
     Equality.await(all, load.acknowledged());

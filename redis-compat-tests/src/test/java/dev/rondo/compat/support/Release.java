@@ -8,14 +8,16 @@ import org.junit.jupiter.api.Assumptions;
 
 /**
  * The jars of an earlier version. They never change, so they are built once from the repository's
- * history, and kept in {@code ~/.cache/rondo}. A system property such as {@code rondo.lib.6e2e7f4b}
+ * history, and kept in {@code ~/.cache/rondo}. A system property such as {@code rondo.lib.b733965d}
  * names another directory that has them.
  */
 public enum Release {
   /** The oldest version whose data must open. */
   FIRST("f181f16"),
+  /** The last version whose cluster has to be stopped for an upgrade. */
+  BEFORE_PREVIOUS("6e2e7f4b"),
   /** The version that this one talks to. */
-  PREVIOUS("6e2e7f4b");
+  PREVIOUS("b733965d");
 
   private static final Duration LIMIT = Duration.ofMinutes(15);
 

@@ -160,6 +160,11 @@ public final class RondoProcess extends ServerProcess {
     restart();
   }
 
+  /** Whether the node was last started with the jars in a directory. */
+  public boolean runs(Path someLib) {
+    return lib.equals(someLib);
+  }
+
   /** Sends SIGTERM, and waits until the process has ended. */
   public void terminate() {
     ProcessHandle process = ProcessHandle.of(pid()).orElseThrow();
