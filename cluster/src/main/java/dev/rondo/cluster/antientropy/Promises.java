@@ -24,7 +24,6 @@ import java.util.function.Supplier;
  */
 final class Promises {
   private static final long NANOS_PER_MILLI = 1_000_000;
-  private static final int HYBRID_BITS = 16;
 
   private final ClusterState state;
   private final Replica local;
@@ -78,7 +77,7 @@ final class Promises {
   boolean give(long upTo) {
     boolean can =
         state.isCaughtUp(state.self())
-            && HybridClock.millisOf(upTo) < local.nowMillis()
+            && HybridClock.millisOf(upTo) < local.hybridClock().millis()
             && hints.targets().isEmpty()
             && !isMoving.getAsBoolean()
             && !requests.hasWriteOlderThan(settleAgeMillis / 2);
@@ -101,7 +100,7 @@ final class Promises {
       done.accept(known);
       return;
     }
-    long upTo = (local.nowMillis() - settleAgeMillis) << HYBRID_BITS;
+    long upTo = HybridClock.ofMillis(local.hybridClock().millis() - settleAgeMillis);
     List<NodeId> others =
         members.get().stream().filter(node -> !node.equals(state.self())).toList();
     if (!others.stream().allMatch(state::isLive) || !give(upTo)) {

@@ -169,7 +169,7 @@ final class SlotComparison {
       if (!fresh.contains(key)) {
         return;
       }
-    } else if (pull == null && (isFresh(mine, sides) || isFresh(theirs, sides))) {
+    } else if (pull == null && (isFresh(mine) || isFresh(theirs))) {
       fresh.add(key);
       freshLeaves.add(leaf);
       return;
@@ -190,10 +190,10 @@ final class SlotComparison {
         && theirs.version().isFlushedBy(parts.store().flushedUpTo(key.database()));
   }
 
-  private boolean isFresh(@Nullable Entry entry, RepairAction.Sides sides) {
+  private boolean isFresh(@Nullable Entry entry) {
     return entry != null
         && HybridClock.millisOf(entry.clock().latest())
-            > sides.nowMillis() - parts.settings().recheckMillis();
+            > parts.local().hybridClock().millis() - parts.settings().recheckMillis();
   }
 
   /** Continues with the result; a failure is counted, and ends this part. */

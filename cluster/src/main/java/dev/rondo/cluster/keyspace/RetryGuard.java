@@ -33,6 +33,7 @@ public record RetryGuard(long since, boolean isLater, LongSupplier flushedAt) {
   /**
    * Whether the other attempt may have run by now.
    *
+   * @param nowMillis of the present hybrid time
    * @param quietSince a hybrid time since which no repetition can have run, here or on another node
    */
   public boolean mayHaveRun(long nowMillis, long quietSince) {

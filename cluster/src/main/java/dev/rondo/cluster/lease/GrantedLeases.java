@@ -49,8 +49,8 @@ final class GrantedLeases {
    * The answer to a request.
    *
    * @param slots the granted ones
-   * @param after if a returned lease was refused because the request's number was too low: the next
-   *     one has to be higher than this; otherwise 0
+   * @param after if a free slot was refused because the request's number was too low: the next one
+   *     has to be higher than this; otherwise 0
    * @param changed another value than in the previous answer if another node may have written to a
    *     slot of the sender since
    */
@@ -178,7 +178,7 @@ final class GrantedLeases {
     requester.lastNumber = Math.max(requester.lastNumber, request.number());
     takeBack(requester, request, nowNanos);
     if (!hearsAnswers(requester, request.heard(), nowNanos)
-        || silentUntilNanos - nowNanos > 0
+        || isSilent(nowNanos)
         || request.number() < requester.validFrom) {
       return Answer.refusal(requester);
     }
@@ -197,9 +197,10 @@ final class GrantedLeases {
         continue;
       }
       if (isOther && request.number() <= last.lastTime) {
-        // a lease that was not returned: the sender's clock has to pass its last time by itself, or
-        // each change of the holder would set hybrid time ahead of the clocks a little more
-        after = last.isReturned() ? Math.max(after, last.lastTime) : after;
+        // After a lease that ran out, the sender's clock gets a moment to pass its last time. Or
+        // each failover would set hybrid time ahead of the clocks.
+        boolean isOverdue = nowNanos - last.untilNanos > LeaseTimes.CLOCK_SLACK_NANOS;
+        after = last.isReturned() || isOverdue ? Math.max(after, last.lastTime) : after;
       } else {
         granted.set(slot);
         if (isOther) {
@@ -212,6 +213,11 @@ final class GrantedLeases {
     }
     grant(requester, request, granted, nowNanos);
     return new Answer(granted, after, requester.changed);
+  }
+
+  /** Whether this node has started so recently that it grants nothing. */
+  boolean isSilent(long nowNanos) {
+    return silentUntilNanos - nowNanos > 0;
   }
 
   private BitSet stillGranted(Requester requester, BitSet slots) {

@@ -10,6 +10,7 @@ import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.peer.SlotLeases.Lease;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.time.ClusterClock;
+import dev.rondo.cluster.time.HybridTime;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
@@ -57,6 +58,7 @@ public final class Leases implements SlotLeases {
   private final Replica local;
   private final Store store;
   private final ClusterClock clock;
+  private final HybridTime hybridTime;
   private final LongSupplier nanoClock;
   private final LongSupplier incarnation;
   private final Supplier<BitSet> slotsBeingWritten;
@@ -111,6 +113,7 @@ public final class Leases implements SlotLeases {
       Replica local,
       Store store,
       ClusterClock clock,
+      HybridTime hybridTime,
       LongSupplier nanoClock,
       LongSupplier incarnation,
       Supplier<BitSet> slotsBeingWritten) {
@@ -120,6 +123,7 @@ public final class Leases implements SlotLeases {
     this.local = local;
     this.store = store;
     this.clock = clock;
+    this.hybridTime = hybridTime;
     this.nanoClock = nanoClock;
     this.incarnation = incarnation;
     this.slotsBeingWritten = slotsBeingWritten;
@@ -205,9 +209,9 @@ public final class Leases implements SlotLeases {
 
   @Override
   public synchronized long endTerms() {
-    long hybridTime = local.nextHybridTime();
-    states.endTerms(hybridTime);
-    return hybridTime;
+    long between = local.nextHybridTime();
+    states.endTerms(between);
+    return between;
   }
 
   /** The slots that this node holds the lease of, without those that are settled. */
@@ -261,7 +265,7 @@ public final class Leases implements SlotLeases {
             >= (hasChanged || isAwaited
                 ? LeaseTimes.SHORTEST_ROUND_NANOS
                 : LeaseTimes.RENEWAL_NANOS);
-    if (isDue && state.isReady() && !state.isRecovering()) {
+    if (isDue && state.isReady() && clock.isCompared() && !state.isRecovering()) {
       if (now - lastRoundNanos > 3 * LeaseTimes.RENEWAL_NANOS) {
         resumedNanos = now;
       }
@@ -340,6 +344,7 @@ public final class Leases implements SlotLeases {
 
   /** This node's own vote; the others are asked only for slots that it gives to itself. */
   private GrantedLeases.Answer grantToSelf(BitSet slots, Terms terms, long now) {
+    local.observe(hybridTime.floorFor(local.nextHybridTime()));
     while (true) {
       long before = lastNumber;
       lastNumber = local.nextHybridTime();
@@ -432,6 +437,13 @@ public final class Leases implements SlotLeases {
     BitSet slots = SlotRuns.decode(request.slots());
     Terms terms = Terms.decode(request.terms());
     local.observe(request.number());
+    long floor =
+        granted.isSilent(nanoClock.getAsLong()) ? 0 : hybridTime.floorFor(request.number());
+    if (floor != 0) {
+      // this node's last run may have granted later terms, and confirmed later ballots
+      replyTo.send(new LeaseMessages.LeaseReply(request.id(), floor, 0, new byte[0]));
+      return;
+    }
     GrantedLeases.Answer answer;
     synchronized (this) {
       answer =

@@ -66,6 +66,7 @@ final class DataPath {
             local,
             world.store(),
             world.clock(),
+            node.hybridTime(),
             world.nanoClock(),
             () -> node.membership().view().self().incarnation(),
             this::slotsInUse);

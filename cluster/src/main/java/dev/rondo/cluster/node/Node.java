@@ -36,6 +36,7 @@ import dev.rondo.cluster.ringchange.RingAdmin;
 import dev.rondo.cluster.ringchange.RingHolder;
 import dev.rondo.cluster.time.ClockComparison;
 import dev.rondo.cluster.time.ClusterClock;
+import dev.rondo.cluster.time.HybridTime;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
@@ -85,6 +86,7 @@ public final class Node implements Inbox {
   private final NodeState state;
   private final SlotReceiver receiver;
   private final ClockComparison clocks;
+  private final HybridTime hybridTime;
   private final DataPath data;
   private final RingPart ringPart;
   private final AntiEntropy repair;
@@ -104,6 +106,7 @@ public final class Node implements Inbox {
       Transport transport,
       Requests requests,
       Timers timers,
+      HybridTime hybridTime,
       RingHolder rings,
       Membership membership,
       NodeState state,
@@ -124,6 +127,7 @@ public final class Node implements Inbox {
    * @param takenFile stores which slots the plan under way has fetched
    * @param leftoversFile stores which lost slots still have rows
    * @param marksFile stores what exposes an old copy of the disk
+   * @param clockFile stores an upper bound of hybrid time
    * @param warmUp comes before the first leases, if other nodes serve meanwhile
    */
   public record World(
@@ -139,6 +143,7 @@ public final class Node implements Inbox {
       StateFile takenFile,
       StateFile leftoversFile,
       StateFile marksFile,
+      StateFile clockFile,
       WarmUp warmUp) {}
 
   /**
@@ -159,6 +164,13 @@ public final class Node implements Inbox {
     NodeId self = member.id();
     this.world = world;
     this.local = local;
+    this.hybridTime =
+        HybridTime.drive(
+            local.hybridClock(),
+            world.clock(),
+            world.nanoClock(),
+            world.clockFile(),
+            world.store());
     this.transport = new RelayingTransport(self, world.transport(), world.nanoClock());
     this.rings = new RingHolder(self, world.ringFile());
     Ring saved = rings.ring();
@@ -201,7 +213,8 @@ public final class Node implements Inbox {
             timers,
             world.nanoClock(),
             membership::view,
-            rings::members);
+            rings::members,
+            () -> state().replicas(0).size());
     state.isReady(clocks::isReady);
     this.receiver =
         new SlotReceiver(
@@ -224,6 +237,7 @@ public final class Node implements Inbox {
             transport,
             requests,
             timers,
+            hybridTime,
             rings,
             membership,
             state,
@@ -374,6 +388,7 @@ public final class Node implements Inbox {
   private void tickRequests() {
     if (!stopped) {
       clocks.watchForJumps();
+      hybridTime.tick(clocks.isReady());
       data.tick(world.nanoClock().getAsLong());
       timers.tick();
       requests.tick();

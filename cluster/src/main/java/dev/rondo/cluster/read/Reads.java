@@ -13,6 +13,7 @@ import dev.rondo.cluster.quorum.ReplicaAvailability;
 import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.quorum.Requirement;
 import dev.rondo.cluster.quorum.WaitPolicy;
+import dev.rondo.cluster.replica.ExpiryDoubt;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.cluster.transport.Message.ReadKind;
@@ -113,7 +114,20 @@ public final class Reads {
 
   public void read(Request request, Completion<@Nullable Entry> done) {
     extraReads.earn();
-    new Read(request, leases != SlotLeases.NONE, done).attempt();
+    new Read(request, leases != SlotLeases.NONE, unlessDisputed(done)).attempt();
+  }
+
+  /** Refuses a row that has expired by some of the nodes' clocks and not by others. */
+  private Completion<@Nullable Entry> unlessDisputed(Completion<@Nullable Entry> done) {
+    if (!local.expiryDoubt().exists()) {
+      return done;
+    }
+    return Completions.<@Nullable Entry, @Nullable Entry>attempt(
+        done,
+        stored -> {
+          local.expiryDoubt().check(stored, local.nowMillis());
+          return stored;
+        });
   }
 
   /** The merge of R replicas' copies, which may contain a failed write. */
@@ -311,7 +325,9 @@ public final class Reads {
     @Override
     public void askHolder() {
       NodeId node = state.writeCoordinator(request.slot());
-      if (node == null || state.isSwitching(request.slot())) {
+      if (check != null && check.isDisputed()) {
+        done.failure(new ExpiryDoubt.DisputedException());
+      } else if (node == null || state.isSwitching(request.slot())) {
         attemptLater();
       } else if (node.equals(state.self())) {
         readAsHolder(request, Completions.orElse(done, this::attemptLater));

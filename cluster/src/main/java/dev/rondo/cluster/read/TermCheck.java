@@ -63,6 +63,7 @@ final class TermCheck {
   private final Set<NodeId> answered = new TreeSet<>();
   private Scope scope = Scope.NONE;
   private long lastTerm;
+  private boolean isDisputed;
 
   /** What the holder has answered since the read began; null for nothing. */
   private @Nullable VectorClock confirmed;
@@ -98,6 +99,11 @@ final class TermCheck {
     confirmed = version;
   }
 
+  /** Whether a replica has answered with a row whose expiry the nodes' clocks disagree on. */
+  synchronized boolean isDisputed() {
+    return isDisputed;
+  }
+
   /** Whether a version with which all replicas that were asked have answered may be the result. */
   synchronized boolean allows(@Nullable Entry version) {
     return (scope == Scope.UNANIMOUS && version != null && isLive(version) && !version.isMarked())
@@ -112,6 +118,7 @@ final class TermCheck {
       return !version.isMarked();
     }
 
+    isDisputed = client.local().expiryDoubt().concerns(version, client.local().nowMillis());
     long ballot = version.version().ballot(state.leasedActor());
     if (ballot == 0) {
       return scope == Scope.LEASED;

@@ -45,6 +45,7 @@ public final class Replica {
   private final RowEncoding encoding = new RowEncoding(this);
   private volatile PutListener listener = PutListener.NONE;
   private volatile KeyEventListener events = KeyEventListener.NONE;
+  private volatile ExpiryDoubt expiryDoubt = ExpiryDoubt.NONE;
 
   /**
    * @param store has the rows
@@ -143,6 +144,20 @@ public final class Replica {
   /** Whether the events of a key are wanted. */
   boolean isObserved(Key key) {
     return events.isListening() && !key.isHidden();
+  }
+
+  /** The clock that numbers this node's writes. */
+  public HybridClock hybridClock() {
+    return versioning.clock();
+  }
+
+  /** From now on, requests are refused if their result depends on which clock is right. */
+  public void doubtExpiry(ExpiryDoubt doubt) {
+    expiryDoubt = doubt;
+  }
+
+  public ExpiryDoubt expiryDoubt() {
+    return expiryDoubt;
   }
 
   /** All later writes of this node get a later hybrid time than this one. */

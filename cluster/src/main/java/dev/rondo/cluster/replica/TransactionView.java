@@ -76,7 +76,7 @@ final class TransactionView implements Transaction.View {
 
   /** Does the work, and abandons it at its end if it has met an obstacle. */
   <R extends @Nullable Object> R run(Transaction<R> work) {
-    RetryGuard other = replica.writes().toCheck(work.retryGuard(), nowMillis, permit.since());
+    RetryGuard other = replica.writes().toCheck(work.retryGuard(), permit.since());
     return other != null ? repeat(work, other) : runOnce(work);
   }
 
@@ -177,6 +177,9 @@ final class TransactionView implements Transaction.View {
     check(key, false);
     Entry stored = rows.read(key);
     checkMark(key, Entry.clockOf(stored));
+    if (replica.expiryDoubt().concerns(stored, nowMillis)) {
+      obstacle = new ExpiryDoubt.DisputedException();
+    }
     return stored;
   }
 
@@ -207,7 +210,7 @@ final class TransactionView implements Transaction.View {
     R result;
     try {
       result = attempt.write(key, write);
-    } catch (LeaseEndedException ended) {
+    } catch (LeaseEndedException | ExpiryDoubt.DisputedException ended) {
       obstacle = ended; // EXEC would go on, and apply a part of its commands
       throw ended;
     }

@@ -131,7 +131,7 @@ public final class VersionWriter {
             false,
             WritePermit.WITHOUT_LEASE,
             null);
-    versioned.apply(stored);
+    versioned.doubting(replica.expiryDoubt()).apply(stored);
     if (recorder != null) {
       versioned.publish(key, recorder);
     }
@@ -147,7 +147,7 @@ public final class VersionWriter {
         nowMillis,
         observed,
         permit,
-        toCheck(update.retryGuard(), nowMillis, permit.since()));
+        toCheck(update.retryGuard(), permit.since()));
   }
 
   <T extends @Nullable Object> VersionedUpdate<T> versioned(
@@ -159,15 +159,16 @@ public final class VersionWriter {
       WritePermit permit,
       @Nullable RetryGuard retryGuard) {
     boolean isOnlyCopy = !update.needsVersion() && !replica.recovery().areElsewhere(key);
-    return new VersionedUpdate<>(
-        names,
-        key,
-        update,
-        nowMillis,
-        observed,
-        isOnlyCopy,
-        permit,
-        retryGuard == null ? null : forKey(retryGuard, key));
+    return new VersionedUpdate<T>(
+            names,
+            key,
+            update,
+            nowMillis,
+            observed,
+            isOnlyCopy,
+            permit,
+            retryGuard == null ? null : forKey(retryGuard, key))
+        .doubting(replica.expiryDoubt());
   }
 
   /** Another attempt, as far as it concerns one key. */
@@ -182,14 +183,15 @@ public final class VersionWriter {
    *
    * @param heldSince as {@link WritePermit#since}
    */
-  public @Nullable RetryGuard toCheck(@Nullable RetryGuard other, long nowMillis, long heldSince) {
+  public @Nullable RetryGuard toCheck(@Nullable RetryGuard other, long heldSince) {
     if (other == null) {
       return null;
     }
     if (!other.isLater()) {
       repeatedAt.accumulateAndGet(replica.nextHybridTime(), Math::max);
     }
-    return other.mayHaveRun(nowMillis, Math.max(heldSince, repeatedAt.get())) ? other : null;
+    long quietSince = Math.max(heldSince, repeatedAt.get());
+    return other.mayHaveRun(versioning.clock().millis(), quietSince) ? other : null;
   }
 
   /** How this node names writes that have no lease. */

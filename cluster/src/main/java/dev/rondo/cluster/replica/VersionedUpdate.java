@@ -41,6 +41,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   private boolean keepsRefusal;
   private boolean isRepetition;
   private boolean stopsAtMark;
+  private ExpiryDoubt doubt = ExpiryDoubt.NONE;
   private @Nullable RefusedException refusal;
 
   private final boolean isOnlyCopy;
@@ -96,8 +97,10 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   @Override
   Outcome<T> computeOutcome(@Nullable Entry stored) {
     requireUnmarked(stored);
+    doubt.check(stored, nowMillis);
     Entry current = stored != null && stored.isLive(nowMillis) ? stored : null;
     Change<T> change = change(current);
+    doubt.check(update, current, change, nowMillis);
     Outcome<T> outcome = outcome(stored, current, change);
     boolean removesExpired = current == null ? effective : change.effect() instanceof Change.Edit;
     expiredFields = stored != null && removesExpired ? stored.expiredFields(nowMillis) : 0;
@@ -110,6 +113,12 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   /** The update is a part of a transaction whose first attempt may have run. */
   VersionedUpdate<T> asRepetition() {
     isRepetition = true;
+    return this;
+  }
+
+  /** Lets the update fail if its result depends on which node's clock is right. */
+  VersionedUpdate<T> doubting(ExpiryDoubt expiry) {
+    doubt = expiry;
     return this;
   }
 
@@ -155,7 +164,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   /** The head does not show which other fields have expired, and that is an event. */
   @Override
   boolean mayUseHead() {
-    return !update.fields().isEmpty() && retryGuard == null && !observed;
+    return !update.fields().isEmpty() && retryGuard == null && !observed && !doubt.exists();
   }
 
   @Override
@@ -213,7 +222,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   private void checkOtherAttempt(
       @Nullable Entry stored, @Nullable Entry current, @Nullable Entry written) {
     if (retryGuard != null) {
-      retryGuard.check(stored, current, written, nowMillis);
+      retryGuard.check(stored, current, written, versioning.clock().millis());
     }
   }
 

@@ -6,6 +6,7 @@ import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MembershipView;
 import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.replica.ExpiryDoubt;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.time.ClockVote.PeerClock;
 import dev.rondo.cluster.transport.ClockMessages;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -54,7 +56,7 @@ public final class ClockComparison {
   /** How long commands wait after the start for a time that the nodes agree on. */
   private static final long MAX_WAIT_NANOS = 1000 * NANOS_PER_MILLI;
 
-  /** After this time without an agreement, the node does not wait for one any longer. */
+  /** After this time, nodes whose clocks all differ agree on the latest. */
   private static final long OVERDUE_NANOS = 60_000 * NANOS_PER_MILLI;
 
   /** Other nodes are asked in one of so many ticks. */
@@ -73,6 +75,7 @@ public final class ClockComparison {
   private final LongSupplier nanoClock;
   private final Supplier<MembershipView> members;
   private final Supplier<List<NodeId>> ring;
+  private final IntSupplier replicas;
   private final long startedNanos;
   private final Map<NodeId, Reading> readings = new TreeMap<>();
   private final Set<NodeId> named = new HashSet<>();
@@ -89,6 +92,9 @@ public final class ClockComparison {
   /** Whether it has jumped since it was compared with the others. */
   private boolean isInDoubt;
 
+  /** The offset of the earliest clock that was seen before the nodes agreed on the time. */
+  private long earliestNanos = Long.MAX_VALUE;
+
   private volatile boolean ready;
 
   /**
@@ -99,6 +105,7 @@ public final class ClockComparison {
   /**
    * @param local receives the hybrid time of the others
    * @param ring all nodes of the ring; empty while there is no ring
+   * @param replicas the number of replicas of a slot
    */
   public ClockComparison(
       NodeId self,
@@ -108,7 +115,9 @@ public final class ClockComparison {
       Timers timers,
       LongSupplier nanoClock,
       Supplier<MembershipView> members,
-      Supplier<List<NodeId>> ring) {
+      Supplier<List<NodeId>> ring,
+      IntSupplier replicas) {
+    this.replicas = replicas;
     this.self = self;
     this.clock = clock;
     this.local = local;
@@ -284,9 +293,13 @@ public final class ClockComparison {
             1 + voters.size(),
             nowNanos - startedNanos >= OVERDUE_NANOS);
     ClockVote.Outcome outcome = vote.outcome();
-    follow(outcome.time(), machine);
     if (outcome.isAgreed()) {
+      follow(outcome.time(), machine);
       clock.agreed();
+      local.doubtExpiry(ExpiryDoubt.NONE);
+    } else {
+      doubt(outcome.time(), vote); // first, so that no request uses a later time without it
+      follow(outcome.time(), machine);
     }
     boolean hasWaited = nowNanos - startedNanos >= MAX_WAIT_NANOS;
     isInDoubt &=
@@ -294,6 +307,21 @@ public final class ClockComparison {
     ready = (clock.isAgreed() || hasWaited) && !isInDoubt;
     if (hasWaited && (vote.isDivided() || vote.majority().isPresent())) {
       nameWrongClocks(vote.isDivided());
+    }
+  }
+
+  /**
+   * Without an agreement, the right time is somewhere between the earliest clock and the latest.
+   */
+  private void doubt(long time, ClockVote vote) {
+    earliestNanos = Math.min(earliestNanos, vote.earliest());
+    long spreadNanos = time - earliestNanos;
+    local.doubtExpiry(
+        spreadNanos > ClockVote.TOLERANCE_NANOS
+            ? new ExpiryDoubt(spreadNanos / NANOS_PER_MILLI)
+            : ExpiryDoubt.NONE);
+    if (vote.others().size() >= replicas.getAsInt() / 2) {
+      clock.compared();
     }
   }
 

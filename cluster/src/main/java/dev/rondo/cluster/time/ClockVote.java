@@ -16,7 +16,8 @@ import java.util.OptionalLong;
  *
  * <p>If no node has an agreed time, as when two machines start together and their clocks differ,
  * the latest clock wins. A machine that lost the time is behind, and going back from a clock that
- * was ahead lets no key expire too early.
+ * was ahead lets no key expire too early. That time becomes agreed only if every voter has
+ * answered: a missing one may still outvote a wrong clock.
  *
  * @param machine the clock of this node's machine
  * @param time the time that this node uses
@@ -79,7 +80,7 @@ record ClockVote(
     }
     List<Long> clocks = clocks();
     return clocks.size() * 2 > voters
-        ? new Outcome(clocks.get(clocks.size() - 1), isOverdue)
+        ? new Outcome(clocks.get(clocks.size() - 1), isOverdue && clocks.size() == voters)
         : new Outcome(machine, false);
   }
 
@@ -94,6 +95,11 @@ record ClockVote(
   /** Whether enough clocks are known, and differ too much for any majority. */
   boolean isDivided() {
     return majority().isEmpty() && clocks().size() * 2 > voters;
+  }
+
+  /** The earliest of the known clocks. */
+  long earliest() {
+    return clocks().get(0);
   }
 
   /** The known clocks of all machines, ascending. */

@@ -23,6 +23,7 @@ public final class ClusterClock implements InstantSource {
   private volatile long originNanos;
 
   private volatile boolean agreed;
+  private volatile boolean compared;
 
   /**
    * @param machine the machine's wall clock
@@ -54,6 +55,18 @@ public final class ClusterClock implements InstantSource {
 
   void agreed() {
     agreed = true;
+  }
+
+  /**
+   * Whether the time is agreed, or was at least compared with the clocks of a majority of replicas.
+   * Only then may the node hold leases, under which it deletes expired keys.
+   */
+  public boolean isCompared() {
+    return agreed || compared;
+  }
+
+  void compared() {
+    compared = true;
   }
 
   // A clock is described by its offset: its time minus the monotonic clock.

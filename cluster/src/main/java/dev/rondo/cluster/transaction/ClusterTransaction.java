@@ -136,8 +136,7 @@ final class ClusterTransaction implements OpenTransaction {
             host,
             attempt.nowMillis);
     attempt.view = view;
-    RetryGuard other =
-        local.writes().toCheck(plan.work().retryGuard(), attempt.nowMillis, heldSince());
+    RetryGuard other = local.writes().toCheck(plan.work().retryGuard(), heldSince());
     if (other != null) {
       view.repeats(other);
     }

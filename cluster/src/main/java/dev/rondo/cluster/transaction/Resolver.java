@@ -239,7 +239,7 @@ final class Resolver {
   }
 
   private void finishOld(@Nullable Entry own) {
-    long nowMillis = local.nowMillis();
+    long nowMillis = local.hybridClock().millis();
     for (Mark mark : new Ledger(local.visible(own)).marks()) {
       if (Math.abs(nowMillis - HybridClock.millisOf(mark.time())) > OLD_MILLIS) {
         decide(

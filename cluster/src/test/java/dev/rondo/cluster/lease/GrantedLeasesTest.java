@@ -144,7 +144,7 @@ final class GrantedLeasesTest {
   @Test
   void nextHolderNeedsHigherNumberThanAllWritesOfLastOne() {
     ask(A, 1, START, 1);
-    long free = nanos(START + 10 * LeaseTimes.GRANTED_MILLIS);
+    long free = nanos(START + LeaseTimes.GRANTED_MILLIS + 10);
     long lastTime = LeaseTimes.lastTime(number(START));
     GrantedLeases.Answer tooEarly =
         leases.request(B, request(1, lastTime, lastTime - 1, slots(1)), free, null);
@@ -153,6 +153,19 @@ final class GrantedLeasesTest {
     GrantedLeases.Answer later =
         leases.request(B, request(1, lastTime + 1, lastTime, slots(1)), free, null);
     assertThat(later.slots()).isEqualTo(slots(1));
+  }
+
+  /** Hybrid time that is ahead of the clocks may not get there by itself. */
+  @Test
+  void numberAfterLeaseThatRanOutIsReportedALittleLater() {
+    ask(A, 1, START, 1);
+    long later = nanos(START + LeaseTimes.GRANTED_MILLIS + 100);
+
+    GrantedLeases.Answer tooLow =
+        leases.request(B, request(1, number(START) + 1, 2, slots(1)), later, null);
+
+    assertThat(tooLow.slots()).isEqualTo(slots());
+    assertThat(tooLow.after()).isEqualTo(LeaseTimes.lastTime(number(START)));
   }
 
   /** The clock of the former holder may be ahead. */

@@ -89,6 +89,13 @@ final class ClockVoteTest {
   }
 
   @Test
+  void latestClockIsNotAgreedWhileAVoterIsMissing() {
+    ClockVote overdue = new ClockVote(NOW, NOW, false, machines(NOW + HOUR), 3, true);
+
+    assertThat(overdue.outcome()).isEqualTo(doubtful(NOW + HOUR));
+  }
+
+  @Test
   void clocksAreDividedWithoutMajority() {
     assertThat(new ClockVote(NOW, NOW, true, machines(NOW + HOUR), 3, false).isDivided()).isTrue();
     assertThat(new ClockVote(NOW, NOW, true, machines(NOW), 3, false).isDivided()).isFalse();

@@ -213,6 +213,7 @@ final class ClusterMember implements OtherNodes {
             WholeFile.taken(base.directory()),
             WholeFile.leftovers(base.directory()),
             WholeFile.marks(base.directory()),
+            WholeFile.clock(base.directory()),
             warmUp));
   }
 

@@ -77,6 +77,9 @@ final class SimDisk {
   /** The marks that were exchanged with other members. */
   StateFile marks = new KeptInMemory();
 
+  /** The upper bound of hybrid time. */
+  StateFile clock = new KeptInMemory();
+
   /** What is to be dropped yet. */
   StateFile leftovers = new KeptInMemory();
 
@@ -156,9 +159,9 @@ final class SimDisk {
   StoreProbe committed() {
     if (copy == null || copiedAt != log.end()) {
       SimThreads idle = new SimThreads((millis, task) -> () -> {}, new SplittableRandom(0));
-      InstantSource clock = InstantSource.fixed(Instant.EPOCH);
+      InstantSource epoch = InstantSource.fixed(Instant.EPOCH);
       DiskStore store =
-          open(table.afterCrash(0, () -> false), log.copy(), bodies.copy(), 0, clock, idle);
+          open(table.afterCrash(0, () -> false), log.copy(), bodies.copy(), 0, epoch, idle);
       copy = new StoreProbe(store, idle);
       copiedAt = log.end();
     }
@@ -225,6 +228,7 @@ final class SimDisk {
     StateFile itsTaken = copyOf(taken);
     StateFile itsLeftovers = copyOf(leftovers);
     StateFile itsMarks = copyOf(marks);
+    StateFile itsClock = copyOf(clock);
     return () -> {
       wipe();
       table = itsTable.afterCrash(0, needsDisk);
@@ -235,6 +239,7 @@ final class SimDisk {
       taken = copyOf(itsTaken);
       leftovers = copyOf(itsLeftovers);
       marks = copyOf(itsMarks);
+      clock = copyOf(itsClock);
     };
   }
 
@@ -257,6 +262,7 @@ final class SimDisk {
     copy = null;
     ring = new KeptInMemory();
     taken = new KeptInMemory();
+    clock = new KeptInMemory();
     marks = new KeptInMemory();
     leftovers = new KeptInMemory();
   }

@@ -86,6 +86,7 @@ final class SimMember implements Inbox {
   private @Nullable SimIterations iterations;
   private @Nullable StoreProbe probe;
   private @Nullable ClusterClock clock;
+  private @Nullable HybridClock hybridClock;
 
   /** Until when, in virtual time, this process stood still. */
   private long stoodStillUntilNanos;
@@ -207,6 +208,11 @@ final class SimMember implements Inbox {
     return Objects.requireNonNull(clock).millis();
   }
 
+  /** The milliseconds of this running node's hybrid time. */
+  long hybridMillis() {
+    return Objects.requireNonNull(hybridClock).millis();
+  }
+
   /** Whether this node runs, and goes by a time that the nodes agreed on. */
   boolean isTimeAgreed() {
     return clock != null && clock.isAgreed();
@@ -233,6 +239,7 @@ final class SimMember implements Inbox {
               new Replica(opened, time, new HybridClock(time), Deletions.KEEP_TOMBSTONE);
           replica.encoding().rangeLimits(RANGES);
           clock = time;
+          hybridClock = replica.hybridClock();
           store = opened;
           node =
               new Node(
@@ -255,6 +262,7 @@ final class SimMember implements Inbox {
                       disk.taken,
                       disk.leftovers,
                       disk.marks,
+                      disk.clock,
                       () -> isWarm));
           frontEnd = new SimFrontEnd(node, replica, self, time, witnesses);
           node.start();

@@ -12,11 +12,29 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class HybridClock {
   private static final int LOGICAL_BITS = 16;
 
-  private final InstantSource physical;
+  private volatile InstantSource physical;
   private final AtomicLong last = new AtomicLong();
 
   public HybridClock(InstantSource physical) {
     this.physical = physical;
+  }
+
+  /** Takes the milliseconds of all later times from another source. No time goes back. */
+  public void follow(InstantSource source) {
+    physical = source;
+  }
+
+  /**
+   * The milliseconds of the present hybrid time. Measure the age of a hybrid time against this,
+   * because it may be ahead of the wall clock.
+   */
+  public long millis() {
+    return Math.max(physical.millis(), millisOf(last.get()));
+  }
+
+  /** The first hybrid time of a millisecond since 1970. */
+  public static long ofMillis(long millis) {
+    return millis << LOGICAL_BITS;
   }
 
   /** A time later than all previous ones, and than every observed time. */

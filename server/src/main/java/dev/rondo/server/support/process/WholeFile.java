@@ -49,6 +49,10 @@ public final class WholeFile implements StateFile, CatalogStore {
     return dispensable(dataDirectory, "MARKS"); // the other members notice its loss
   }
 
+  public static WholeFile clock(Path dataDirectory) {
+    return dispensable(dataDirectory, "CLOCK");
+  }
+
   public static WholeFile maxmemory(Path dataDirectory) {
     return dispensable(dataDirectory, "MAXMEMORY");
   }

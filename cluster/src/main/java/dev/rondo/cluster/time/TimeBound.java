@@ -1,0 +1,40 @@
+package dev.rondo.cluster.time;
+
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The contents of the file {@code CLOCK}: an upper bound of the hybrid times that a node has used.
+ * {@code cluster/TIME.md} has the bytes.
+ *
+ * @param millis since 1970; {@link #RESERVE_MILLIS} after the hybrid time at which it was saved
+ * @param isAhead whether hybrid time was ahead of the cluster's time then
+ */
+record TimeBound(long millis, boolean isAhead) {
+  static final long RESERVE_MILLIS = 30_000;
+
+  private static final byte VERSION = 1;
+  private static final int BYTES = 2 + Long.BYTES;
+
+  long savedAtMillis() {
+    return millis - RESERVE_MILLIS;
+  }
+
+  byte[] encode() {
+    return ByteBuffer.allocate(BYTES)
+        .put(VERSION)
+        .put((byte) (isAhead ? 1 : 0))
+        .putLong(millis)
+        .array();
+  }
+
+  /** Returns null if the bytes are no bound. */
+  static @Nullable TimeBound decode(byte[] bytes) {
+    if (bytes.length != BYTES || bytes[0] != VERSION) {
+      return null;
+    }
+    long millis = ByteBuffer.wrap(bytes).getLong(2);
+    // the range of the times in messages
+    return millis >>> 43 == 0 ? new TimeBound(millis, bytes[1] != 0) : null;
+  }
+}

@@ -1,0 +1,204 @@
+package dev.rondo.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.antientropy.RepairSettings;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.storage.key.Key;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** Clocks are a day wrong for a while. That costs neither data nor failover, then or later. */
+final class WrongClockSimulationTest {
+  private static final Duration DAY = Duration.ofDays(1);
+  private static final int SETTLE_AGE_MILLIS = 4000;
+
+  /** Three nodes, and a session of an hour in a slot of each. */
+  private static final class Scene {
+    final Simulation simulation;
+    final SimCluster cluster;
+    final SimMember a;
+    final SimMember b;
+    final SimMember c;
+    final List<String> keys;
+
+    Scene(Simulation simulation) {
+      RepairSettings repair =
+          new RepairSettings(() -> 100L << 20, 3_600_000, 3_600_000, 200, SETTLE_AGE_MILLIS, 2000);
+      this.simulation = simulation;
+      this.cluster = FormedRings.formed(new SimCluster(simulation, 3, 3, false, 10, repair));
+      this.a = cluster.member(0);
+      this.b = cluster.member(1);
+      this.c = cluster.member(2);
+      pass(1000);
+      this.keys = cluster.members.stream().map(member -> cluster.keyOf(member, "k")).toList();
+      keys.forEach(key -> expect(a, "SET " + key + " ada EX 3600", "OK"));
+      pass(200);
+    }
+
+    void pass(long millis) {
+      simulation.runFor(Duration.ofMillis(millis));
+    }
+
+    void expect(SimMember at, String command, String reply) {
+      assertThat(cluster.ask(at, command).text()).as("%s: %s", at, command).isEqualTo(reply);
+    }
+
+    void jumpAll(Duration by) {
+      cluster.members.forEach(member -> member.machine.jumpWallClock(by));
+      pass(2000);
+    }
+
+    void awaitService() {
+      cluster.awaitService(Duration.ofSeconds(30));
+      pass(1000);
+    }
+
+    void checkFailover() {
+      a.vanish();
+      pass(2000);
+      keys.forEach(key -> expect(b, "SET " + key + " bob", "OK"));
+    }
+
+    long leadMillis(SimMember member) {
+      return member.hybridMillis() - member.timeMillis();
+    }
+  }
+
+  private static void play(Consumer<Scene> events) {
+    Seeds.run(Seeds.count(2, 20), simulation -> events.accept(new Scene(simulation)));
+  }
+
+  /** Ahead with odd seeds, behind with even ones. */
+  private static Duration error(Scene scene) {
+    return scene.simulation.seed() % 2 == 1 ? DAY : DAY.negated();
+  }
+
+  @Test
+  void nodeThatStartsAloneSpreadsNoWrongTime() {
+    play(
+        scene -> {
+          scene.c.crash();
+          scene.c.machine.jumpWallClock(error(scene));
+          scene.cluster.network.isolate(List.of(scene.c.machine));
+          scene.c.start();
+          scene.pass(3000);
+          scene.cluster.network.heal();
+          scene.awaitService();
+
+          assertThat(scene.leadMillis(scene.a)).isLessThan(60_000);
+          scene.c.crash();
+          scene.c.machine.jumpWallClock(error(scene).negated());
+          scene.c.start();
+          scene.awaitService();
+          scene.keys.forEach(key -> scene.expect(scene.c, "GET " + key, "ada"));
+          scene.checkFailover();
+        });
+  }
+
+  @Test
+  void failoverWorksAfterAllClocksJumpedAndReturned() {
+    play(
+        scene -> {
+          scene.jumpAll(error(scene));
+          scene.keys.forEach(key -> scene.expect(scene.b, "SET " + key + " eve", "OK"));
+          scene.jumpAll(error(scene).negated());
+
+          scene.checkFailover();
+        });
+  }
+
+  @Test
+  void tombstonesArePurgedWhileHybridTimeIsAhead() {
+    play(
+        scene -> {
+          scene.jumpAll(DAY);
+          scene.jumpAll(DAY.negated());
+          scene.expect(scene.a, "SET gone 1", "OK");
+          scene.expect(scene.a, "DEL gone", "1");
+
+          scene.pass(2 * SETTLE_AGE_MILLIS);
+          scene.cluster.repair();
+          scene.pass(1000);
+
+          assertThat(scene.cluster.copies(new Key(0, SimCommand.bytes("gone"))))
+              .containsOnlyNulls();
+        });
+  }
+
+  /** A has missed the last write. Its own row must not pass for one of its new term. */
+  @Test
+  void termsAfterARestartOfAllExceedTheOldBallots() {
+    play(
+        scene -> {
+          String key = scene.keys.get(0);
+          scene.jumpAll(DAY);
+          scene.expect(scene.a, "SET " + key + " old", "OK");
+          boolean returnsInService = scene.simulation.seed() % 2 == 0;
+          if (returnsInService) {
+            scene.jumpAll(DAY.negated());
+          }
+          scene.a.crash();
+          scene.pass(2000);
+          scene.expect(scene.b, "SET " + key + " new", "OK");
+          scene.pass(200);
+          scene.b.crash();
+          scene.c.crash();
+          if (!returnsInService) {
+            scene.jumpAll(DAY.negated());
+          }
+
+          scene.a.start();
+          scene.b.start();
+          scene.pass(5000);
+
+          assertThat(scene.a.node().leases().term(new Key(0, SimCommand.bytes(key)).slot()))
+              .isGreaterThan(scene.b.committed(new Key(0, SimCommand.bytes(key))).clock().latest())
+              .isLessThan(Long.MAX_VALUE);
+          scene.expect(scene.a, "GET " + key, "new");
+        });
+  }
+
+  /** Two nodes restart long before the third, so no majority of the clocks shows one time. */
+  @Test
+  void sessionsSurviveRequestsWhileTwoClocksDisagree() {
+    play(
+        scene -> {
+          long inAnHour = scene.a.timeMillis() + 3_600_000;
+          scene.expect(scene.a, "SET lasting 1", "OK");
+          scene.pass(200);
+          scene.cluster.members.forEach(SimMember::crash);
+          scene.b.machine.jumpWallClock(error(scene));
+          scene.a.start();
+          scene.b.start();
+          scene.pass(4000);
+
+          for (String key : scene.keys) {
+            for (String command : List.of("GET " + key, "PEXPIRE " + key + " 3600000")) {
+              Answer answer = scene.cluster.ask(scene.a, command);
+              assertThat(answer.text()).matches("ada|1|CLUSTERDOWN .*clocks.*");
+            }
+          }
+          assertThat(
+                  scene
+                      .cluster
+                      .ask(scene.b, Level.Named.ONE, List.of("GET " + scene.keys.get(0)))
+                      .text())
+              .isNotEqualTo(Answer.NIL);
+          scene.cluster.ask(scene.a, "PEXPIREAT lasting " + inAnHour);
+          scene.expect(scene.a, "SET new bob EX 3600", "OK");
+          scene.pass(62_000); // longer than the nodes wait for an agreement
+          scene.c.start();
+          scene.awaitService();
+
+          scene.keys.forEach(key -> scene.expect(scene.b, "GET " + key, "ada"));
+          scene.expect(scene.c, "GET lasting", "1");
+          scene.expect(scene.c, "GET new", "bob");
+          assertThat(scene.leadMillis(scene.c)).isLessThan(60_000);
+        });
+  }
+}
