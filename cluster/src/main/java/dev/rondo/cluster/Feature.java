@@ -8,6 +8,12 @@ package dev.rondo.cluster;
 public enum Feature {
   /** A ring says when its cluster was bootstrapped, and whether it is provisional. */
   CLUSTER_IDENTITY(10),
+
+  /**
+   * Gossip may report a node of the ring as left. The previous release would remove that node
+   * without a plan.
+   */
+  FORGET_BY_PLAN(10),
   ;
 
   private final int version;

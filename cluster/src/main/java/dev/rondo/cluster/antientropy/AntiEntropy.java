@@ -1,5 +1,6 @@
 package dev.rondo.cluster.antientropy;
 
+import java.util.Set;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
@@ -73,6 +74,7 @@ public final class AntiEntropy {
 
   private List<SlotRange> lastPlan = List.of();
   private boolean asked;
+ private boolean fillsReplicas;
   private boolean roundUnderWay;
   private int busyTurns;
   private long nextPassNanos;
@@ -182,6 +184,21 @@ public final class AntiEntropy {
   }
 
   /**
+   * Requests a pass that compares each of this node's slots with all its replicas, because the ring
+   * has changed without a plan. Does not block.
+   */
+  public synchronized void fillAllReplicas() {
+    asked = true;
+    fillsReplicas = true;
+    pass = null;
+  }
+
+  /** Whether that pass has not ended. */
+  public synchronized boolean isFillingReplicas() {
+    return fillsReplicas;
+  }
+
+  /**
    * Merges another node's copies of some slots into this node's, for a recovery: at full speed, and
    * without changing the other node's.
    *
@@ -240,7 +257,7 @@ public final class AntiEntropy {
     if (!asked && !presses && !interrupted && now - nextPassNanos < 0) {
       return null;
     }
-    List<SlotRange> plan = SlotRange.plan(state, behind.keySet());
+    List<SlotRange> plan = SlotRange.plan(state, fillsReplicas ? Set.copyOf(promises.members()) : behind.keySet());
     if (presses) {
       lastBehindNanos = now;
     }
@@ -324,7 +341,8 @@ public final class AntiEntropy {
 
   private void finish(Pass ended) {
     pass = null;
-    asked = false;
+ asked = false;
+ fillsReplicas = false;
     passes++;
     lastPassMillis = local.nowMillis();
     lastIncomplete = ended.incomplete;

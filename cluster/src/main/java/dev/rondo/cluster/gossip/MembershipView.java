@@ -62,6 +62,12 @@ public final class MembershipView {
     return self;
   }
 
+  /** Whether a member is known to have left permanently. */
+  public boolean hasLeft(NodeId id) {
+    Member member = member(id);
+    return member != null && member.hasLeft();
+  }
+
   /** All members that are not forgotten, in the order of ids, with this node. */
   public List<Member> members() {
     return members;

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *                               the ring without a plan: this node may have missed writes; or its
  *                               store is stuck, refuses writes or may have lost some, for as
  *                               long as that lasts; or it is full while the others have room;
- *                               or it is about to stop
+ *                               or it is about to stop; or a plan removes it as lost
  *   UP, CATCHING_UP -> JOINING  another ring won, and this node is not in it
  *   any         -> LEFT         a plan removed this node, and it has answered open requests; or the
  *                               others declared it lost while it was unreachable
@@ -117,7 +117,7 @@ public final class MemberLifecycle {
   }
 
   /**
-   * A node was removed from the ring without a plan: this node may have got slots whose rows others
+   * A node of the previous release has removed another without a plan: this node may have got slots whose rows others
    * have to send.
    */
   public MemberState nodeWasRemoved(MemberState state, long nowNanos) {
@@ -177,7 +177,7 @@ public final class MemberLifecycle {
     // a full node misses no writes, so it can be up for the whole of a plan
     boolean yields =
         (dataLimit.yields(now.members(), topology.ring(), nowNanos) && !isChanging(now, topology))
-            || isStopping
+            || isStopping || topology.isGone(now.self())
             || now.isStoreStuck()
             || now.mayHaveLostWrites()
             || yieldsForItsDisk(now, topology, nowNanos);
@@ -185,7 +185,7 @@ public final class MemberLifecycle {
         || (isInService(state) && yields)) {
       return catchUp(nowNanos, nowNanos);
     }
-    if (state == MemberState.CATCHING_UP && hasAllHints(now.members(), topology.ring(), nowNanos)) {
+    if (state == MemberState.CATCHING_UP && hasAllHints(now.members(), topology, nowNanos)) {
       if (isCold && isDispensable(now, topology.ring()) && !warmUp.isOver()) {
         return state;
       }
@@ -240,19 +240,19 @@ public final class MemberLifecycle {
             && now.hasFetchedAll());
   }
 
-  private boolean hasAllHints(MembershipView view, Ring ring, long nowNanos) {
+  private boolean hasAllHints(MembershipView view, Topology topology, long nowNanos) {
+ Ring ring = topology.ring();
     if (ring.nodes().size() > 1 && nowNanos - beganNanos < minNanos) {
       return false;
     }
     int live = 0;
     for (Member member : view.live()) {
-      if (ring.contains(member.id())) {
-        live++;
+      if (ring.contains(member.id()) && !topology.isGone(member.id())) { live++;
         if (!member.id().equals(view.self().id()) && !delivered.contains(member.id())) {
           return false;
         }
       }
     }
-    return live > ring.nodes().size() / 2;
+    return live > (ring.nodes().size() - topology.gone().stream().filter(ring::contains).count()) / 2;
   }
 }

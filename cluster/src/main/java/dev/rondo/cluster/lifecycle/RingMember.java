@@ -1,5 +1,6 @@
 package dev.rondo.cluster.lifecycle;
 
+import dev.rondo.cluster.antientropy.AntiEntropy;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
@@ -51,7 +52,7 @@ public final class RingMember {
       Leases leases,
       ReplicatedKeyspace keyspace,
       HintDelivery hintDelivery,
-      Recovery recovery,
+      Recovery recovery, AntiEntropy repair,
       Store store,
       HintStore hints,
       Transport transport,
@@ -169,8 +170,7 @@ public final class RingMember {
    * A lost node takes none, and the plan that replaces it waits until the leftovers are dropped.
    */
   private static boolean awaitsHints(Topology topology, NodeId node) {
-    Plan plan = topology.plan();
-    return topology.contains(node) && (plan == null || !plan.gone().contains(node));
+    return topology.contains(node) && !topology.isGone(node);
   }
 
   /** Whether slots move: replicas differ for that reason then. */
@@ -200,7 +200,11 @@ public final class RingMember {
   }
 
   private void changedWithoutPlan(Topology before, Topology after) {
-    node.transfer().ringChanged(before.ring(), after.ring());
+    if (after.identity().isSameCluster(before.identity())) {
+      node.repair().fillAllReplicas(); // a node of the previous release has forgotten another
+    } else {
+      node.transfer().ringChanged(before.ring(), after.ring());
+    }
     if (before.ring().contains(self)
         && after.ring().contains(self)
         && !before.ring().nodes().stream().allMatch(node -> after.ring().contains(node.id()))) {
@@ -226,7 +230,7 @@ public final class RingMember {
    */
   private void notifyCaughtUp(MembershipView view) {
     Topology topology = rings.topology();
-    if (topology == null || node.transfer().isUnderWay()) {
+    if (topology == null || node.transfer().isUnderWay() || node.repair().isFillingReplicas()) {
       return;
     }
     for (Member member : view.live()) {

@@ -258,7 +258,7 @@ public final class Node implements Inbox {
                 settings.databases(),
                 settings.requests().requestTimeoutMillis()));
     state.isRecovering(recovery::isRecovering);
-    this.ringPart = new RingPart(core, data, recovery, seeds);
+    
     this.repair =
         new AntiEntropy(
             state,
@@ -271,9 +271,14 @@ public final class Node implements Inbox {
             world.nanoClock(),
             settings.repair(),
             rings::members,
-            ringPart.member::isMoving,
+            this::isMoving,
             data.keyspace.transactions()::resolve);
+    this.ringPart = new RingPart(core, data, recovery, repair, seeds);
     this.handlers = handlers();
+  }
+
+  private boolean isMoving() {
+    return ringPart.member.isMoving();
   }
 
   /** Starts to take part, unless a {@link #twin} runs. The transport must be started. */
@@ -323,7 +328,7 @@ public final class Node implements Inbox {
         SHORT_TICK_MILLIS,
         () -> {
           tickRequests();
-          ringPart.driver.tick(world.nanoClock().getAsLong());
+          ringPart.driver.tick();
         });
     every(TICK_MILLIS, this::tick);
     every(Detours.TICK_MILLIS, () -> detours.tick(membership.view()));
@@ -444,9 +449,7 @@ public final class Node implements Inbox {
       LOG.debug("dropped a message of node {}: this node takes no part", from);
     } else if (membership.refuses(from) && !(message instanceof Message.Gossip)) {
       LOG.debug("dropped a message of node {}, which is too old", from);
-    } else if (recovery.isRecovering()
-        && message instanceof Message.Request request
-        && Gate.stops(request)) {
+    } else if (message instanceof Message.Request request && ((recovery.isRecovering() && Gate.stops(request)) || rings.isFenced(from, request))) {
       replyTo.send(new WriteMessages.WriteReply(request.id(), Message.Status.NOT_READY));
     } else {
       handlers.handle(from, message, replyTo);

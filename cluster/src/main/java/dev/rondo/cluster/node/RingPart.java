@@ -1,5 +1,6 @@
 package dev.rondo.cluster.node;
 
+import dev.rondo.cluster.antientropy.AntiEntropy;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Membership;
 import dev.rondo.cluster.lifecycle.MemberLifecycle;
@@ -32,7 +33,7 @@ final class RingPart {
 
   private final SlotSender sender;
 
-  RingPart(Node.Core node, DataPath data, Recovery recovery, List<NodeAddress> seeds) {
+  RingPart(Node.Core node, DataPath data, Recovery recovery, AntiEntropy repair, List<NodeAddress> seeds) {
     NodeId self = node.state().self();
     RingHolder rings = node.rings();
     Membership membership = node.membership();
@@ -60,7 +61,7 @@ final class RingPart {
             node.requests(),
             node.timers(),
             plans,
-            new Readiness(membership, data.keyspace, data.hintDelivery, receiver)::isReady,
+            new Readiness(node.state(), data.keyspace, data.hintDelivery, receiver)::isReady,
             settings.joinTimeoutMillis() * NANOS_PER_MILLI);
     RingKeeper keeper =
         new RingKeeper(
@@ -73,7 +74,7 @@ final class RingPart {
             seeds,
             world.transport(),
             settings.foundingDelayMillis() * NANOS_PER_MILLI);
-    NodeRemoval removal = new NodeRemoval(membership, rings, keeper, world.hints());
+    NodeRemoval removal = new NodeRemoval(membership, rings, plans, driver, world.hints());
     this.admin = new RingAdmin(membership, rings, plans, removal);
     MemberLifecycle lifecycle =
         new MemberLifecycle(
@@ -94,8 +95,7 @@ final class RingPart {
                 transfer,
                 data.leases,
                 data.keyspace,
-                data.hintDelivery,
-                recovery,
+                data.hintDelivery, recovery, repair,
                 world.store(),
                 world.hints(),
                 node.transport(),

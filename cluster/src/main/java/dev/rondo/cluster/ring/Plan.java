@@ -17,7 +17,7 @@ import java.util.List;
  * @param kind the purpose of the change
  * @param phase the present phase
  * @param other the ring that is not read: the new one, or in {@code SWITCH} the old one
- * @param gone lost nodes of the old ring, which are not waited for
+ * @param gone lost nodes: they are not waited for, get no lease and coordinate no write
  */
 public record Plan(Kind kind, Phase phase, Ring other, List<NodeId> gone) {
   public Plan {
@@ -28,7 +28,7 @@ public record Plan(Kind kind, Phase phase, Ring other, List<NodeId> gone) {
   public enum Kind {
     /** New nodes get their share of the slots. */
     JOIN,
-    /** A node gives its slots to the others. */
+    /** A node gives its slots to the others, or they share those of forgotten nodes. */
     LEAVE,
     /** A new node replaces a lost one. */
     REPLACE,

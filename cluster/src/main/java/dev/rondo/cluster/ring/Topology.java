@@ -46,27 +46,34 @@ public record Topology(Ring ring, @Nullable Plan plan) {
   }
 
   /**
-   * Whether this topology developed from another one by plans alone. Otherwise a node was declared
-   * lost, or the other ring was founded separately.
+   * Whether this topology developed from another one by plans alone. Otherwise this node missed a plan, the previous release removed a node, or the other ring was bootstrapped separately.
    */
   public boolean follows(Topology former) {
     return origin().hasSameSlotsAs(former.origin()) || origin().hasSameSlotsAs(former.target());
   }
 
   /**
-   * Whether a node of an earlier topology was declared lost since then, instead of leaving by a
-   * plan.
+   * Whether a node of an earlier topology was forgotten or replaced since then, instead of being
+   * decommissioned.
    */
   public boolean hasLost(NodeId node, Topology former) {
-    return former.ring.contains(node)
-        && !contains(node)
-        && !follows(former)
+    return (former.isGone(node) || (former.ring.contains(node) && !follows(former))) && !contains(node)
         && identity().isSameCluster(former.identity());
   }
 
   /** Whether a node is in the old or the new ring. */
   public boolean contains(NodeId node) {
     return ring.contains(node) || (plan != null && plan.other().contains(node));
+  }
+
+  /** The lost nodes that the plan removes without waiting for them. */
+  public List<NodeId> gone() {
+    return plan == null ? List.of() : plan.gone();
+  }
+
+  /** Whether a node is one of the {@link #gone} ones. */
+  public boolean isGone(NodeId node) {
+    return plan != null && plan.gone().contains(node);
   }
 
   /** Whether the plan is in its last phase: the new ring is in use. */
@@ -256,6 +263,15 @@ public record Topology(Ring ring, @Nullable Plan plan) {
       throw new IllegalStateException("the plan is being finished");
     }
     return of(ring.at(epoch() + 1, proposer));
+  }
+
+  /** The same phase, without waiting for these nodes. */
+  public Topology withGone(List<NodeId> gone, NodeId proposer) {
+    Plan current = required();
+    long next = epoch() + 1;
+    Ring other = current.other().at(next, proposer);
+    return new Topology(
+        ring.at(next, proposer), new Plan(current.kind(), current.phase(), other, gone));
   }
 
   /**

@@ -1,5 +1,7 @@
 package dev.rondo.cluster.ringchange;
 
+import dev.rondo.cluster.ring.RingNode;
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
@@ -10,52 +12,69 @@ import dev.rondo.cluster.ring.Topology;
 import dev.rondo.storage.store.HintStore;
 
 /**
- * Removes nodes that are gone for good, with the data that only they had. They leave the ring and
- * the membership, nothing waits for them, and the others share their slots. A node that returns
- * nevertheless takes no part, see {@link RingHolder}. Thread-safe.
+ * Forgets nodes that are permanently lost, with the data that only they had. A plan gives their
+ * slots to the other nodes. A node that returns nevertheless takes no part, see {@link RingHolder}.
+ * Thread-safe.
  */
 public final class NodeRemoval {
   private final Membership membership;
   private final RingHolder rings;
-  private final RingKeeper keeper;
+  private final Plans plans;
+  private final PlanDriver driver;
   private final HintStore hints;
 
-  public NodeRemoval(Membership membership, RingHolder rings, RingKeeper keeper, HintStore hints) {
+  public NodeRemoval(
+      Membership membership, RingHolder rings, Plans plans, PlanDriver driver, HintStore hints) {
     this.membership = membership;
     this.rings = rings;
-    this.keeper = keeper;
+    this.plans = plans;
+    this.driver = driver;
     this.hints = hints;
   }
 
-  /** An operator declares that a node is gone. */
+  /** An operator declares that a node is lost. */
   synchronized ForgetResult forget(NodeId node) {
     MembershipView view = membership.view();
-    Member member = view.member(node);
+    Topology topology = rings.topology();
     if (node.equals(view.self().id())) {
       return ForgetResult.SELF;
-    }
-    if (!isInRing(node) && (member == null || member.hasLeft())) {
-      return ForgetResult.UNKNOWN;
     }
     if (view.isLive(node)) {
       return ForgetResult.LIVE;
     }
-    membership.declareLeft(node);
-    keeper.removeFromRing(node);
+    boolean hasSlots =
+        topology != null && (topology.ring().contains(node) || topology.origin().contains(node));
+    boolean isMember = view.member(node) != null && !view.hasLeft(node);
+    if (topology == null || !hasSlots) {
+      membership.declareLeft(node);
+      return isMember ? ForgetResult.DONE : ForgetResult.UNKNOWN;
+    }
+    if (topology.isGone(node) && !isMember) {
+      return ForgetResult.UNKNOWN;
+    }
+    plans.forget(view, node);
+    if (Feature.FORGET_BY_PLAN.isIn(rings.clusterVersion())) {
+      membership.declareLeft(node);
+    }
+    driver.tick(); // the last node of a ring serves again before the command returns
     return ForgetResult.DONE;
   }
 
-  private boolean isInRing(NodeId node) {
-    Ring ring = rings.ring();
-    return ring != null && ring.contains(node);
-  }
-
-  /** Drops hints for nodes that left; called regularly. */
+  /**
+   * Drops hints for nodes that left; called regularly. The keeper also removes such nodes from the
+   * ring again, because the plan that did so may have lost against a concurrent one.
+   */
   public void tick() {
     MembershipView view = membership.view();
     Topology topology = rings.topology();
     if (topology == null) {
       return;
+    }
+    if (RingKeeper.isKeeper(view, topology)) {
+      topology.ring().nodes().stream()
+          .map(RingNode::id)
+          .filter(view::hasLeft)
+          .forEach(node -> plans.forget(view, node));
     }
     for (long actor : hints.targets()) {
       NodeId target = new NodeId(actor);

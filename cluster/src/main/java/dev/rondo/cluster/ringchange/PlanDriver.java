@@ -105,7 +105,8 @@ public final class PlanDriver {
   }
 
   /** Does the next steps that are possible; called regularly. */
-  public void tick(long nowNanos) {
+  public void tick() {
+ long nowNanos = timers.nowNanos();
     Topology topology = rings.topology();
     if (topology == null || topology.plan() == null || !isKeeper(topology)) {
       synchronized (this) {
@@ -137,7 +138,11 @@ public final class PlanDriver {
         }
       }
     }
-    if (!advance(topology) && !toAsk.isEmpty()) {
+    if (advance(topology)) {
+      if (participants.size() == 1) {
+        tick(); // no reply will start the next phase
+      }
+    } else if (!toAsk.isEmpty()) {
       byte[] bytes = TopologyCodec.encode(topology);
       toAsk.forEach(node -> ask(node, topology, bytes));
     }
@@ -179,10 +184,10 @@ public final class PlanDriver {
   }
 
   private boolean isKeeper(Topology topology) {
-    return RingKeeper.isKeeper(membership.view(), topology.ring());
-  }
+    return RingKeeper.isKeeper(membership.view(), topology);
+}
 
-  /** Whether the plan is for a node that has left again, or seems to be lost. */
+/** Whether the plan is for a node that has left again, or seems to be lost. */
   private synchronized boolean giveUp(Topology topology, Plan plan, long nowNanos) {
     MembershipView view = membership.view();
     List<NodeId> missing =
@@ -197,13 +202,8 @@ public final class PlanDriver {
     } else if (missingSinceNanos == null) {
       missingSinceNanos = nowNanos;
     }
-    return missing.stream().anyMatch(node -> hasLeft(view, node))
+    return missing.stream().anyMatch(view::hasLeft)
         || (missingSinceNanos != null && nowNanos - missingSinceNanos > joinTimeoutNanos);
-  }
-
-  private static boolean hasLeft(MembershipView view, NodeId node) {
-    Member member = view.member(node);
-    return member != null && member.hasLeft();
   }
 
   private void ask(NodeId node, Topology topology, byte[] bytes) {
@@ -256,9 +256,12 @@ public final class PlanDriver {
         .filter(node -> !node.equals(self))
         .forEach(node -> ask(node, next, bytes));
     if (next.plan() == null) {
-      Plan done = topology.plan();
-      if (done != null) {
-        done.gone().forEach(membership::declareLeft);
+      for (NodeId node : topology.gone()) {
+        if (next.contains(node)) {
+          plans.forget(membership.view(), node); // it was forgotten in SWITCH
+        } else {
+          membership.declareLeft(node);
+        }
       }
     }
     return true;

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.ringchange;
 
+import java.util.stream.Stream;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
@@ -17,8 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts and cancels plans. There is one at a time, and it starts only while every node of the ring
- * is up, except lost ones that it removes. Thread-safe.
+ * Starts and cancels plans. There is one at a time, and it starts only while every node of the ring is up. Plans that remove lost nodes are the exception: they replace the plan in progress, which would wait for these nodes forever. Thread-safe.
  */
 public final class Plans {
   private static final Logger LOG = LoggerFactory.getLogger(Plans.class);
@@ -40,7 +40,8 @@ public final class Plans {
     }
     for (RingNode node : topology.ring().nodes()) {
       Member member = view.member(node.id());
-      boolean serves = member != null && view.isLive(node.id()) && member.state() == MemberState.UP;
+      // a node that catches up may be waiting for the lost one
+      boolean serves = member != null && view.isLive(node.id()) && (member.state() == MemberState.UP || !gone.isEmpty());
       if (!serves && !gone.contains(node.id())) {
         return Optional.of("node " + node.id() + " is not up");
       }
@@ -103,24 +104,90 @@ public final class Plans {
     require(
         !mayContinueElsewhere(view, topology),
         "most nodes cannot be reached, and may be finishing the change");
+    require(
+        plan.kind() != Kind.LEAVE || plan.gone().stream().noneMatch(view::hasLeft),
+        "the removal of a forgotten node cannot be cancelled");
     LOG.warn("cancelling the change of ring {}", topology);
     rings.propose(topology.cancel(self));
   }
 
   /** Starts a plan towards the ring that a function makes of the present one. */
-  synchronized void change(
-      MembershipView view, Kind kind, List<NodeId> gone, Function<Ring, Ring> target) {
+  synchronized void change(MembershipView view, Kind kind, Function<Ring, Ring> target) {
+    Topology topology = topology();
+    Ring made = target.apply(topology.ring());
+    requireNone(obstacle(view, topology, List.of()));
+    begin(topology, kind, made, List.of());
+  }
+
+  /**
+   * Starts a plan that replaces a lost node. It also removes the nodes that were forgotten.
+   *
+   * @param target makes the ring with the new node of the present one
+   */
+  synchronized void replace(MembershipView view, NodeId lost, Function<Ring, Ring> target) {
+    Topology topology = topology();
+    Plan plan = topology.plan();
+    boolean forgets = plan != null && plan.kind() == Kind.LEAVE;
+    List<NodeId> gone =
+        union(topology.gone().stream().filter(node -> forgets || view.hasLeft(node)), lost);
+    Ring made = target.apply(topology.ring());
+    requireNone(obstacle(view, topology.withoutPlan(), gone));
+    begin(topology.withoutPlan(), Kind.REPLACE, without(made, gone), gone);
+  }
+
+  /**
+   * Starts a plan that removes a lost node, unless one does so or the ring has no other node left.
+   * It starts while other nodes are down, and waits until they are back or forgotten, too: they may
+   * have the only copy of an acknowledged write.
+   */
+  synchronized void forget(MembershipView view, NodeId lost) {
+    // the proposal is repeated only if another topology has arrived meanwhile
+    for (Topology topology = topology(); canForget(topology, lost); topology = topology()) {
+      LOG.warn("removing node {} from the ring", lost);
+      List<NodeId> gone = union(topology.gone().stream(), lost);
+      Plan plan = topology.plan();
+      if (topology.isSwitching()) {
+        rings.propose(topology.withGone(gone, self)); // the driver continues after this plan
+      } else if (plan != null && canContinue(view, topology.ring(), plan)) {
+        begin(topology.withoutPlan(), plan.kind(), without(plan.other(), gone), gone);
+      } else {
+        begin(topology.withoutPlan(), Kind.LEAVE, without(topology.ring(), gone), gone);
+      }
+    }
+  }
+
+  private static boolean canForget(Topology topology, NodeId lost) {
+    return (topology.ring().contains(lost) || topology.origin().contains(lost))
+        && !topology.isGone(lost)
+        && topology.ring().nodes().stream()
+            .anyMatch(node -> !node.id().equals(lost) && !topology.isGone(node.id()));
+  }
+
+  /** Whether the goal of a plan survives a loss. A decommission could leave too few nodes. */
+  private static boolean canContinue(MembershipView view, Ring ring, Plan plan) {
+    return plan.kind() != Kind.LEAVE
+        && plan.other().nodes().stream()
+            .allMatch(node -> ring.contains(node.id()) || view.isLive(node.id()));
+  }
+
+  private static List<NodeId> union(Stream<NodeId> nodes, NodeId more) {
+    return Stream.concat(nodes, Stream.of(more)).distinct().toList();
+  }
+
+  private Ring without(Ring ring, List<NodeId> gone) {
+    Ring rest = ring;
+    for (NodeId node : gone) {
+      rest = rest.contains(node) ? allocator.leave(rest, node) : rest;
+    }
+    return rest;
+  }
+
+  private Topology topology() {
     Topology topology = rings.topology();
     if (topology == null) {
       throw new PlanRefusedException("this node has no ring yet");
     }
-    if (!gone.isEmpty()) {
-      // a lost node would delay a plan that began before
-      topology = topology.withoutPlan();
-    }
-    Ring made = target.apply(topology.ring());
-    requireNone(obstacle(view, topology, gone));
-    begin(topology, kind, made, gone);
+    return topology;
   }
 
   private void begin(Topology topology, Kind kind, Ring target, List<NodeId> gone) {

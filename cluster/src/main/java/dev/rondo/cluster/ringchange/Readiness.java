@@ -1,5 +1,6 @@
 package dev.rondo.cluster.ringchange;
 
+import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
@@ -17,17 +18,18 @@ import dev.rondo.cluster.ring.Topology;
  * {@code docs/internals/INTERNALS.md}. Thread-safe.
  */
 public final class Readiness {
-  private final Membership membership;
+  
+ private final ClusterState state;
   private final ReplicatedKeyspace coordinator;
   private final HintDelivery replay;
   private final SlotReceiver receiver;
 
-  public Readiness(
-      Membership membership,
+  public Readiness( ClusterState state,
       ReplicatedKeyspace coordinator,
       HintDelivery replay,
       SlotReceiver receiver) {
-    this.membership = membership;
+    
+ this.state = state;
     this.coordinator = coordinator;
     this.replay = replay;
     this.receiver = receiver;
@@ -40,7 +42,7 @@ public final class Readiness {
     }
     return switch (plan.phase()) {
       case PREPARE -> receiver.isCleared(topology) && isDelivered(topology);
-      case MOVE -> receiver.isComplete(topology) && isDelivered(topology) && areUp(topology);
+      case MOVE -> receiver.isComplete(topology) && isDelivered(topology) && !state.isRecovering() && areUp(topology);
       case SWITCH -> true;
     };
   }
@@ -56,12 +58,13 @@ public final class Readiness {
 
   /** Whether all nodes that will be read are up. */
   private boolean areUp(Topology topology) {
-    MembershipView view = membership.view();
-    return topology.target().nodes().stream().map(RingNode::id).allMatch(node -> isUp(view, node));
+    return topology.target().nodes().stream()
+        .map(RingNode::id)
+        .allMatch(node -> state.isLive(node) && (state.isCaughtUp(node) || survives(topology, node)));
   }
 
-  private static boolean isUp(MembershipView view, NodeId node) {
-    Member member = view.member(node);
-    return member != null && view.isLive(node) && member.state() == MemberState.UP;
+  /** A survivor of a loss may be unable to catch up until the lost nodes are removed. */
+  private static boolean survives(Topology topology, NodeId node) {
+    return !topology.gone().isEmpty() && topology.origin().contains(node);
   }
 }

@@ -33,7 +33,7 @@ public final class RingAdmin {
     this.allocator = new TokenAllocator(membership.view().self().id());
   }
 
-  /** Removes a node that is gone for good. */
+  /** Starts to remove a node that is permanently lost. */
   public ForgetResult forget(NodeId node) {
     return forgetting.forget(node);
   }
@@ -43,7 +43,6 @@ public final class RingAdmin {
     plans.change(
         membership.view(),
         Kind.LEAVE,
-        List.of(),
         ring -> {
           require(ring.contains(node), "node " + node + " is not in the ring");
           require(
@@ -58,10 +57,7 @@ public final class RingAdmin {
   public void replace(NodeId lost, NodeId fresh) {
     MembershipView view = membership.view();
 
-    plans.change(
-        view,
-        Kind.REPLACE,
-        List.of(lost),
+    plans.replace(view, lost,
         ring -> {
           require(ring.contains(lost), "node " + lost + " is not in the ring");
           require(!view.isLive(lost), "node " + lost + " is live: use leave");
@@ -84,7 +80,6 @@ public final class RingAdmin {
     plans.change(
         membership.view(),
         Kind.REWEIGH,
-        List.of(),
         ring -> {
           require(ring.contains(node), "node " + node + " is not in the ring");
           require(
@@ -107,7 +102,6 @@ public final class RingAdmin {
       plans.change(
           membership.view(),
           Kind.REARRANGE,
-          List.of(),
           ring -> {
             require(ring.keepsTogether() != together, "this is already the case");
             if (together) {

@@ -1,5 +1,8 @@
 package dev.rondo.cluster.ringchange;
 
+import dev.rondo.cluster.transport.WriteMessages;
+import dev.rondo.cluster.transport.LeaseMessages;
+import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.StateFile;
@@ -185,5 +188,21 @@ public final class RingHolder implements SharedState {
         .map(RingNode::id)
         .distinct()
         .toList();
+  }
+
+  /**
+   * Whether a request comes from a lost node that still acts as a coordinator. It may not know the
+   * plan, so its writes would miss the new replicas.
+   */
+  public boolean isFenced(NodeId from, Message.Request request) {
+    Topology current = topology;
+    if (current == null) {
+      return false;
+    }
+    if (request instanceof LeaseMessages.LeaseRequest) {
+      return current.isGone(from) || !current.contains(from);
+    }
+    return current.isGone(from)
+        && (request instanceof WriteMessages.Batch || request instanceof WriteMessages.Write);
   }
 }

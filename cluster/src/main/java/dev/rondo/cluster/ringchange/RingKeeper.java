@@ -1,5 +1,6 @@
 package dev.rondo.cluster.ringchange;
 
+import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
@@ -18,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates the first ring, adds waiting nodes to it, removes forgotten ones, and raises the cluster
+ * Creates the first ring, adds waiting nodes to it,  and raises the cluster
  * version. The live node with the lowest id does that. If nodes disagree and two do it at once, the
  * ring with the higher epoch wins, or with equal epochs the one that the node with the higher id
  * made, and nodes that are missing in it are added by the next plan.
@@ -86,34 +87,19 @@ public final class RingKeeper {
 
   /** Does the next steps that are possible; called regularly. */
   public void tick(MembershipView view, long nanosSinceStart) {
-    Ring ring = rings.ring();
-    if (ring == null && !mayFound) {
+    Topology topology = rings.topology();
+    if (topology == null && !mayFound) {
       lookForSelfAmongSeeds(nanosSinceStart);
     }
     boolean hasWaited = nanosSinceStart >= foundingDelayNanos;
     NodeAddress missing = hasWaited ? missingSeed(view) : null;
     logMissingSeed(missing, view);
-    if (ring == null && missing == null) {
+    if (topology == null && missing == null) {
       found(view, nanosSinceStart - mayFoundSinceNanos);
-    } else if (ring != null && isKeeper(view, ring) && !removeDepartedNode(view, ring)) {
+    } else if (topology != null && isKeeper(view, topology)) {
       plans.completeUpgrade(view);
-      addJoiningNodes(view, ring);
+      addJoiningNodes(view, topology.ring());
     }
-  }
-
-  /**
-   * When two nodes are removed at the same time, one of the two new rings loses; so this is
-   * repeated.
-   */
-  private boolean removeDepartedNode(MembershipView view, Ring ring) {
-    for (RingNode node : ring.nodes()) {
-      Member member = view.member(node.id());
-      if (member != null && member.hasLeft()) {
-        removeFromRing(node.id());
-        return true;
-      }
-    }
-    return false;
   }
 
   /**
@@ -183,11 +169,10 @@ public final class RingKeeper {
     }
   }
 
-  /** Whether this node is the keeper of the ring: the live node with the lowest id in it. */
-  static boolean isKeeper(MembershipView view, Ring ring) {
+  /** Whether this node is the keeper of the ring: the live node with the lowest id that is in it and not lost. */
+ static boolean isKeeper(MembershipView view, Topology topology) {
     for (Member member : view.live()) {
-      if (ring.contains(member.id())) {
-        return member.id().equals(view.self().id());
+      if (topology.ring().contains(member.id()) && !topology.isGone(member.id())) { return member.id().equals(view.self().id());
       }
     }
     return false;
@@ -201,15 +186,6 @@ public final class RingKeeper {
             .toList();
     if (!fresh.isEmpty()) {
       plans.join(view, fresh);
-    }
-  }
-
-  /** Removes a node from the ring, if it is in it and not the last one. */
-  void removeFromRing(NodeId node) {
-    Ring ring = rings.ring();
-    if (ring != null && ring.contains(node) && ring.nodes().size() > 1) {
-      LOG.warn("removing node {} from the ring", node);
-      rings.propose(allocator.leave(ring, node));
     }
   }
 

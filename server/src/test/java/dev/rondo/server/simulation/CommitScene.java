@@ -129,6 +129,11 @@ final class CommitScene {
     }
   }
 
+  /** The keys of the ledgers that were written. */
+  Set<Key> ledgers() {
+    return Set.copyOf(ledgers);
+  }
+
   /** How many rows of ledgers all nodes have stored. */
   int ledgerRows() {
     return ledgerRows;

@@ -1,5 +1,6 @@
 package dev.rondo.server.simulation;
 
+import dev.rondo.cluster.ringchange.ForgetResult;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.antientropy.RepairSettings;
 import dev.rondo.cluster.gossip.MemberState;
@@ -190,6 +191,18 @@ final class SimCluster {
             return false;
           }
         });
+  }
+
+  /**
+   * Asks a node to forget a lost one, as soon as it sees the loss. {@link #awaitService} waits for
+   * the end of the plan.
+   */
+  void forget(SimMember asked, SimMember lost) {
+    simulation.runUntil(
+        "the loss is seen",
+        Duration.ofSeconds(20),
+        () -> asked.node().admin().forget(lost.id()) != ForgetResult.LIVE);
+    left.add(lost);
   }
 
   /** Sends commands on a new connection, and waits for the answer to the last one. */

@@ -45,10 +45,9 @@ final class ClusterChecks {
   }
 
   private void change(Layout.Change change) {
-    List<String> missing =
+    List<Node> missing =
         survey.layout().nodes().stream()
             .filter(node -> node.state() == State.DOWN && change.participants().contains(node.id()))
-            .map(Node::label)
             .toList();
     long stillMillis =
         answers.values().stream()
@@ -57,11 +56,16 @@ final class ClusterChecks {
             .orElse(0);
     String subject = "The change of the ring (%s)".formatted(change.kind());
     if (!missing.isEmpty()) {
+      String text = "%s waits for %s.".formatted(subject, Words.list(missing.stream().map(Node::label).toList()));
+      boolean forgets = !change.participants().containsAll(change.subjects());
       findings.accept(
-          Check.RING_CHANGE_STUCK.found(
-              "%s waits for %s.".formatted(subject, Words.list(missing)),
-              "Start the nodes that are down, or cancel the change:",
-              "rondo cancel"));
+          forgets
+              ? Check.RING_CHANGE_STUCK.found(
+                  text,
+                  "Start the nodes that are down. If their data is lost, too, forget them:",
+                  "rondo forget " + missing.get(0).id())
+              : Check.RING_CHANGE_STUCK.found(
+                  text, "Start the nodes that are down, or cancel the change:", "rondo cancel"));
     } else if (stillMillis > STUCK_AFTER.toMillis()) {
       findings.accept(
           Check.RING_CHANGE_STUCK.found(

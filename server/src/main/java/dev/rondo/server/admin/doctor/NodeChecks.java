@@ -83,14 +83,9 @@ final class NodeChecks {
     String text = name + " is down.";
     Layout layout = survey.layout();
     Layout.Change change = layout.change();
-    if (change != null
-        && change.kind().equals("replace")
-        && !change.participants().contains(node.id())) {
-      found(
-          Check.NODE_DOWN,
-          text,
-          "A replacement is under way. Wait for its end:",
-          "rondo doctor --wait");
+    if (change != null && !change.participants().contains(node.id()) && layout.isPlaced(node.id())) {
+      String what = change.kind().equals("replace") ? "A replacement" : "Its removal";
+      found(Check.NODE_DOWN, text, what + " is under way. Wait for its end:", "rondo doctor --wait");
       return;
     }
     if (layout.ranges().stream().noneMatch(range -> range.replicas().contains(node.id()))) {

@@ -14,8 +14,7 @@ import picocli.CommandLine.Spec;
     name = "forget",
     description = {
       "Removes a node that is down and will not come back.",
-      "The others share its slots and do not wait for it any longer. Data that only it had are"
-          + " lost."
+      "The others share its slots; 'rondo status' shows the progress. Data that only it had is lost."
     },
     sortOptions = false)
 final class ForgetCommand implements Callable<Integer> {
