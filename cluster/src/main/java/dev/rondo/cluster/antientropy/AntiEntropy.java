@@ -49,10 +49,9 @@ public final class AntiEntropy {
   /** How often dropped hints start a pass, at most. */
   private static final long BEHIND_MILLIS = 60_000;
 
-  /** How many ranges a recovery compares at once. */
-  private static final int RECOVERY_WIDTH = 16;
+  private static final int BURST_MILLIS = 1000;
 
-  private final ClusterState state;
+private final ClusterState state;
   private final HintStore hints;
   private final Requests requests;
   private final Scheduler scheduler;
@@ -62,7 +61,7 @@ public final class AntiEntropy {
   private final BooleanSupplier isMoving;
   private final Bandwidth bandwidth;
   private final RepairParts parts;
-  private final RepairClient recoveryClient;
+  
   private final Promises promises;
   private final Purge purge;
   private final RepairService service;
@@ -141,14 +140,11 @@ public final class AntiEntropy {
     this.settings = settings;
     this.local = local;
     this.isMoving = isMoving;
-    this.bandwidth = new Bandwidth(settings.bytesPerSecond(), nanoClock, scheduler);
+    this.bandwidth = new Bandwidth(settings.bytesPerSecond(), BURST_MILLIS, nanoClock, scheduler);
     RepairClient client =
         new RepairClient(
-            state, local, requests, timers, bandwidth, settings.timeoutMillis(), false);
-    Bandwidth unlimited = new Bandwidth(() -> Long.MAX_VALUE, nanoClock, scheduler);
-    this.recoveryClient =
-        new RepairClient(state, local, requests, timers, unlimited, settings.timeoutMillis(), true);
-    this.parts =
+            state, local, requests, timers, bandwidth, settings.timeoutMillis(), RepairClient.Purpose.ANTI_ENTROPY);
+this.parts =
         new RepairParts(store, local, new LeafPages(store), client, scheduler, settings, null);
     this.purge = new Purge(store, scheduler, local::nowMillis, settings.settleAgeMillis(), marked);
     this.promises =
@@ -196,36 +192,6 @@ public final class AntiEntropy {
   /** Whether that pass has not ended. */
   public synchronized boolean isFillingReplicas() {
     return fillsReplicas;
-  }
-
-  /**
-   * Merges another node's copies of some slots into this node's, for a recovery: at full speed, and
-   * without changing the other node's.
-   *
-   * @param done receives the slots that were merged completely
-   */
-  public void pull(NodeId peer, BitSet slots, PullRule rule, Consumer<BitSet> done) {
-    RepairParts pulling =
-        new RepairParts(
-            parts.store(), local, parts.pages(), recoveryClient, scheduler, settings, rule);
-    List<RangeRound> rounds =
-        SlotRange.of(slots, peer, state).stream()
-            .map(range -> new RangeRound(pulling, purge, range, 0))
-            .toList();
-    Runnable report =
-        () -> {
-          BitSet merged = new BitSet();
-          for (RangeRound round : rounds) {
-            merged.set(
-                round.range().first(), round.range().last() + 1, round.tally().failures() == 0);
-          }
-          done.accept(merged);
-        };
-    Loop.forEach(
-        rounds,
-        RECOVERY_WIDTH,
-        (round, ended) -> round.run(() -> ended.success(Done.DONE)),
-        Completions.always(report));
   }
 
   /** Does the next steps that are possible; called regularly. */

@@ -5,11 +5,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the bandwidth of repair with a token bucket: traffic is subtracted afterwards, and new
- * requests wait until the balance is positive. The bucket holds at most one second's allowance.
- * Thread-safe.
+ * Limits the bandwidth of repair or of a plan with a token bucket: traffic is subtracted afterwards, and new
+ * requests wait until the balance is positive. Thread-safe.
  */
-final class Bandwidth {
+public final class Bandwidth {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
   private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -17,28 +16,37 @@ final class Bandwidth {
   private static final long RECHECK_MILLIS = 1000;
 
   private final LongSupplier bytesPerSecond;
-  private final LongSupplier nanoClock;
+  private final double burstSeconds;
+ private final LongSupplier nanoClock;
   private final Scheduler scheduler;
   private double bytes;
   private long lastRefillNanos;
   private long spentBytes;
 
-  Bandwidth(LongSupplier bytesPerSecond, LongSupplier nanoClock, Scheduler scheduler) {
+  /**
+   * @param burstMillis the bucket holds the allowance of this time at most
+   */
+  public Bandwidth(LongSupplier bytesPerSecond, int burstMillis, LongSupplier nanoClock, Scheduler scheduler) {
+    this.burstSeconds = burstMillis / 1000.0;
     this.bytesPerSecond = bytesPerSecond;
     this.nanoClock = nanoClock;
     this.scheduler = scheduler;
     this.lastRefillNanos = nanoClock.getAsLong();
   }
 
+  static Bandwidth unlimited(LongSupplier nanoClock, Scheduler scheduler) {
+    return new Bandwidth(() -> Long.MAX_VALUE, 1000, nanoClock, scheduler);
+  }
+
   /** Counts bytes that were sent or received. */
-  synchronized void spend(long moved) {
+  public synchronized void spend(long moved) {
     fill();
     bytes -= moved;
     spentBytes += moved;
   }
 
   /** The number of bytes since the start. */
-  synchronized long spentBytes() {
+  public synchronized long spentBytes() {
     return spentBytes;
   }
 
@@ -46,7 +54,7 @@ final class Bandwidth {
     long now = nanoClock.getAsLong();
     long rate = bytesPerSecond.getAsLong();
     double more = (double) (now - lastRefillNanos) * rate / NANOS_PER_SECOND;
-    bytes = Math.min((double) rate, bytes + more);
+    bytes = Math.min(rate * burstSeconds, bytes + more);
     lastRefillNanos = now;
   }
 
@@ -61,7 +69,7 @@ final class Bandwidth {
   }
 
   /** Runs a task, now or when the limit allows it. */
-  void whenFree(Runnable task) {
+  public void whenFree(Runnable task) {
     whenFree(task, () -> false);
   }
 

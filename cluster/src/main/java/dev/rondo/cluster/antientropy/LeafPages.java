@@ -12,6 +12,9 @@ final class LeafPages {
   /** The approximate number of rows that are read, sent and compared at a time. */
   static final int PAGE_ROWS = 512;
 
+  /** The same for the first page. Most leaves are short, and a scan does not end with its leaf. */
+  private static final int FIRST_PAGE_ROWS = 32;
+
   private final Store store;
 
   LeafPages(Store store) {
@@ -26,8 +29,8 @@ final class LeafPages {
    */
   void page(int slot, int leaf, long cursor, Completion<ScanPage> done) {
     long from = cursor == ScanPage.END ? SlotLeaves.cursorOf(slot, leaf) : cursor;
-    store.scanSlots(
-        slot, slot, from, PAGE_ROWS, Completions.map(done, page -> ofLeaf(page, slot, leaf)));
+    int rows = cursor == ScanPage.END ? FIRST_PAGE_ROWS : PAGE_ROWS;
+ store.scanSlots(slot, slot, from, rows, Completions.map(done, page -> ofLeaf(page, slot, leaf)));
   }
 
   /**

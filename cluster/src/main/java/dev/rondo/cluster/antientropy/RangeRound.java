@@ -58,23 +58,9 @@ final class RangeRound {
   }
 
   private void compareWith(NodeId peer, Runnable next) {
-    Consumer<List<SlotLeaves>> askPeer =
-        mine -> {
-          Completion<long[]> compared =
-              orFailing(next, theirs -> compare(peer, mine, theirs, next));
-          parts.client().hashes(peer, false, range.first(), range.last(), compared);
-        };
-    parts.store().leaves(range.first(), range.last(), orFailing(next, askPeer));
-  }
-
-  private void compare(NodeId peer, List<SlotLeaves> mine, long[] theirs, Runnable next) {
-    List<Integer> differing = new ArrayList<>();
-    for (int i = 0; i < mine.size(); i++) {
-      if (i >= theirs.length || mine.get(i).root() != theirs[i]) {
-        differing.add(range.first() + i);
-      }
-    }
-    Loop.forEach(differing, (slot, goOn) -> compareSlot(slot, peer, goOn), next);
+    Consumer<List<Integer>> compare =
+        differing -> Loop.forEach(differing, (slot, goOn) -> compareSlot(slot, peer, goOn), next);
+    SlotComparison.findDiffering(parts, range, peer, orFailing(next, compare));
   }
 
   /** Entries that this node received from one replica may be missing on those compared before. */

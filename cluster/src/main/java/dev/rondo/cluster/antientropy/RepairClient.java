@@ -45,12 +45,16 @@ final class RepairClient {
 
   private final Bandwidth bandwidth;
   private final long timeoutMillis;
-  private final boolean recovers;
+  private final Purpose purpose;
 
-  /**
-   * @param recovers whether the requests belong to a recovery. Recovering nodes answer those, and
-   *     they do not wait for a node that is not live
-   */
+  /** Why the requests are sent. Only those of anti-entropy wait for a node that is not live. */
+  enum Purpose {
+    ANTI_ENTROPY,
+    PLAN,
+    /** Nodes that recover answer these, too. */
+    RECOVERY
+  }
+
   RepairClient(
       ClusterState state,
       Replica local,
@@ -58,8 +62,7 @@ final class RepairClient {
       Timers timers,
       Bandwidth bandwidth,
       long timeoutMillis,
-      boolean recovers) {
-    this.recovers = recovers;
+      Purpose purpose) { this.purpose = purpose;
     this.state = state;
     this.local = local;
     this.requests = requests;
@@ -112,6 +115,9 @@ final class RepairClient {
         id -> new ReadMessages.Read(id, state.epoch(), key, Message.ReadKind.FULL_OR_OFFER),
         ReadMessages.ReadReply.class,
         read -> {
+          if (read.status() == Message.Status.UNREADABLE && purpose != Purpose.ANTI_ENTROPY) {
+            return null; // a retry would fail, too, and the sync would never end
+          }
           ReplyCallback.requireOk(read.status());
           byte[] row = read.row();
           return row == null ? null : OfferCodec.decodeRowOrOffer(row);
@@ -185,7 +191,7 @@ final class RepairClient {
               bandwidth.spend(bytesOf(reply));
               return decoder.apply(reply);
             });
-    BooleanSupplier isWorthWaiting = () -> !recovers || state.isLive(peer);
+    BooleanSupplier isWorthWaiting = () -> purpose == Purpose.ANTI_ENTROPY || state.isLive(peer);
 
     bandwidth.whenFree(
         () ->
@@ -196,8 +202,7 @@ final class RepairClient {
                 timers.deadlineIn(timeoutMillis),
                 id ->
                     counted(
-                        recovers
-                            ? new RecoveryMessages.Recover(message.apply(id))
+                        purpose == Purpose.RECOVERY ? new RecoveryMessages.Recover(message.apply(id))
                             : message.apply(id)),
                 new ReplyCallback<>(type, decoding, isWorthWaiting, () -> {})));
   }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a comparison uses.
  *
- * @param pull null unless this node recovers
+ * @param sync null for anti-entropy, which repairs both nodes
  */
 record RepairParts(
     Store store,
@@ -17,4 +17,4 @@ record RepairParts(
     RepairClient client,
     Scheduler scheduler,
     RepairSettings settings,
-    @Nullable PullRule pull) {}
+    @Nullable SyncRule sync) {}

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.antientropy;
 
+import java.util.stream.IntStream;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
@@ -34,6 +35,9 @@ final class SlotComparison {
   /** How many keys are repaired at once. */
   private static final int WIDTH = 16;
 
+  /** The same for a {@link SlotSync}, which compares many slots at once. */
+  private static final int SYNC_WIDTH = 4;
+
   private final RepairParts parts;
   private final int slot;
   private final NodeId peer;
@@ -55,6 +59,25 @@ final class SlotComparison {
     this.tally = tally;
     this.done = done;
     this.repair = new RowRepair(parts, peer, tally);
+  }
+
+  /** Finds the slots of a range whose Merkle roots differ. */
+  static void findDiffering(
+      RepairParts parts, SlotRange range, NodeId peer, Completion<List<Integer>> done) {
+    Consumer<List<SlotLeaves>> askPeer =
+        mine -> {
+          Completion<long[]> compared =
+              Completions.map(done, theirs -> differing(range.first(), mine, theirs));
+          parts.client().hashes(peer, false, range.first(), range.last(), compared);
+        };
+    parts.store().leaves(range.first(), range.last(), Completions.then(done, askPeer));
+  }
+
+  private static List<Integer> differing(int first, List<SlotLeaves> mine, long[] theirs) {
+    return IntStream.range(0, mine.size())
+        .filter(i -> i >= theirs.length || mine.get(i).root() != theirs[i])
+        .mapToObj(i -> first + i)
+        .toList();
   }
 
   /**
@@ -129,8 +152,7 @@ final class SlotComparison {
     left.forEach((key, entry) -> compareRow(leaf, key, null, entry, sides, found));
     Runnable goOn = end == ScanPage.END ? next : () -> pages(leaf, end, next);
     Loop.forEach(
-        found,
-        WIDTH,
+        found, parts.sync() == null ? WIDTH : SYNC_WIDTH,
         (row, ended) -> repair.repairRow(row, () -> ended.success(Done.DONE)),
         Completions.always(goOn));
   }
@@ -157,11 +179,12 @@ final class SlotComparison {
       @Nullable Entry theirs,
       RepairAction.Sides sides,
       List<Difference> found) {
-    PullRule pull = parts.pull();
+    SyncRule sync = parts.sync();
+    if (sync != null && (isUnreadable(mine) || isUnreadable(theirs))) {
+      return; // its node replaces it from the other replicas, which may wait for this sync
+    }
     RepairAction verdict =
-        pull == null
-            ? RepairAction.of(mine, theirs, sides)
-            : pull.of(key.database(), mine, theirs, sides);
+        sync == null ? RepairAction.of(mine, theirs, sides) : sync.of(key.database(), mine, theirs, sides);
     if (verdict == RepairAction.SAME || (mine == null && wasFlushed(key, theirs))) {
       return;
     }
@@ -169,7 +192,7 @@ final class SlotComparison {
       if (!fresh.contains(key)) {
         return;
       }
-    } else if (pull == null && (isFresh(mine) || isFresh(theirs))) {
+    } else if (sync == null && (isFresh(mine) || isFresh(theirs))) {
       fresh.add(key);
       freshLeaves.add(leaf);
       return;
@@ -182,6 +205,10 @@ final class SlotComparison {
             sides.mySettledUpTo(),
             sides.theirSettledUpTo(),
             Entry.clockOf(mine).latest()));
+  }
+
+  private static boolean isUnreadable(@Nullable Entry entry) {
+    return entry != null && entry.isUnreadable();
   }
 
   /** Whether the other node has not flushed the key's database yet. */

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Fetches rows from one node in the order of its body log, which that node then reads once from
- * front to back. It only saves work: {@link SlotFetch} compares all versions afterwards. A page is
+ * front to back. It only saves work: each slot is synced afterwards. A page is
  * merged while the sender reads the next. Thread-safe.
  */
 final class BodyFetch {
@@ -140,7 +140,7 @@ final class BodyFetch {
                   both,
                   page -> {
                     if (page.status() == Message.Status.OK) {
-                      List<RowPage.Row> more = RowPage.read(page.rows(), ReadKind.FULL);
+                      List<RowPage.Row> more = RowPage.read(page.rows());
                       intake.count(page.rows().length, more.size());
                       next.set(() -> step(from, more, place.after(page), done));
                     }

@@ -1,5 +1,9 @@
 package dev.rondo.cluster.movement;
 
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.BitSet;
+import dev.rondo.cluster.antientropy.Bandwidth;
 import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
@@ -29,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /** Requests and merges the rows of one plan, and keeps them within the bandwidth. Thread-safe. */
 final class RowIntake {
   private static final long TIMEOUT_MILLIS = 30_000;
-  private static final int SINGLE_READS_AT_ONCE = 64;
+  
 
   /** Bandwidth that was not used may be made up for within this time. */
   private static final int BURST_MILLIS = 50;
@@ -37,23 +41,19 @@ final class RowIntake {
   private final SlotReceiver.Dependencies node;
   private final long startedMillis;
 
-  private long bytesTaken;
-  private long rowsTaken;
-
-  /** When the bandwidth has allowed all bytes that were taken; since the start. */
-  private double dueMillis;
+  private final Bandwidth bandwidth;
+  private final LongAdder rowsTaken = new LongAdder();
 
   RowIntake(SlotReceiver.Dependencies node) {
     this.node = node;
     this.startedMillis = node.timers().monotonicMillis();
+    this.bandwidth =
+        new Bandwidth(node::bytesPerSecond, BURST_MILLIS, node.timers()::nowNanos, node.scheduler());
   }
 
-  synchronized MoveProgress progress(int slotsDone, int slotsInAll) {
-    return new MoveProgress(slotsDone, slotsInAll, bytesTaken, rowsTaken, millis());
-  }
-
-  private long millis() {
-    return node.timers().monotonicMillis() - startedMillis;
+  MoveProgress progress(int slotsDone, int slotsInAll) {
+    long millis = node.timers().monotonicMillis() - startedMillis;
+    return new MoveProgress(slotsDone, slotsInAll, bandwidth.spentBytes(), rowsTaken.sum(), millis);
   }
 
   void ask(NodeId sender, LongFunction<Message.Request> message, ReplyCallback<?> reply) {
@@ -69,21 +69,14 @@ final class RowIntake {
   }
 
   /** Counts what has arrived. */
-  synchronized void count(long bytes, int rows) {
-    bytesTaken += bytes;
-    rowsTaken += rows;
-    dueMillis =
-        Math.max(dueMillis, (double) millis() - BURST_MILLIS)
-            + bytes * 1000.0 / node.bytesPerSecond();
+  void count(long bytes, int rows) {
+    bandwidth.spend(bytes);
+    rowsTaken.add(rows);
   }
 
-  /** Runs a step when the bandwidth allows more. */
+  /** Runs a step when the bandwidth allows more, as a task of its own. */
   void whenDue(Runnable step) {
-    var unused = node.scheduler().schedule(pauseMillis(), step);
-  }
-
-  private synchronized long pauseMillis() {
-    return Math.max(0, (long) dueMillis - millis());
+    var unused = node.scheduler().schedule(0, () -> bandwidth.whenFree(step));
   }
 
   /** Merges whole rows, and fetches those that are only offered. */
@@ -106,78 +99,21 @@ final class RowIntake {
   }
 
   /**
-   * Fetches the rows of which another node has versions that this one misses.
+   * Merges whatever another replica has of some slots and this node lacks.
    *
-   * @param theirs in the order of a scan
+   * @param done receives the slots for which that failed
    */
-  void compare(NodeId sender, List<RowPage.Row> theirs, Completion<Done> done) {
-    if (theirs.isEmpty()) {
-      done.success(Done.DONE);
-      return;
-    }
-    // a scan is several times cheaper than a read of each key
-    Key first = theirs.get(0).key();
-    node.store()
-        .scanSlots(
-            first.slot(),
-            theirs.get(theirs.size() - 1).key().slot(),
-            ScanPage.cursorAt(first.slot(), first.hash()),
-            theirs.size(),
-            Completions.then(
-                done,
-                own ->
-                    Loop.forEach(
-                        notCovered(theirs, own),
-                        SINGLE_READS_AT_ONCE,
-                        (row, merged) -> compare(sender, row, merged),
-                        done)));
-  }
-
-  private void compare(NodeId sender, RowPage.Row theirs, Completion<Done> merged) {
-    node.local()
-        .stored(
-            theirs.key(),
-            false,
-            Completions.<@Nullable Entry>then(
-                merged,
-                stored -> {
-                  if (covers(stored, theirs)) {
-                    merged.success(Done.DONE);
-                  } else {
-                    fetch(sender, theirs.key(), merged);
-                  }
-                }));
-  }
-
-  private static List<RowPage.Row> notCovered(List<RowPage.Row> theirs, ScanPage own) {
-    Map<Key, Entry> versions = new HashMap<>(2 * own.rows().size());
-    own.rows().forEach(row -> versions.put(row.key(), row.entry()));
-    return theirs.stream().filter(row -> !covers(versions.get(row.key()), row)).toList();
-  }
-
-  private static boolean covers(@Nullable Entry own, RowPage.Row theirs) {
-    return own != null && !own.isUnreadable() && own.clock().covers(theirs.entry().clock());
-  }
-
-  private void fetch(NodeId sender, Key key, Completion<Done> merged) {
-    Completion<Optional<Entry>> fetched =
-        Completions.then(
-            merged,
-            row ->
-                row.ifPresentOrElse(
-                    entry -> merge(sender, key, entry, merged), () -> merged.success(Done.DONE)));
-    ask(
-        sender,
-        id -> new ReadMessages.Read(id, node.state().epoch(), key, ReadKind.FULL_OR_OFFER),
-        new ReplyCallback<>(
-            ReadMessages.ReadReply.class,
-            Completions.attempt(
-                fetched,
-                read -> {
-                  ReplyCallback.requireOk(read.status());
-                  byte[] row = read.row();
-                  count(row == null ? 0 : row.length, row == null ? 0 : 1);
-                  return Optional.ofNullable(row).map(OfferCodec::decodeRowOrOffer);
-                })));
+  void sync(NodeId sender, BitSet slots, Consumer<BitSet> done) {
+    node.sync()
+        .forPlan(
+            sender,
+            slots,
+            bandwidth,
+            result -> {
+              rowsTaken.add(result.rows());
+              BitSet failed = (BitSet) slots.clone();
+              failed.andNot(result.slots());
+              done.accept(failed);
+            });
   }
 }

@@ -16,7 +16,7 @@ import java.util.function.Function;
 
 /**
  * A page of rows as bytes: each is a {@link KeyedRow}, with the entry as {@link EntryCodec} writes
- * it, or its version alone.
+ * it. The previous release also requests pages of versions alone.
  */
 final class RowPage {
   /** About how long a page gets. */
@@ -50,22 +50,18 @@ final class RowPage {
   }
 
   /**
-   * Decodes a page.
+   * Decodes a page of whole rows and offers.
    *
    * @throws IllegalArgumentException when the bytes are malformed
    */
-  static List<Row> read(byte[] page, ReadKind kind) {
+  static List<Row> read(byte[] page) {
     List<Row> rows = new ArrayList<>();
     ByteBuffer in = ByteBuffer.wrap(page);
     try {
       while (in.hasRemaining()) {
         KeyedRow next = KeyedRow.read(in);
-        Entry entry =
-            kind == ReadKind.VERSION
-                ? EntryCodec.decodeVersion(ByteCursor.wrap(next.bytes())).entry()
-                : OfferCodec.decodeRowOrOffer(next.bytes());
-        rows.add(new Row(next.key(), entry));
-      }
+        rows.add(new Row(next.key(), OfferCodec.decodeRowOrOffer(next.bytes())));
+}
     } catch (BufferUnderflowException | StoreException e) {
       throw new IllegalArgumentException("a page of rows is malformed", e);
     }

@@ -26,9 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches the slots of one plan: first what a {@link BodyFetch} brings, then a few runs of slots at
- * a time, each page after page. The next page is requested when the last one is merged and the
- * bandwidth allows it. A page is requested again if its sender does not answer. Thread-safe.
+ * Fetches the slots of one plan: first what a {@link BodyFetch} brings, then a few runs of slots at a time, each with a {@link RunFetch}. Thread-safe.
  */
 final class SlotFetch {
   private static final Logger LOG = LoggerFactory.getLogger(SlotFetch.class);
@@ -39,7 +37,7 @@ final class SlotFetch {
   /** For the progress: the share of a slot's time that its bodies take. */
   private static final double BODIES_SHARE = 0.85;
 
-  private static final long RETRY_MILLIS = 500;
+  
   private static final long CLEARING_MILLIS = 50;
 
   /** Longer runs of slots are split, so that little has to be repeated after a failure. */
@@ -62,7 +60,7 @@ final class SlotFetch {
    * @param isCleared whether no rows are being dropped: a node that restarts during a plan drops
    *     old rows again, and would drop the rows it has just fetched
    * @param epoch of the topology
-   * @param gains the slots to fetch
+   * @param gains the slots to fetch; those that this node has already are only synced
    * @param gone nodes that are not asked
    */
   SlotFetch(
@@ -80,7 +78,7 @@ final class SlotFetch {
         new BodyFetch(
             dependencies,
             intake,
-            slotsByNearHolder(gains),
+            slotsByNearHolder(gains.stream().filter(this::isNew).toList()),
             taken.bodies(),
             place -> remember(saved -> saved.with(place)),
             this::isStopped);
@@ -88,7 +86,7 @@ final class SlotFetch {
     for (Movement gain : gains) {
       for (int first = gain.firstSlot(); first <= gain.lastSlot(); first += MAX_SLOTS) {
         int last = Math.min(gain.lastSlot(), first + MAX_SLOTS - 1);
-        all += last - first + 1;
+        all += isNew(gain) ? last - first + 1 : 0;
         Movement part = new Movement(first, last, gain.from(), gain.to(), gain.holders());
         if (!taken.contains(run(part))) {
           missing.add(part);
@@ -96,7 +94,7 @@ final class SlotFetch {
       }
     }
     this.slotsInAll = all;
-    this.slotsDone = all - missing.stream().mapToInt(Movement::slots).sum();
+    this.slotsDone = all - missing.stream().filter(this::isNew).mapToInt(Movement::slots).sum();
   }
 
   private SortedMap<NodeId, BitSet> slotsByNearHolder(List<Movement> gains) {
@@ -111,6 +109,10 @@ final class SlotFetch {
                       .set(gain.firstSlot(), gain.lastSlot() + 1));
     }
     return slots;
+  }
+
+  private boolean isNew(Movement run) {
+    return !run.holders().contains(dependencies.state().self());
   }
 
   private static SlotRun run(Movement movement) {
@@ -159,8 +161,8 @@ final class SlotFetch {
     Loop.forEach(
         missing(),
         RUNS_AT_ONCE,
-        (run, fetched) -> fetch(beginning(run, senders(run), () -> fetched.success(Done.DONE))),
-        Completions.always(this::completed));
+        this::fetch,
+Completions.always(this::completed));
   }
 
   private synchronized void completed() {
@@ -168,159 +170,33 @@ final class SlotFetch {
     LOG.info("all slots are fetched: {}", progress());
   }
 
-  private Part beginning(Movement run, List<NodeId> senders, Runnable done) {
-    ReadKind kind = bodies.shareOf(run.firstSlot()) < 1 ? ReadKind.FULL_OR_OFFER : ReadKind.VERSION;
-    return new Part(run, senders, true, kind, ScanPage.END, done);
+  private void fetch(Movement run, Completion<Done> fetched) {
+    RunFetch fetch =
+        new RunFetch(
+            dependencies, intake, run(run), senders(run), this::isStopped, () -> done(run, fetched));
+    if (isNew(run) && bodies.shareOf(run.firstSlot()) < 1) {
+      fetch.copy();
+    } else {
+      fetch.sync();
+    }
   }
 
   /** The node that gives the slots away, and then their other replicas. */
   private List<NodeId> senders(Movement run) {
     return Stream.concat(run.from().stream(), run.holders().stream())
         .distinct()
-        .filter(node -> !gone.contains(node))
+        .filter(node -> !gone.contains(node) && !node.equals(dependencies.state().self()))
         .toList();
   }
 
-  /**
-   * The rest of a run.
-   *
-   * @param senders the nodes that are still to be asked, the first one from the cursor on
-   * @param isFirst whether no node has sent all its rows yet
-   * @param kind versions if most entries are known, otherwise whole entries
-   * @param done runs when the run is fetched
-   */
-  private record Part(
-      Movement run,
-      List<NodeId> senders,
-      boolean isFirst,
-      ReadKind kind,
-      long cursor,
-      Runnable done) {
-    NodeId sender() {
-      return senders.get(0);
-    }
-
-    Part after(long nextCursor) {
-      return nextCursor == ScanPage.END
-          ? new Part(
-              run, senders.subList(1, senders.size()), false, ReadKind.VERSION, ScanPage.END, done)
-          : new Part(run, senders, isFirst, kind, nextCursor, done);
-    }
-  }
-
-  private void fetch(Part part) {
-    if (isStopped()) {
-      return;
-    }
-    if (part.senders().isEmpty()) {
-      commit(part);
-      return;
-    }
-    if (!dependencies.state().isLive(part.sender())) {
-      again(part);
-      return;
-    }
-    intake.ask(
-        part.sender(),
-        id ->
-            new RingMessages.FetchRows(
-                id,
-                dependencies.state().epoch(),
-                part.kind(),
-                part.run().firstSlot(),
-                part.run().lastSlot(),
-                part.cursor(),
-                RowPage.BYTES),
-        new ReplyCallback<>(
-            RingMessages.FetchRowsReply.class,
-            page -> {
-              if (page.status() == Status.OK) {
-                merge(part, page);
-              } else {
-                withoutSender(part);
-              }
-            },
-            () -> again(part)));
-  }
-
-  /** A node that cannot read all its rows of this run is skipped, if another one sends them. */
-  private void withoutSender(Part part) {
-    Part next = part.after(ScanPage.END);
-    if (part.isFirst()) {
-      again(
-          beginning(
-              part.run(),
-              next.senders().isEmpty() ? senders(part.run()) : next.senders(),
-              part.done()));
-    } else {
-      fetch(next);
-    }
-  }
-
-  private void again(Part part) {
-    later(RETRY_MILLIS, () -> fetch(part));
-  }
-
-  private void merge(Part part, RingMessages.FetchRowsReply page) {
-    List<RowPage.Row> rows;
-    try {
-      rows = RowPage.read(page.rows(), part.kind());
-    } catch (IllegalArgumentException malformed) {
-      LOG.warn("node {} sent rows that cannot be decoded", part.sender(), malformed);
-      again(part);
-      return;
-    }
-    Completion<Done> merged =
-        Completions.of(
-            all -> intake.whenDue(() -> fetch(part.after(page.nextCursor()))),
-            cause -> {
-              LOG.warn("a row cannot be fetched", cause);
-              again(part);
-            });
-    if (part.kind() == ReadKind.VERSION) {
-      intake.count(page.rows().length, 0);
-      intake.compare(part.sender(), rows, merged);
-    } else {
-      intake.count(page.rows().length, rows.size());
-      intake.merge(part.sender(), rows, merged);
-    }
-  }
-
-  /** Records a run as fetched only when its rows are durable. */
-  private void commit(Part part) {
-    Runnable fromTheStart = () -> again(beginning(part.run(), senders(part.run()), part.done()));
-    Commit commit;
-    try {
-      commit =
-          dependencies
-              .store()
-              .commit(
-                  failure -> {
-                    if (failure == null) {
-                      done(part);
-                    } else {
-                      fromTheStart.run();
-                    }
-                  });
-    } catch (StoreException failure) {
-      LOG.warn("the fetched rows cannot be committed", failure);
-      fromTheStart.run();
-      return;
-    }
-    if (commit == Commit.DONE) {
-      done(part);
-    }
-  }
-
-  private void done(Part part) {
-    Movement run = part.run();
+  private void done(Movement run, Completion<Done> fetched) {
     synchronized (this) {
-      if (missing.remove(run)) {
+      if (missing.remove(run) && isNew(run)) {
         slotsDone += run.slots();
       }
     }
     remember(saved -> saved.with(run(run)));
-    later(0, part.done());
+    later(0, () -> fetched.success(Done.DONE));
   }
 
   /** Saves a step once its rows are on the disk. */

@@ -1,5 +1,9 @@
 package dev.rondo.cluster.movement;
 
+import dev.rondo.storage.key.Slots;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import dev.rondo.cluster.antientropy.SlotSync;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.StateFile;
@@ -59,7 +63,8 @@ public final class SlotReceiver {
    * @param state says which nodes can be reached
    * @param store has the rows
    * @param local merges fetched rows
-   * @param requests sends requests to other nodes
+   * @param sync completes the fetched slots
+ * @param requests sends requests to other nodes
    * @param scheduler runs tasks later
    * @param file stores which slots are fetched
    * @param leftoversFile stores which slots are still to be dropped
@@ -68,8 +73,7 @@ public final class SlotReceiver {
   public record Dependencies(
       ClusterState state,
       Store store,
-      Replica local,
-      Requests requests,
+      Replica local, SlotSync sync, Requests requests,
       Timers timers,
       Scheduler scheduler,
       StateFile file,
@@ -93,6 +97,9 @@ public final class SlotReceiver {
     if (before != null && before.plan() != null) {
       leftovers.add(takeForeignSlots(before, now));
     }
+    if (before == null) {
+      leftovers.add(abandonedSlots(now));
+    }
     leftovers.add(earlyWrites.takeForeignSlots(now));
     Plan plan = now.plan();
     synchronized (this) {
@@ -107,7 +114,7 @@ public final class SlotReceiver {
         last = MoveProgress.NONE;
         toBeCleared = now.toBeGained(self);
       }
-      List<Movement> gains = now.gains(self);
+      List<Movement> gains = Stream.concat(now.gains(self).stream(), now.sharedWithGone(self).stream()).toList();
       if (plan != null && !gains.isEmpty()) {
         LOG.info("{} runs of slots are to be fetched", gains.size());
         fetching = new SlotFetch(dependencies, clearing::isDone, now.epoch(), gains, plan.gone());
@@ -137,6 +144,18 @@ public final class SlotReceiver {
     if (!leftovers.isEmpty() && clearing.isDone()) {
       clearing.clear(leftovers.next(now));
     }
+  }
+
+  /**
+   * The slots that this node lost without a plan, and never cleared. Only a replica settles a slot,
+   * and clearing resets that.
+   */
+  private List<SlotRun> abandonedSlots(Topology now) {
+    return IntStream.range(0, Slots.COUNT)
+        .filter(slot -> dependencies.store().settledUpTo(slot) > 0)
+        .filter(slot -> !now.isWritten(slot, dependencies.state().self()))
+        .mapToObj(slot -> new SlotRun(slot, slot))
+        .toList();
   }
 
   /** The slots that no longer belong to this node, or never did. */

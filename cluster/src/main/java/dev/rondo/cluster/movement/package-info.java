@@ -1,7 +1,7 @@
 /**
  * Moves slots between nodes while a {@link dev.rondo.cluster.ring.Plan} changes the ring. {@link
  * dev.rondo.cluster.movement.SlotReceiver} clears the slots that this node will get, fetches the
- * rows that are older than the plan page by page, and drops lost slots when the plan is done.
+ * rows that are older than the plan, syncs them with all old replicas, and drops lost slots when the plan is done.
  * {@link dev.rondo.cluster.movement.SlotSender} sends the pages. Newer rows arrive without that,
  * because writes go to both rings.
  *
@@ -10,7 +10,7 @@
  *
  * <p>The package has no thread, clock or disk of its own.
  *
- * <p>In this module it may use {@code peer}, {@code replica}, {@code replication}, {@code ring} and
+ * <p>In this module it may use {@code antientropy}, {@code peer}, {@code replica}, {@code replication}, {@code ring} and
  * {@code transport}.
  */
 @NullMarked

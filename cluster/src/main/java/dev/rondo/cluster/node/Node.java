@@ -1,5 +1,6 @@
 package dev.rondo.cluster.node;
 
+import dev.rondo.cluster.antientropy.SlotSync;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.QuickTimer;
 import dev.rondo.cluster.Scheduler;
@@ -216,12 +217,8 @@ public final class Node implements Inbox {
             rings::members,
             () -> state().replicas(0).size());
     state.isReady(clocks::isReady);
-    this.receiver =
-        new SlotReceiver(
-            new SlotReceiver.Dependencies(
-                state,
-                world.store(),
-                local,
+    SlotSync sync = new SlotSync(state, local, requests, timers, world.scheduler(), settings.repair());
+    this.receiver = new SlotReceiver(new SlotReceiver.Dependencies(state, world.store(), local, sync,
                 requests,
                 timers,
                 world.scheduler(),
@@ -252,9 +249,7 @@ public final class Node implements Inbox {
                 requests,
                 timers,
                 world.scheduler(),
-                rings::members,
-                world.marksFile(),
-                (peer, slots, rule, done) -> repair().pull(peer, slots, rule, done),
+                rings::survivors, world.marksFile(), sync,
                 settings.databases(),
                 settings.requests().requestTimeoutMillis()));
     state.isRecovering(recovery::isRecovering);

@@ -30,7 +30,7 @@ final class ContactHistory {
     /** The highest mark that it has sent. */
     long heard;
 
-    /** Whether a recovery still needs its rows. */
+    /** Whether the previous release has ended a recovery without its rows. */
     boolean isUnmerged;
   }
 

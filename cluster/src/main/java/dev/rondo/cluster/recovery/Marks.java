@@ -105,13 +105,13 @@ final class Marks {
   }
 
   /** See {@link ContactHistory.Row#isUnmerged}. */
-  synchronized List<NodeId> unmerged() {
-    return ledger.rows.keySet().stream().filter(member -> ledger.of(member).isUnmerged).toList();
+  synchronized boolean hasUnmerged() {
+    return ledger.rows.values().stream().anyMatch(row -> row.isUnmerged);
   }
 
-  synchronized void unmerged(NodeId member, boolean value) {
-    isChanged |= value != ledger.of(member).isUnmerged;
-    ledger.of(member).isUnmerged = value;
+  synchronized void clearUnmerged() {
+    isChanged |= hasUnmerged();
+    ledger.rows.values().forEach(row -> row.isUnmerged = false);
   }
 
   /** Begins to save the changes, unless there are none or a save is under way. */

@@ -4,22 +4,13 @@ import java.util.BitSet;
 
 /** How far a recovery has merged the copies of one other member. Times are monotonic. */
 final class PeerMerge {
-  /** How long a node waits for a replica that is away, or whose rows cannot be merged. */
-  static final long PATIENCE_MILLIS = 60_000;
-
   private static final long RETRY_MILLIS = 1000;
   private static final long NEVER = Long.MAX_VALUE;
 
   private final BitSet merged = new BitSet();
-  private long progressMillis;
+  
   private long dueMillis = NEVER;
   private boolean isRunning;
-  private boolean isGivenUp;
-
-  PeerMerge(long nowMillis) {
-    this.progressMillis = nowMillis;
-  }
-
   /**
    * The member has answered.
    *
@@ -28,7 +19,7 @@ final class PeerMerge {
   void answered(long drainedMillis) {
     if (dueMillis == NEVER) {
       dueMillis = drainedMillis;
-      progressMillis = drainedMillis;
+      
     }
   }
 
@@ -49,14 +40,8 @@ final class PeerMerge {
   /** An attempt has merged some slots, or none. */
   void ended(BitSet slots, long nowMillis) {
     merged.or(slots);
-    progressMillis = slots.isEmpty() ? progressMillis : nowMillis;
+    
     dueMillis = nowMillis + RETRY_MILLIS;
     isRunning = false;
-    isGivenUp = nowMillis - progressMillis >= PATIENCE_MILLIS;
-  }
-
-  /** Whether the node need not wait for the missing slots any longer. */
-  boolean isGivenUp(long nowMillis) {
-    return isRunning ? isGivenUp : nowMillis - progressMillis >= PATIENCE_MILLIS;
   }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.recovery;
 
+import dev.rondo.cluster.antientropy.SlotSync;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
@@ -44,20 +45,12 @@ public final class Recovery {
   private static final long SAVE_MILLIS = 1000;
   private static final BitSet NO_SLOTS = new BitSet();
 
-  /** Merges a member's copies of some slots into this node's. */
-  public interface Puller {
-    /**
-     * Starts the merge.
-     *
-     * @param done receives the slots that were merged completely
-     */
-    void pull(NodeId member, BitSet slots, PullRule rule, Consumer<BitSet> done);
-  }
+  private static final long FSYNC_RETRY_MILLIS = 60_000;
 
-  /**
+/**
    * What a recovery uses.
    *
-   * @param members all members of the ring; none while there is no ring
+   * @param members the members of the ring that are not declared lost; none while there is no ring
    * @param file stores the marks
    * @param drainMillis how long a message may be under way
    */
@@ -70,7 +63,7 @@ public final class Recovery {
       Scheduler scheduler,
       Supplier<List<NodeId>> members,
       StateFile file,
-      Puller puller,
+      SlotSync sync,
       int databases,
       long drainMillis) {}
 
@@ -110,7 +103,7 @@ public final class Recovery {
         new MarkExchange(state, uses.requests(), uses.timers(), marks, this::judge, this::answered);
     this.flushedUpTo = ownFlushes().stream().mapToLong(Long::longValue).toArray();
     this.settledUpTo = store.settledUpTo();
-    this.isMerging = store.mayHaveLostWrites() || marks.wentBack();
+    this.isMerging = store.mayHaveLostWrites() || marks.wentBack() || marks.hasUnmerged();
   }
 
   /** Where this node's directory was last used; null if that is unknown. */
@@ -125,10 +118,7 @@ public final class Recovery {
       check = new StartCheck(now());
       savedMillis = now() - SAVE_MILLIS;
       if (isMerging) {
-        begin();
-      } else {
-        marks.unmerged().forEach(member -> merges.put(member, new PeerMerge(now())));
-      }
+        begin(); }
     }
     tick();
   }
@@ -153,7 +143,7 @@ public final class Recovery {
     return marks.wentBack();
   }
 
-  /** The members whose copies this node has yet to merge; it may serve without them. */
+  /** The members whose copies this node has yet to merge. */
   public synchronized List<NodeId> unmerged() {
     return merges.keySet().stream().filter(member -> !missing(member).isEmpty()).toList();
   }
@@ -201,13 +191,13 @@ public final class Recovery {
     return uses.timers().monotonicMillis();
   }
 
-  /** A member whose rows are still to be merged only confirms the loss that is known. */
+  
   private synchronized void judge(NodeId member, RecoveryMessages.MarkReply reply) {
     settledUpTo = Math.max(settledUpTo, reply.settledUpTo());
     for (int i = 0; i < Math.min(flushedUpTo.length, reply.flushedUpTo().size()); i++) {
       flushedUpTo[i] = Math.max(flushedUpTo[i], reply.flushedUpTo().get(i));
     }
-    boolean isNews = isMerging ? !marks.wentBack() : !merges.containsKey(member);
+    boolean isNews = !isMerging || !marks.wentBack();
     if (isNews && marks.isUnknown(member, reply.mark())) {
       LOG.warn("node {} knows a later state of this node: its directory is an old copy", member);
       marks.wentBack(true);
@@ -254,30 +244,26 @@ public final class Recovery {
   private synchronized List<Runnable> decide(List<NodeId> others) {
     updateCheck(others);
     List<Runnable> steps = new ArrayList<>();
-    if (isMerging) {
-      others.forEach(member -> merges.computeIfAbsent(member, id -> new PeerMerge(now())));
+    if (!isMerging || isEnding) {
+      return steps;
     }
-    boolean mayMerge = !isMerging || !awaitsHints(others);
+    // any replica may have the only copy of an acknowledged write, so none is ever given up
+    merges.keySet().retainAll(others);
+    boolean mayMerge = !awaitsHints(others);
     boolean isAwaited = uses.members().get().isEmpty();
-    for (NodeId member : List.copyOf(merges.keySet())) {
-      PeerMerge merge = merges.get(member);
+    for (NodeId member : others) {
+      PeerMerge merge = merges.computeIfAbsent(member, id -> new PeerMerge());
       BitSet missing = missing(member);
-      boolean hasAnswered = exchange.hasAnswered(member);
-      if (merge != null && !missing.isEmpty()) {
-        if (hasAnswered) {
-          merge.answered(now() + uses.drainMillis());
-        }
-        isAwaited |= !merge.isGivenUp(now());
-        if (hasAnswered && mayMerge && merge.tryBegin(now())) {
+      isAwaited |= !missing.isEmpty();
+      if (!missing.isEmpty() && exchange.hasAnswered(member)) {
+        merge.answered(now() + uses.drainMillis());
+        if (mayMerge && merge.tryBegin(now())) {
           PullRule rule = ruleFor(member);
-          steps.add(() -> uses.puller().pull(member, missing, rule, slots -> ended(merge, slots)));
+          steps.add(() -> uses.sync().forRecovery(member, missing, rule, result -> ended(merge, result.slots())));
         }
-      } else if (!isMerging && (hasAnswered || !others.contains(member))) {
-        merges.remove(member);
-        marks.unmerged(member, false);
       }
     }
-    if (isMerging && !isAwaited && !isEnding) {
+    if (!isAwaited) {
       isEnding = true;
       steps.add(this::end);
     }
@@ -346,23 +332,18 @@ public final class Recovery {
   }
 
   private synchronized void count() {
-    merges.keySet().removeIf(member -> missing(member).isEmpty() && exchange.hasAnswered(member));
-    others().forEach(member -> marks.unmerged(member, merges.containsKey(member)));
-    marks.wentBack(false);
+    merges.clear();
+ marks.clearUnmerged();
+marks.wentBack(false);
     savedMillis = now() - SAVE_MILLIS;
     isEnding = false;
     isMerging = false;
-    List<NodeId> unmerged = unmerged();
-    if (unmerged.isEmpty()) {
-      LOG.info("this node has merged the other replicas in {} ms", now() - beganMillis);
-    } else {
-      LOG.warn("this node counts without the copies of {}: writes may be missing", unmerged);
-    }
+    LOG.info("this node has merged the other replicas in {} ms", now() - beganMillis);
   }
 
   private void endFailed(Throwable cause) {
     LOG.warn("the merged rows cannot be forced to disk, trying again", cause);
-    var unused = uses.scheduler().schedule(PeerMerge.PATIENCE_MILLIS, this::end);
+    var unused = uses.scheduler().schedule(FSYNC_RETRY_MILLIS, this::end);
   }
 
   /** Registers the messages that this class handles. */

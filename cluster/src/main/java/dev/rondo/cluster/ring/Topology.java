@@ -1,5 +1,6 @@
 package dev.rondo.cluster.ring;
 
+import java.util.function.IntPredicate;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.ring.Plan.Phase;
 import dev.rondo.storage.key.Slots;
@@ -178,6 +179,29 @@ public record Topology(Ring ring, @Nullable Plan plan) {
     return RingChange.between(ring, plan.other()).byTaker().getOrDefault(node, List.of());
   }
 
+  /**
+   * The slots that a node keeps, and that lose a replica which is {@link #gone}; none outside the
+   * phase MOVE. A write that it lacks may be left on a minority, so it syncs with the other
+   * survivors.
+   */
+  public List<Movement> sharedWithGone(NodeId node) {
+    List<Movement> runs = new ArrayList<>();
+    if (plan == null || plan.phase() != Phase.MOVE || isGone(node)) {
+      return runs;
+    }
+    for (Ring.SlotRange range : ring.ranges()) {
+      List<NodeId> holders = range.replicas();
+      long survivors = holders.stream().filter(holder -> !isGone(holder)).count();
+      if (holders.contains(node) && survivors > 1 && survivors < holders.size()) {
+        IntPredicate stays = slot -> plan.other().preferenceList(slot).contains(node);
+        for (SlotRun run : runsOf(range.first(), range.last(), stays)) {
+          runs.add(new Movement(run.first(), run.last(), Optional.empty(), Optional.of(node), holders));
+        }
+      }
+    }
+    return runs;
+  }
+
   /** The slots that a node will get, ascending. */
   public List<SlotRun> toBeGained(NodeId node) {
     return slotsOfOne(target(), origin(), node);
@@ -189,13 +213,14 @@ public record Topology(Ring ring, @Nullable Plan plan) {
   }
 
   private static List<SlotRun> slotsOfOne(Ring in, Ring butNotIn, NodeId node) {
+    return runsOf(0, Slots.COUNT - 1, slot -> in.preferenceList(slot).contains(node) && !butNotIn.preferenceList(slot).contains(node));
+  }
+
+  private static List<SlotRun> runsOf(int from, int last, IntPredicate condition) {
     List<SlotRun> runs = new ArrayList<>();
     int first = -1;
-    for (int slot = 0; slot <= Slots.COUNT; slot++) {
-      boolean is =
-          slot < Slots.COUNT
-              && in.preferenceList(slot).contains(node)
-              && !butNotIn.preferenceList(slot).contains(node);
+    for (int slot = from; slot <= last + 1; slot++) {
+      boolean is = slot <= last && condition.test(slot);
       if (is && first < 0) {
         first = slot;
       } else if (!is && first >= 0) {

@@ -157,7 +157,7 @@ public final class RingHolder implements SharedState {
               + " --data-dir'; then start it with an empty data directory",
           newer.epoch());
     }
-    if (!declaredLost) {
+    if (!declaredLost && !newer.isGone(self)) {
       store.save(bytes);
     }
     if (before != null && before.contains(self) && !newer.contains(self) && newer.follows(before)) {
@@ -188,6 +188,12 @@ public final class RingHolder implements SharedState {
         .map(RingNode::id)
         .distinct()
         .toList();
+  }
+
+  /** The {@link #members} without the lost nodes that a plan removes. */
+  public List<NodeId> survivors() {
+    Topology current = topology;
+    return members().stream().filter(node -> current == null || !current.isGone(node)).toList();
   }
 
   /**

@@ -1,5 +1,7 @@
 package dev.rondo.cluster.movement;
 
+import java.nio.ByteBuffer;
+import dev.rondo.cluster.transport.KeyedRow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,14 +30,14 @@ final class FormatsTest {
     assertThat(hex.formatHex(rows.toBytes()))
         .isEqualTo("02" + "00000002" + "6b31" + hex.toHexDigits(row.length) + hex.formatHex(row));
     assertThat(rows.size()).isEqualTo(rows.toBytes().length);
-    assertThat(RowPage.read(rows.toBytes(), ReadKind.FULL))
+    assertThat(RowPage.read(rows.toBytes()))
         .singleElement()
         .satisfies(read -> assertThat(read.key()).isEqualTo(TestPeers.key("k1").inDatabase(2)))
         .satisfies(
             read -> assertThat(EntryCodec.encode(StoredRow.of(read.entry()))).isEqualTo(row));
     for (int length = 1; length < rows.size(); length++) {
       byte[] cut = Arrays.copyOf(rows.toBytes(), length);
-      assertThatThrownBy(() -> RowPage.read(cut, ReadKind.FULL))
+      assertThatThrownBy(() -> RowPage.read(cut))
           .isInstanceOf(IllegalArgumentException.class);
     }
   }
@@ -46,11 +48,8 @@ final class FormatsTest {
     RowPage rows = new RowPage(EntryCodec::encodeVersion);
     rows.add(TestPeers.key("k1"), entry);
     assertThat(rows.size()).isLessThan(100);
-    assertThat(RowPage.read(rows.toBytes(), ReadKind.VERSION))
-        .singleElement()
-        .satisfies(read -> assertThat(read.entry().clock()).isEqualTo(entry.clock()))
-        .satisfies(read -> assertThat(read.entry().isLoaded()).isFalse());
-  }
+    assertThat(KeyedRow.read(ByteBuffer.wrap(rows.toBytes())).bytes()).isEqualTo(EntryCodec.encodeVersion(entry));
+}
 
   @Test
   void leftoversBytesAreFixedAndSurviveRestart() {

@@ -1,5 +1,9 @@
 package dev.rondo.cluster.movement;
 
+import dev.rondo.cluster.transport.RepairMessages;
+import dev.rondo.cluster.antientropy.RepairSettings;
+import dev.rondo.cluster.antientropy.SlotSync;
+import dev.rondo.cluster.Scheduler;
 import static dev.rondo.storage.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,20 +34,10 @@ class SlotFetchTest {
   @BeforeEach
   void start() {
     peers = new TestPeers(InFlightLimits.DEFAULT);
-    SlotReceiver.Dependencies dependencies =
-        new SlotReceiver.Dependencies(
-            peers,
-            peers.store,
-            peers.replica,
-            peers.requests,
-            peers.timers,
-            (delayMillis, task) -> {
-              task.run();
-              return () -> {};
-            },
+    Scheduler scheduler = (delayMillis, task) -> { task.run(); return () -> {}; };
+    SlotReceiver.Dependencies dependencies = new SlotReceiver.Dependencies(peers, peers.store, peers.replica, new SlotSync(peers, peers.replica, peers.requests, peers.timers, scheduler, RepairSettings.DEFAULT), peers.requests, peers.timers, scheduler,new KeptInMemory(),
             new KeptInMemory(),
-            new KeptInMemory(),
-            1 << 20);
+            Long.MAX_VALUE);
     fetch = new SlotFetch(dependencies, () -> true, 1, List.of(RUN), List.of());
     fetch.start();
   }
@@ -64,6 +58,11 @@ class SlotFetchTest {
           new RingMessages.FetchBodiesReply(bodies.id(), status, ScanPage.END, 1, 0, new byte[0]));
       return asked.actor() + " BODIES";
     }
+    if (sent.get(0).message() instanceof RepairMessages.Hashes roots) {
+      byte[] empty = new byte[RUN.slots() * Long.BYTES];
+      peers.requests.replied(asked, new RepairMessages.HashesReply(roots.id(), status, empty));
+      return asked.actor() + " ROOTS";
+    }
     RingMessages.FetchRows request = (RingMessages.FetchRows) sent.get(0).message();
     peers.requests.replied(
         asked, new RingMessages.FetchRowsReply(request.id(), status, ScanPage.END, new byte[0]));
@@ -75,22 +74,17 @@ class SlotFetchTest {
     await().until(fetch::isComplete);
   }
 
-  @Test
-  void rowsComeFromTheGivingNodeAndVersionsFromTheOthers() {
-    assertThat(answer(Status.FAILED)).isEqualTo("1 BODIES");
-    assertThat(answer(Status.OK)).isEqualTo("2 FULL_OR_OFFER");
-    assertThat(answer(Status.OK)).isEqualTo("1 VERSION");
-    assertThat(answer(Status.OK)).isEqualTo("3 VERSION");
+  private void assertSyncsWithAll() {
+    assertThat(Stream.generate(() -> answer(Status.OK)).limit(3).toList())
+        .containsExactly("2 ROOTS", "1 ROOTS", "3 ROOTS");
     assertCompletes();
   }
 
   @Test
-  void damagedReplicasAreSkipped() {
+  void rowsComeFromTheGivingNodeAndThenAllReplicasAreSynced() {
     assertThat(answer(Status.FAILED)).isEqualTo("1 BODIES");
     assertThat(answer(Status.OK)).isEqualTo("2 FULL_OR_OFFER");
-    assertThat(answer(Status.FAILED)).isEqualTo("1 VERSION");
-    assertThat(answer(Status.FAILED)).isEqualTo("3 VERSION");
-    assertCompletes();
+    assertSyncsWithAll();
   }
 
   @Test
@@ -101,14 +95,19 @@ class SlotFetchTest {
     assertThat(answer(Status.FAILED)).isEqualTo("3 FULL_OR_OFFER");
     assertThat(answer(Status.FAILED)).isEqualTo("2 FULL_OR_OFFER");
     assertThat(answer(Status.OK)).isEqualTo("1 FULL_OR_OFFER");
-    assertThat(answer(Status.OK)).isEqualTo("3 VERSION");
-    assertCompletes();
+    assertSyncsWithAll();
   }
 
   @Test
-  void afterTheBodiesAllVersionsAreCompared() {
-    assertThat(Stream.generate(() -> answer(Status.OK)).limit(4).toList())
-        .containsExactly("1 BODIES", "2 VERSION", "1 VERSION", "3 VERSION");
-    assertCompletes();
+  void afterTheBodiesOnlyTheSyncFollows() {
+    assertThat(answer(Status.OK)).isEqualTo("1 BODIES");
+    assertSyncsWithAll();
+  }
+
+  @Test
+  void failedSyncIsRetried() {
+    assertThat(answer(Status.OK)).isEqualTo("1 BODIES");
+    assertThat(answer(Status.NOT_READY)).isEqualTo("2 ROOTS");
+    assertSyncsWithAll();
   }
 }

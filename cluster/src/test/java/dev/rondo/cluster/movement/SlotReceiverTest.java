@@ -1,5 +1,9 @@
 package dev.rondo.cluster.movement;
 
+import java.util.BitSet;
+import dev.rondo.cluster.antientropy.RepairSettings;
+import dev.rondo.cluster.antientropy.SlotSync;
+import dev.rondo.cluster.Scheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.KeptInMemory;
@@ -49,18 +53,11 @@ class SlotReceiverTest {
   @BeforeEach
   void open() {
     peers = new TestPeers(InFlightLimits.DEFAULT);
-    receiver =
-        new SlotReceiver(
+    Scheduler scheduler = (delayMillis, task) -> { throw new AssertionError("nothing is tried again", null); };
+    receiver = new SlotReceiver(
             new SlotReceiver.Dependencies(
                 peers,
-                peers.store,
-                peers.replica,
-                peers.requests,
-                peers.timers,
-                (delayMillis, task) -> {
-                  throw new AssertionError("nothing is tried again", null);
-                },
-                new KeptInMemory(),
+                peers.store, peers.replica, new SlotSync(peers, peers.replica, peers.requests, peers.timers, scheduler, RepairSettings.DEFAULT), peers.requests, peers.timers, scheduler,new KeptInMemory(),
                 new KeptInMemory(),
                 1 << 20));
     service =
@@ -98,6 +95,21 @@ class SlotReceiverTest {
     Topology cancelled = planned.cancel(OTHER);
     receiver.follow(WITHOUT, cancelled);
     receiver.hintsAreDelivered(cancelled);
+    Patience.await().atMost(Duration.ofSeconds(30)).until(() -> rows().isEmpty());
+  }
+
+  /** The previous release kept them after it had forgotten a node. */
+  @Test
+  void rowsOfSlotsThatWereLostWithoutAPlanAreDroppedAtTheStart() {
+    Ring wider = ALLOCATOR.join(WITHOUT.ring(), node(TestPeers.SELF));
+    writeBy(WITHOUT.begin(Plan.Kind.JOIN, wider, List.of(), OTHER));
+    BitSet slots = new BitSet();
+    slots.set(KEY.slot());
+    peers.store.settle(slots, 1);
+
+    receiver.follow(null, WITHOUT);
+    receiver.hintsAreDelivered(WITHOUT);
+
     Patience.await().atMost(Duration.ofSeconds(30)).until(() -> rows().isEmpty());
   }
 

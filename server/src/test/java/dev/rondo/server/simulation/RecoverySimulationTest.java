@@ -132,37 +132,62 @@ final class RecoverySimulationTest {
         });
   }
 
+  /** Only the third node has the fields of the first, and is down for longer than a minute. */
+  private List<String> loseFieldsAndTheirLastCopy(SimCluster cluster) {
+    List<String> keys = keys(cluster);
+    run(cluster, cluster.member(0), "HSET %s old 1", keys);
+    cluster.simulation.runFor(Duration.ofSeconds(2));
+    loseFields(cluster, keys, cluster.member(1));
+    cluster.member(2).vanish();
+    cluster.network.heal();
+    cluster.member(0).start();
+    cluster.simulation.runFor(Duration.ofSeconds(70));
+    return keys;
+  }
+
+  /** A read would write the older row back under a higher ballot, and so erase the write. */
   @Test
-  void deadReplicaDelaysARecoveryForAMinute() {
+  void recoveryWaitsForAReplicaThatIsDown() {
     Seeds.run(
         Seeds.count(1),
         simulation -> {
           SimCluster cluster = formed(simulation, 3);
-          SimMember first = cluster.member(0);
+          List<String> keys = loseFieldsAndTheirLastCopy(cluster);
           SimMember dead = cluster.member(2);
-          List<String> keys = keys(cluster);
-          loseFields(cluster, keys, cluster.member(1));
-          dead.vanish();
-          cluster.network.heal();
-          first.start();
-          simulation.runFor(Duration.ofSeconds(50));
+
           for (SimMember member : cluster.running()) {
             assertThat(cluster.ask(member, "HGET " + keys.get(0) + " a").isDone()).isFalse();
           }
-          simulation.runFor(Duration.ofSeconds(15));
-          run(cluster, first, "SET %s 1", List.of("other"));
-
-          first.crash();
-          first.start();
-          assertThat(isMerging(first)).isFalse();
-          assertThat(first.node().recovery().unmerged()).containsExactly(dead.id());
-
+          assertThat(cluster.member(0).node().recovery().unmerged()).containsExactly(dead.id());
           dead.start();
-          simulation.runUntil(
-              "the last copy is merged",
-              SECONDS,
-              () -> first.node().recovery().unmerged().isEmpty());
-          expect(cluster, first, Level.Named.QUORUM, "HGET %s a", keys, "1");
+          cluster.awaitService(SECONDS);
+
+          
+          expect(cluster, cluster.member(0), Level.Named.QUORUM, "HGET %s a", keys, "1");
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void recoveryEndsWhenThatReplicaIsDeclaredLost(boolean isReplaced) {
+    Seeds.run(
+        Seeds.count(1),
+        simulation -> {
+          SimCluster cluster = formed(simulation, 3);
+          List<String> keys = loseFieldsAndTheirLastCopy(cluster);
+          SimMember dead = cluster.member(2);
+          cluster.left.add(dead);
+
+          if (isReplaced) {
+            SimMember fresh = cluster.add();
+            fresh.start();
+            cluster.replace(cluster.member(1), dead, fresh);
+          } else {
+            cluster.forget(cluster.member(1), dead);
+          }
+          cluster.awaitService(Duration.ofSeconds(30));
+
+          expectEverywhere(cluster, "HGET %s old", keys, "1");
         });
   }
 

@@ -198,10 +198,7 @@ final class NodeChecks {
           Check.NODE_RECOVERING,
           "%s may have lost writes, and does not count until it has merged %s."
               .formatted(name, others.isEmpty() ? "the other replicas" : "the copies of " + others),
-          "Start the nodes that are down, and wait:",
-          "rondo doctor --wait");
-    }
-  }
+          "Start the nodes that are down. If their data is lost, replace or forget them. Then wait:", "rondo doctor --wait"); } }
 
   private void transaction(Facts.OpenTransaction open) {
     found(

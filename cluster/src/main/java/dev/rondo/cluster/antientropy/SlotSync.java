@@ -1,0 +1,151 @@
+package dev.rondo.cluster.antientropy;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Loop;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.antientropy.RepairClient.Purpose;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fills this node's copy of some slots from another replica. Plans and recovery both use it, and a
+ * copy counts as complete only by its result. It compares Merkle trees, so a copy that is nearly
+ * complete costs little. Unreadable rows are skipped. Thread-safe.
+ */
+public final class SlotSync {
+  private static final Logger LOG = LoggerFactory.getLogger(SlotSync.class);
+
+  private static final int RANGES_AT_ONCE = 16;
+
+  /** In each range. A plan syncs few ranges at a time, and so more slots of each. */
+  private static final int RECOVERY_SLOTS_AT_ONCE = 4;
+
+  private static final int PLAN_SLOTS_AT_ONCE = 16;
+
+  private final ClusterState state;
+  private final Replica local;
+  private final Requests requests;
+  private final Timers timers;
+  private final Scheduler scheduler;
+  private final RepairSettings settings;
+
+  /**
+   * The result of a sync.
+   *
+   * @param slots those of which this node has everything that the other one had at the start
+   * @param rows how many rows were merged or dropped
+   */
+  public record Result(BitSet slots, long rows) {}
+
+  public SlotSync(
+      ClusterState state,
+      Replica local,
+      Requests requests,
+      Timers timers,
+      Scheduler scheduler,
+      RepairSettings settings) {
+    this.state = state;
+    this.local = local;
+    this.requests = requests;
+    this.timers = timers;
+    this.scheduler = scheduler;
+    this.settings = settings;
+  }
+
+  /** Syncs for a plan. A node that recovers does not answer, because its rows may be old. */
+  public void forPlan(NodeId peer, BitSet slots, Bandwidth bandwidth, Consumer<Result> done) {
+    new Run(peer, Purpose.PLAN, SyncRule.MERGE, bandwidth, PLAN_SLOTS_AT_ONCE).start(slots, done);
+  }
+
+  /** Syncs for a recovery, at full speed. */
+  public void forRecovery(NodeId peer, BitSet slots, PullRule rule, Consumer<Result> done) {
+    Bandwidth unlimited = Bandwidth.unlimited(timers::nowNanos, scheduler);
+    new Run(peer, Purpose.RECOVERY, rule::of, unlimited, RECOVERY_SLOTS_AT_ONCE).start(slots, done);
+  }
+
+  /** One sync. It ends when the topology changes, because this node may have lost the slots. */
+  private final class Run {
+    private final NodeId peer;
+    private final RepairParts parts;
+    private final int slotsAtOnce;
+    private final long epoch = state.epoch();
+
+    // Guarded by this.
+    private final BitSet synced = new BitSet();
+    private long rows;
+
+    Run(NodeId peer, Purpose purpose, SyncRule rule, Bandwidth bandwidth, int slotsAtOnce) {
+      RepairClient client =
+          new RepairClient(
+              state, local, requests, timers, bandwidth, settings.timeoutMillis(), purpose);
+      this.peer = peer;
+      this.slotsAtOnce = slotsAtOnce;
+      this.parts =
+          new RepairParts(
+              local.store(), local, new LeafPages(local.store()), client, scheduler, settings, rule);
+    }
+
+    void start(BitSet slots, Consumer<Result> done) {
+      Loop.forEach(
+          SlotRange.of(slots, peer, state),
+          RANGES_AT_ONCE,
+          this::syncRange,
+          Completions.always(() -> done.accept(result())));
+    }
+
+    private void syncRange(SlotRange range, Completion<Done> done) {
+      Consumer<List<Integer>> sync =
+          differing -> {
+            noteEqual(range, differing);
+            Loop.forEach(differing, slotsAtOnce, this::syncSlot, done);
+          };
+      Consumer<Throwable> skip =
+          cause -> {
+            LOG.debug("slots {} to {} could not be synced", range.first(), range.last(), cause);
+            done.success(Done.DONE);
+          };
+      SlotComparison.findDiffering(parts, range, peer, Completions.of(sync, skip));
+    }
+
+    private void syncSlot(int slot, Completion<Done> done) {
+      if (state.epoch() != epoch) {
+        done.success(Done.DONE);
+        return;
+      }
+      RepairCounts tally = new RepairCounts();
+      SlotComparison.run(
+          parts,
+          slot,
+          peer,
+          tally,
+          () -> {
+            noteCompared(slot, tally);
+            done.success(Done.DONE);
+          });
+    }
+
+    private synchronized void noteEqual(SlotRange range, List<Integer> differing) {
+      synced.set(range.first(), range.last() + 1);
+      differing.forEach(synced::clear);
+    }
+
+    private synchronized void noteCompared(int slot, RepairCounts tally) {
+      synced.set(slot, tally.failures() == 0);
+      rows += tally.repairedKeys();
+    }
+
+    private synchronized Result result() {
+      return new Result(synced, rows);
+    }
+  }
+}

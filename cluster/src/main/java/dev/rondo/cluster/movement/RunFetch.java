@@ -1,0 +1,152 @@
+package dev.rondo.cluster.movement;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Loop;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.peer.ReplyCallback;
+import dev.rondo.cluster.ring.SlotRun;
+import dev.rondo.cluster.transport.Message.ReadKind;
+import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.RingMessages;
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.Store.Commit;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fills one run of slots. A copy that is still empty first gets all rows of one sender, page by
+ * page, which is cheaper than comparing them. Then the run is synced with every sender. A step that
+ * fails is retried until the plan ends.
+ *
+ * @param senders the old replicas that are not lost, the preferred one first
+ * @param done runs when the rows are committed
+ */
+record RunFetch(
+    SlotReceiver.Dependencies node,
+    RowIntake intake,
+    SlotRun run,
+    List<NodeId> senders,
+    BooleanSupplier isStopped,
+    Runnable done) {
+  private static final Logger LOG = LoggerFactory.getLogger(RunFetch.class);
+  private static final long RETRY_MILLIS = 500;
+
+  /** Copies all rows, and then syncs. */
+  void copy() {
+    if (senders.isEmpty()) {
+      commit();
+    } else {
+      copy(0, ScanPage.END);
+    }
+  }
+
+  /** Requests a page from the sender with this index. */
+  private void copy(int sender, long cursor) {
+    if (isStopped.getAsBoolean()) {
+      return;
+    }
+    NodeId from = senders.get(sender);
+    Runnable again = () -> retry(() -> copy(sender, cursor));
+    if (!node.state().isLive(from)) {
+      again.run();
+      return;
+    }
+    intake.ask(
+        from,
+        id ->
+            new RingMessages.FetchRows(
+                id,
+                node.state().epoch(),
+                ReadKind.FULL_OR_OFFER,
+                run.first(),
+                run.last(),
+                cursor,
+                RowPage.BYTES),
+        new ReplyCallback<>(
+            RingMessages.FetchRowsReply.class,
+            page -> {
+              if (page.status() == Status.OK) {
+                merge(sender, page, again);
+              } else { // it cannot read all its rows
+                retry(() -> copy((sender + 1) % senders.size(), ScanPage.END));
+              }
+            },
+            again));
+  }
+
+  private void merge(int sender, RingMessages.FetchRowsReply page, Runnable again) {
+    List<RowPage.Row> rows;
+    try {
+      rows = RowPage.read(page.rows());
+    } catch (IllegalArgumentException malformed) {
+      LOG.warn("node {} sent rows that cannot be decoded", senders.get(sender), malformed);
+      again.run();
+      return;
+    }
+    long cursor = page.nextCursor();
+    Runnable next = cursor == ScanPage.END ? this::sync : () -> copy(sender, cursor);
+    intake.count(page.rows().length, rows.size());
+    intake.merge(
+        senders.get(sender),
+        rows,
+        Completions.of(
+            all -> intake.whenDue(next),
+            cause -> {
+              LOG.warn("a row cannot be fetched", cause);
+              again.run();
+            }));
+  }
+
+  /** Syncs with one sender after the other. */
+  void sync() {
+    BitSet slots = new BitSet();
+    slots.set(run.first(), run.last() + 1);
+    Loop.forEach(senders, (sender, next) -> sync(sender, slots, next), this::commit);
+  }
+
+  private void sync(NodeId sender, BitSet slots, Runnable next) {
+    if (!isStopped.getAsBoolean()) {
+      intake.sync(
+          sender,
+          slots,
+          failed -> {
+            if (failed.isEmpty()) {
+              next.run();
+            } else {
+              retry(() -> sync(sender, failed, next));
+            }
+          });
+    }
+  }
+
+  private void commit() {
+    try {
+      Commit commit =
+          node.store()
+              .commit(
+                  failure -> {
+                    if (failure == null) {
+                      done.run();
+                    } else {
+                      retry(this::sync);
+                    }
+                  });
+      if (commit == Commit.DONE) {
+        done.run();
+      }
+    } catch (StoreException failure) {
+      LOG.warn("the fetched rows cannot be committed", failure);
+      retry(this::sync);
+    }
+  }
+
+  private void retry(Runnable step) {
+    if (!isStopped.getAsBoolean()) {
+      var unused = node.scheduler().schedule(RETRY_MILLIS, step);
+    }
+  }
+}
