@@ -1,5 +1,6 @@
 package dev.rondo.cluster.ring;
 
+import java.util.BitSet;
 import java.util.function.IntPredicate;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.ring.Plan.Phase;
@@ -143,6 +144,19 @@ public record Topology(Ring ring, @Nullable Plan plan) {
   public boolean isWritten(int slot, NodeId node) {
     return ring.preferenceList(slot).contains(node)
         || (plan != null && plan.other().preferenceList(slot).contains(node));
+  }
+
+  /**
+   * The slots of which a node has no stale rows, because it receives their writes. In PREPARE it
+   * may not have cleared its new slots yet.
+   */
+  public BitSet slotsOf(NodeId node) {
+    boolean prepares = plan != null && plan.phase() == Phase.PREPARE;
+    BitSet slots = new BitSet();
+    for (int slot = 0; slot < Slots.COUNT; slot++) {
+      slots.set(slot, prepares ? ring.preferenceList(slot).contains(node) : isWritten(slot, node));
+    }
+    return slots;
   }
 
   /** All nodes that must be ready for the next phase; empty without a plan. */

@@ -34,10 +34,11 @@ class SlotFetchTest {
   @BeforeEach
   void start() {
     peers = new TestPeers(InFlightLimits.DEFAULT);
-    Scheduler scheduler = (delayMillis, task) -> { task.run(); return () -> {}; };
+    Scheduler scheduler = (delayMillis, task) -> { peers.pass(delayMillis);
+ task.run(); return () -> {}; };
     SlotReceiver.Dependencies dependencies = new SlotReceiver.Dependencies(peers, peers.store, peers.replica, new SlotSync(peers, peers.replica, peers.requests, peers.timers, scheduler, RepairSettings.DEFAULT), peers.requests, peers.timers, scheduler,new KeptInMemory(),
             new KeptInMemory(),
-            Long.MAX_VALUE);
+            1 << 20);
     fetch = new SlotFetch(dependencies, () -> true, 1, List.of(RUN), List.of());
     fetch.start();
   }

@@ -155,6 +155,15 @@ final class TopologyTest {
   }
 
   @Test
+  void newSlotsBelongToANodeOnlyAfterItHasClearedThem() {
+    Topology prepare = joining();
+    NodeId fresh = new NodeId(4);
+    int gained = prepare.toBeGained(fresh).stream().mapToInt(SlotRun::slots).sum();
+    assertThat(prepare.slotsOf(fresh).cardinality()).isZero();
+    assertThat(prepare.advance(KEEPER).slotsOf(fresh).cardinality()).isEqualTo(gained).isPositive();
+  }
+
+  @Test
   void ringWithoutPlanDoesNotFollow() {
     Topology forgotten = Topology.of(ALLOCATOR.leave(FOUR, new NodeId(4)));
     Ring apart = new TokenAllocator(new NodeId(7)).create(List.of(node(7), node(8)), 2);

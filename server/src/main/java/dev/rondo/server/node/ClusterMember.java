@@ -1,5 +1,7 @@
 package dev.rondo.server.node;
 
+import java.util.BitSet;
+import dev.rondo.server.admin.backup.OwnedSlots;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.ForwardHandler;
@@ -359,6 +361,14 @@ final class ClusterMember implements OtherNodes {
             report.epoch(),
             config.get(ClusterSettings.REPLICAS),
             report.ringNodes().stream().map(id -> Manifest.nodeId(id.actor())).toList());
+  }
+
+  /** A node outside the ring may have rows that no other node has yet. */
+  @Override
+  public BitSet ownedSlots() {
+    Topology topology = node.topology();
+    NodeId self = node.state().self();
+    return topology == null || !topology.contains(self) ? OwnedSlots.all() : topology.slotsOf(self);
   }
 
   @Override

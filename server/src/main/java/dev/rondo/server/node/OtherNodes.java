@@ -1,5 +1,7 @@
 package dev.rondo.server.node;
 
+import java.util.BitSet;
+import dev.rondo.server.admin.backup.OwnedSlots;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.lifecycle.WarmUp;
 import dev.rondo.cluster.replica.PutListener;
@@ -108,6 +110,11 @@ interface OtherNodes extends Drain.Successors, UsersConfig.Others, NodeLogbook.O
 
   /** How a backup describes this node and its cluster. */
   Manifest.Origin backupOrigin();
+
+  /** The slots whose rows a backup of this node restores. */
+  default BitSet ownedSlots() {
+    return OwnedSlots.all();
+  }
 
   /** Registers the metrics of the cluster. */
   void bindMeters(MeterRegistry registry);

@@ -1,5 +1,6 @@
 package dev.rondo.server.node;
 
+import dev.rondo.server.admin.backup.OwnedSlots;
 import dev.rondo.server.admin.backup.BackupWriter;
 import dev.rondo.server.admin.backup.LastBackup;
 import dev.rondo.server.admin.backup.NodeBackups;
@@ -24,8 +25,7 @@ record Snapshots(Checkpoints checkpoints, NodeBackups backups, LastBackup lastBa
     BackupWriter writer =
         new BackupWriter(
             base.directory().resolve("backup.unfinished"),
-            base.store()::checkpoint,
-            () -> FunctionPayload.dump(libraries.all().stream().map(Library::body).toList()),
+            OwnedSlots.addedTo(base.store()::checkpoint, others::ownedSlots), () -> FunctionPayload.dump(libraries.all().stream().map(Library::body).toList()),
             base.clock());
     ExecutorService thread =
         Executors.newSingleThreadExecutor(task -> new Thread(task, "rondo-backup"));

@@ -105,6 +105,39 @@ final class ForgetSimulationTest {
         });
   }
 
+  /** A survivor can lose slots, too. Their rows would miss all later deletions. */
+  @Test
+  void survivorsDropTheSlotsThatTheyLose() {
+    withNodes(
+        5,
+        cluster -> {
+          SimMember first = cluster.member(0);
+          SimMember lost = cluster.member(4);
+          cluster.lose(lost);
+          cluster.forget(first, lost);
+          Topology plan = first.node().topology();
+          List<String> names =
+              SimClient.keys("s", 10_000).stream()
+                  .filter(name -> cluster.present().stream().anyMatch(each -> loses(plan, each, key(name))))
+                  .limit(SESSIONS)
+                  .toList();
+          assertThat(names).isNotEmpty();
+          names.forEach(name -> cluster.ask(first, "HSET " + name + " user ada"));
+
+          assertWhole(cluster, names);
+          cluster.simulation.runFor(Duration.ofSeconds(2));
+
+          for (SimMember member : cluster.present()) {
+            assertThat(member.rows().keySet()).noneMatch(key -> loses(plan, member, key));
+          }
+        });
+  }
+
+  private static boolean loses(Topology plan, SimMember member, Key key) {
+    return plan.origin().preferenceList(key.slot()).contains(member.id())
+        && !plan.target().preferenceList(key.slot()).contains(member.id());
+  }
+
   @Test
   void newReplicaGetsTheTransactionRecords() {
     Seeds.run(

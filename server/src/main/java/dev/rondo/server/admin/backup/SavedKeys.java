@@ -1,5 +1,8 @@
 package dev.rondo.server.admin.backup;
 
+import java.util.Objects;
+import java.util.HashMap;
+import java.util.BitSet;
 import dev.rondo.storage.engine.CheckpointReader;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.RangeDifference;
@@ -18,7 +21,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Iterates over the keys of several nodes' checkpoints together, in ring order. Each key's versions
- * are merged as replicas merge them, without data that any of the nodes had flushed. Expired
+ * are merged as replicas merge them, without data that any of the nodes had flushed, and without rows of slots that their node did not own. Expired
  * entries and tombstones are included.
  *
  * <p>Not thread-safe. A returned entry stays usable until this is closed.
@@ -26,7 +29,8 @@ import java.util.function.UnaryOperator;
 public final class SavedKeys implements AutoCloseable {
   private final List<CheckpointReader> readers = new ArrayList<>();
   private final List<CheckpointReader> atRow = new ArrayList<>();
-  private Iterator<Map.Entry<Key, Entry>> here = List.<Map.Entry<Key, Entry>>of().iterator();
+  private final Map<CheckpointReader, BitSet> owned = new HashMap<>();
+ private Iterator<Map.Entry<Key, Entry>> here = List.<Map.Entry<Key, Entry>>of().iterator();
 
   private SavedKeys() {}
 
@@ -42,6 +46,7 @@ public final class SavedKeys implements AutoCloseable {
       for (Path directory : directories) {
         CheckpointReader reader = CheckpointReader.open(directory, logDirectory);
         keys.readers.add(reader);
+ keys.owned.put(reader, OwnedSlots.of(directory));
         if (reader.next()) {
           keys.atRow.add(reader);
         }
@@ -71,7 +76,7 @@ public final class SavedKeys implements AutoCloseable {
     for (CheckpointReader reader : List.copyOf(atRow)) {
       boolean more = true;
       while (more && position(reader) == position) {
-        if (!isFlushed(reader.key(), reader.entry())) {
+        if (isOwned(reader) && !isFlushed(reader.key(), reader.entry())) {
           merged.merge(reader.key(), reader.entry(), SavedKeys::merge);
         }
         more = reader.next();
@@ -86,6 +91,10 @@ public final class SavedKeys implements AutoCloseable {
   /** How many keys of single nodes could not be read so far, and were skipped. */
   public int unreadable() {
     return readers.stream().mapToInt(CheckpointReader::unreadable).sum();
+  }
+
+  private boolean isOwned(CheckpointReader reader) {
+    return Objects.requireNonNull(owned.get(reader)).get(reader.key().slot());
   }
 
   private static long position(CheckpointReader reader) {

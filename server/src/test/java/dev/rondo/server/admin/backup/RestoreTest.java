@@ -1,5 +1,6 @@
 package dev.rondo.server.admin.backup;
 
+import java.util.BitSet;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -87,6 +88,10 @@ final class RestoreTest {
   }
 
   private Path checkpoint(Filling filling) {
+    return checkpoint(OwnedSlots.all(), filling);
+  }
+
+  private Path checkpoint(BitSet owned, Filling filling) {
     Path data = directory.resolve("node" + nodes);
     Path copy = directory.resolve("copy" + nodes++);
     StoreSettings settings =
@@ -94,7 +99,7 @@ final class RestoreTest {
     try (DiskStore store = DiskStore.open(settings, clock, new Random(nodes))) {
       store.pauseExpiry(true);
       filling.fill(new Node(store));
-      store.checkpoint(copy);
+      OwnedSlots.addedTo(store::checkpoint, () -> owned).accept(copy);
     }
     return copy;
   }
@@ -153,6 +158,22 @@ final class RestoreTest {
     }
     Dot dot = new Dot(actor, clock.counterOf(actor), time);
     return new Entry(DataType.SET, clock, Entry.NO_EXPIRY, 0, MapElements.of(edits, dot));
+  }
+
+  /** The key "a" is in slot 15495, and "k596" in slot 0. */
+  @Test
+  void rowsOfSlotsThatTheNodeDidNotOwnAreOmitted() throws Exception {
+    Filling both =
+        node -> {
+          node.put(0, "a", string(seen(A, 1), A, 1, "stale"));
+          node.put(0, "k596", string(seen(A, 1), A, 1, "owned"));
+        };
+    Path part = checkpoint(BitSet.valueOf(new long[] {0x201}), both);
+
+    restore(part);
+
+    assertThat(part.resolve(OwnedSlots.FILE)).hasBinaryContent(new byte[] {1, 0x01, 0x02});
+    assertThat(restoredIn(0)).containsOnlyKeys("k596");
   }
 
   @Test
