@@ -1,8 +1,5 @@
 package dev.rondo.cluster.antientropy;
 
-import java.util.Set;
-import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.Timers;
@@ -12,16 +9,15 @@ import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
-import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.store.Store;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -51,7 +47,7 @@ public final class AntiEntropy {
 
   private static final int BURST_MILLIS = 1000;
 
-private final ClusterState state;
+  private final ClusterState state;
   private final HintStore hints;
   private final Requests requests;
   private final Scheduler scheduler;
@@ -61,7 +57,7 @@ private final ClusterState state;
   private final BooleanSupplier isMoving;
   private final Bandwidth bandwidth;
   private final RepairParts parts;
-  
+
   private final Promises promises;
   private final Purge purge;
   private final RepairService service;
@@ -73,7 +69,7 @@ private final ClusterState state;
 
   private List<SlotRange> lastPlan = List.of();
   private boolean asked;
- private boolean fillsReplicas;
+  private boolean fillsReplicas;
   private boolean roundUnderWay;
   private int busyTurns;
   private long nextPassNanos;
@@ -143,8 +139,14 @@ private final ClusterState state;
     this.bandwidth = new Bandwidth(settings.bytesPerSecond(), BURST_MILLIS, nanoClock, scheduler);
     RepairClient client =
         new RepairClient(
-            state, local, requests, timers, bandwidth, settings.timeoutMillis(), RepairClient.Purpose.ANTI_ENTROPY);
-this.parts =
+            state,
+            local,
+            requests,
+            timers,
+            bandwidth,
+            settings.timeoutMillis(),
+            RepairClient.Purpose.ANTI_ENTROPY);
+    this.parts =
         new RepairParts(store, local, new LeafPages(store), client, scheduler, settings, null);
     this.purge = new Purge(store, scheduler, local::nowMillis, settings.settleAgeMillis(), marked);
     this.promises =
@@ -223,7 +225,8 @@ this.parts =
     if (!asked && !presses && !interrupted && now - nextPassNanos < 0) {
       return null;
     }
-    List<SlotRange> plan = SlotRange.plan(state, fillsReplicas ? Set.copyOf(promises.members()) : behind.keySet());
+    List<SlotRange> plan =
+        SlotRange.plan(state, fillsReplicas ? Set.copyOf(promises.members()) : behind.keySet());
     if (presses) {
       lastBehindNanos = now;
     }
@@ -307,8 +310,8 @@ this.parts =
 
   private void finish(Pass ended) {
     pass = null;
- asked = false;
- fillsReplicas = false;
+    asked = false;
+    fillsReplicas = false;
     passes++;
     lastPassMillis = local.nowMillis();
     lastIncomplete = ended.incomplete;

@@ -5,8 +5,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the bandwidth of repair or of a plan with a token bucket: traffic is subtracted afterwards, and new
- * requests wait until the balance is positive. Thread-safe.
+ * Limits the bandwidth of repair or of a plan with a token bucket: traffic is subtracted
+ * afterwards, and new requests wait until the balance is positive. Thread-safe.
  */
 public final class Bandwidth {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
@@ -17,7 +17,7 @@ public final class Bandwidth {
 
   private final LongSupplier bytesPerSecond;
   private final double burstSeconds;
- private final LongSupplier nanoClock;
+  private final LongSupplier nanoClock;
   private final Scheduler scheduler;
   private double bytes;
   private long lastRefillNanos;
@@ -26,7 +26,8 @@ public final class Bandwidth {
   /**
    * @param burstMillis the bucket holds the allowance of this time at most
    */
-  public Bandwidth(LongSupplier bytesPerSecond, int burstMillis, LongSupplier nanoClock, Scheduler scheduler) {
+  public Bandwidth(
+      LongSupplier bytesPerSecond, int burstMillis, LongSupplier nanoClock, Scheduler scheduler) {
     this.burstSeconds = burstMillis / 1000.0;
     this.bytesPerSecond = bytesPerSecond;
     this.nanoClock = nanoClock;

@@ -30,7 +30,8 @@ final class LeafPages {
   void page(int slot, int leaf, long cursor, Completion<ScanPage> done) {
     long from = cursor == ScanPage.END ? SlotLeaves.cursorOf(slot, leaf) : cursor;
     int rows = cursor == ScanPage.END ? FIRST_PAGE_ROWS : PAGE_ROWS;
- store.scanSlots(slot, slot, from, rows, Completions.map(done, page -> ofLeaf(page, slot, leaf)));
+    store.scanSlots(
+        slot, slot, from, rows, Completions.map(done, page -> ofLeaf(page, slot, leaf)));
   }
 
   /**

@@ -4,8 +4,6 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.store.SlotLeaves;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;

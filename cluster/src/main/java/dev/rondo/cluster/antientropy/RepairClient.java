@@ -62,7 +62,8 @@ final class RepairClient {
       Timers timers,
       Bandwidth bandwidth,
       long timeoutMillis,
-      Purpose purpose) { this.purpose = purpose;
+      Purpose purpose) {
+    this.purpose = purpose;
     this.state = state;
     this.local = local;
     this.requests = requests;
@@ -202,7 +203,8 @@ final class RepairClient {
                 timers.deadlineIn(timeoutMillis),
                 id ->
                     counted(
-                        purpose == Purpose.RECOVERY ? new RecoveryMessages.Recover(message.apply(id))
+                        purpose == Purpose.RECOVERY
+                            ? new RecoveryMessages.Recover(message.apply(id))
                             : message.apply(id)),
                 new ReplyCallback<>(type, decoding, isWorthWaiting, () -> {})));
   }

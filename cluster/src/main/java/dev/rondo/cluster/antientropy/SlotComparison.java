@@ -1,6 +1,5 @@
 package dev.rondo.cluster.antientropy;
 
-import java.util.stream.IntStream;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
@@ -20,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -152,7 +152,8 @@ final class SlotComparison {
     left.forEach((key, entry) -> compareRow(leaf, key, null, entry, sides, found));
     Runnable goOn = end == ScanPage.END ? next : () -> pages(leaf, end, next);
     Loop.forEach(
-        found, parts.sync() == null ? WIDTH : SYNC_WIDTH,
+        found,
+        parts.sync() == null ? WIDTH : SYNC_WIDTH,
         (row, ended) -> repair.repairRow(row, () -> ended.success(Done.DONE)),
         Completions.always(goOn));
   }
@@ -184,7 +185,9 @@ final class SlotComparison {
       return; // its node replaces it from the other replicas, which may wait for this sync
     }
     RepairAction verdict =
-        sync == null ? RepairAction.of(mine, theirs, sides) : sync.of(key.database(), mine, theirs, sides);
+        sync == null
+            ? RepairAction.of(mine, theirs, sides)
+            : sync.of(key.database(), mine, theirs, sides);
     if (verdict == RepairAction.SAME || (mine == null && wasFlushed(key, theirs))) {
       return;
     }

@@ -92,7 +92,13 @@ public final class SlotSync {
       this.slotsAtOnce = slotsAtOnce;
       this.parts =
           new RepairParts(
-              local.store(), local, new LeafPages(local.store()), client, scheduler, settings, rule);
+              local.store(),
+              local,
+              new LeafPages(local.store()),
+              client,
+              scheduler,
+              settings,
+              rule);
     }
 
     void start(BitSet slots, Consumer<Result> done) {

@@ -117,8 +117,8 @@ public final class MemberLifecycle {
   }
 
   /**
-   * A node of the previous release has removed another without a plan: this node may have got slots whose rows others
-   * have to send.
+   * A node of the previous release has removed another without a plan: this node may have got slots
+   * whose rows others have to send.
    */
   public MemberState nodeWasRemoved(MemberState state, long nowNanos) {
     return isInService(state) ? catchUp(nowNanos, nowNanos + heardByAllNanos) : state;
@@ -177,7 +177,8 @@ public final class MemberLifecycle {
     // a full node misses no writes, so it can be up for the whole of a plan
     boolean yields =
         (dataLimit.yields(now.members(), topology.ring(), nowNanos) && !isChanging(now, topology))
-            || isStopping || topology.isGone(now.self())
+            || isStopping
+            || topology.isGone(now.self())
             || now.isStoreStuck()
             || now.mayHaveLostWrites()
             || yieldsForItsDisk(now, topology, nowNanos);
@@ -241,18 +242,20 @@ public final class MemberLifecycle {
   }
 
   private boolean hasAllHints(MembershipView view, Topology topology, long nowNanos) {
- Ring ring = topology.ring();
+    Ring ring = topology.ring();
     if (ring.nodes().size() > 1 && nowNanos - beganNanos < minNanos) {
       return false;
     }
     int live = 0;
     for (Member member : view.live()) {
-      if (ring.contains(member.id()) && !topology.isGone(member.id())) { live++;
+      if (ring.contains(member.id()) && !topology.isGone(member.id())) {
+        live++;
         if (!member.id().equals(view.self().id()) && !delivered.contains(member.id())) {
           return false;
         }
       }
     }
-    return live > (ring.nodes().size() - topology.gone().stream().filter(ring::contains).count()) / 2;
+    return live
+        > (ring.nodes().size() - topology.gone().stream().filter(ring::contains).count()) / 2;
   }
 }

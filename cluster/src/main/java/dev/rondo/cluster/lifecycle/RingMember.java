@@ -1,7 +1,7 @@
 package dev.rondo.cluster.lifecycle;
 
-import dev.rondo.cluster.antientropy.AntiEntropy;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.antientropy.AntiEntropy;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.gossip.Membership;
@@ -11,7 +11,6 @@ import dev.rondo.cluster.lease.Leases;
 import dev.rondo.cluster.movement.SlotReceiver;
 import dev.rondo.cluster.recovery.Recovery;
 import dev.rondo.cluster.request.ReplicatedKeyspace;
-import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ringchange.NewSlots;
 import dev.rondo.cluster.ringchange.NodeRemoval;
@@ -52,7 +51,8 @@ public final class RingMember {
       Leases leases,
       ReplicatedKeyspace keyspace,
       HintDelivery hintDelivery,
-      Recovery recovery, AntiEntropy repair,
+      Recovery recovery,
+      AntiEntropy repair,
       Store store,
       HintStore hints,
       Transport transport,

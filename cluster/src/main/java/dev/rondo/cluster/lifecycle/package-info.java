@@ -2,9 +2,9 @@
  * The states of a member from its start to its stop. {@code MemberLifecycle} lists them, and what
  * changes them. {@code RingMember} applies them, and follows the ring.
  *
- * <p>In this module it may use {@code antientropy}, {@code forward}, {@code gossip}, {@code hintedhandoff}, {@code
- * lease}, {@code movement}, {@code recovery}, {@code request}, {@code ring}, {@code ringchange} and
- * {@code transport}.
+ * <p>In this module it may use {@code antientropy}, {@code forward}, {@code gossip}, {@code
+ * hintedhandoff}, {@code lease}, {@code movement}, {@code recovery}, {@code request}, {@code ring},
+ * {@code ringchange} and {@code transport}.
  */
 @NullMarked
 package dev.rondo.cluster.lifecycle;

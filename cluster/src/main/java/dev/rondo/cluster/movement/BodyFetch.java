@@ -5,7 +5,6 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.cluster.transport.RingMessages;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.store.ScanPage;
@@ -25,8 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Fetches rows from one node in the order of its body log, which that node then reads once from
- * front to back. It only saves work: each slot is synced afterwards. A page is
- * merged while the sender reads the next. Thread-safe.
+ * front to back. It only saves work: each slot is synced afterwards. A page is merged while the
+ * sender reads the next. Thread-safe.
  */
 final class BodyFetch {
   private static final Logger LOG = LoggerFactory.getLogger(BodyFetch.class);

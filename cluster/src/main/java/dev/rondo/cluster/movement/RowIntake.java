@@ -1,39 +1,29 @@
 package dev.rondo.cluster.movement;
 
-import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
-import java.util.BitSet;
-import dev.rondo.cluster.antientropy.Bandwidth;
 import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.antientropy.Bandwidth;
 import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Merges;
 import dev.rondo.cluster.replication.RemoteCopy;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.transport.Message.ReadKind;
-import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
-import java.util.HashMap;
+import java.util.BitSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
-import org.jspecify.annotations.Nullable;
 
 /** Requests and merges the rows of one plan, and keeps them within the bandwidth. Thread-safe. */
 final class RowIntake {
   private static final long TIMEOUT_MILLIS = 30_000;
-  
 
   /** Bandwidth that was not used may be made up for within this time. */
   private static final int BURST_MILLIS = 50;
@@ -48,7 +38,8 @@ final class RowIntake {
     this.node = node;
     this.startedMillis = node.timers().monotonicMillis();
     this.bandwidth =
-        new Bandwidth(node::bytesPerSecond, BURST_MILLIS, node.timers()::nowNanos, node.scheduler());
+        new Bandwidth(
+            node::bytesPerSecond, BURST_MILLIS, node.timers()::nowNanos, node.scheduler());
   }
 
   MoveProgress progress(int slotsDone, int slotsInAll) {

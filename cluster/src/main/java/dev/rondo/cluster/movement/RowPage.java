@@ -1,9 +1,7 @@
 package dev.rondo.cluster.movement;
 
 import dev.rondo.cluster.transport.KeyedRow;
-import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.StoreException;
-import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.OfferCodec;
@@ -61,7 +59,7 @@ final class RowPage {
       while (in.hasRemaining()) {
         KeyedRow next = KeyedRow.read(in);
         rows.add(new Row(next.key(), OfferCodec.decodeRowOrOffer(next.bytes())));
-}
+      }
     } catch (BufferUnderflowException | StoreException e) {
       throw new IllegalArgumentException("a page of rows is malformed", e);
     }

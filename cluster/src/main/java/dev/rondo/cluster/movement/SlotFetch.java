@@ -3,17 +3,10 @@ package dev.rondo.cluster.movement;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.ring.Movement;
 import dev.rondo.cluster.ring.SlotRun;
-import dev.rondo.cluster.transport.Message.ReadKind;
-import dev.rondo.cluster.transport.Message.Status;
-import dev.rondo.cluster.transport.RingMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
-import dev.rondo.storage.StoreException;
-import dev.rondo.storage.store.ScanPage;
-import dev.rondo.storage.store.Store.Commit;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -26,7 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches the slots of one plan: first what a {@link BodyFetch} brings, then a few runs of slots at a time, each with a {@link RunFetch}. Thread-safe.
+ * Fetches the slots of one plan: first what a {@link BodyFetch} brings, then a few runs of slots at
+ * a time, each with a {@link RunFetch}. Thread-safe.
  */
 final class SlotFetch {
   private static final Logger LOG = LoggerFactory.getLogger(SlotFetch.class);
@@ -37,7 +31,6 @@ final class SlotFetch {
   /** For the progress: the share of a slot's time that its bodies take. */
   private static final double BODIES_SHARE = 0.85;
 
-  
   private static final long CLEARING_MILLIS = 50;
 
   /** Longer runs of slots are split, so that little has to be repeated after a failure. */
@@ -158,11 +151,7 @@ final class SlotFetch {
   }
 
   private void fetchRuns() {
-    Loop.forEach(
-        missing(),
-        RUNS_AT_ONCE,
-        this::fetch,
-Completions.always(this::completed));
+    Loop.forEach(missing(), RUNS_AT_ONCE, this::fetch, Completions.always(this::completed));
   }
 
   private synchronized void completed() {
@@ -173,7 +162,12 @@ Completions.always(this::completed));
   private void fetch(Movement run, Completion<Done> fetched) {
     RunFetch fetch =
         new RunFetch(
-            dependencies, intake, run(run), senders(run), this::isStopped, () -> done(run, fetched));
+            dependencies,
+            intake,
+            run(run),
+            senders(run),
+            this::isStopped,
+            () -> done(run, fetched));
     if (isNew(run) && bodies.shareOf(run.firstSlot()) < 1) {
       fetch.copy();
     } else {

@@ -1,13 +1,10 @@
 package dev.rondo.cluster.movement;
 
-import dev.rondo.storage.key.Slots;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import dev.rondo.cluster.antientropy.SlotSync;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.StateFile;
 import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.antientropy.SlotSync;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Replica;
@@ -16,8 +13,11 @@ import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.Plan.Phase;
 import dev.rondo.cluster.ring.SlotRun;
 import dev.rondo.cluster.ring.Topology;
+import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.Store;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,7 +64,7 @@ public final class SlotReceiver {
    * @param store has the rows
    * @param local merges fetched rows
    * @param sync completes the fetched slots
- * @param requests sends requests to other nodes
+   * @param requests sends requests to other nodes
    * @param scheduler runs tasks later
    * @param file stores which slots are fetched
    * @param leftoversFile stores which slots are still to be dropped
@@ -73,7 +73,9 @@ public final class SlotReceiver {
   public record Dependencies(
       ClusterState state,
       Store store,
-      Replica local, SlotSync sync, Requests requests,
+      Replica local,
+      SlotSync sync,
+      Requests requests,
       Timers timers,
       Scheduler scheduler,
       StateFile file,
@@ -114,7 +116,8 @@ public final class SlotReceiver {
         last = MoveProgress.NONE;
         toBeCleared = now.toBeGained(self);
       }
-      List<Movement> gains = Stream.concat(now.gains(self).stream(), now.sharedWithGone(self).stream()).toList();
+      List<Movement> gains =
+          Stream.concat(now.gains(self).stream(), now.sharedWithGone(self).stream()).toList();
       if (plan != null && !gains.isEmpty()) {
         LOG.info("{} runs of slots are to be fetched", gains.size());
         fetching = new SlotFetch(dependencies, clearing::isDone, now.epoch(), gains, plan.gone());

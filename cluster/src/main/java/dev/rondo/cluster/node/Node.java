@@ -1,12 +1,12 @@
 package dev.rondo.cluster.node;
 
-import dev.rondo.cluster.antientropy.SlotSync;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.QuickTimer;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.StateFile;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.antientropy.AntiEntropy;
+import dev.rondo.cluster.antientropy.SlotSync;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.gossip.Member;
@@ -217,8 +217,15 @@ public final class Node implements Inbox {
             rings::members,
             () -> state().replicas(0).size());
     state.isReady(clocks::isReady);
-    SlotSync sync = new SlotSync(state, local, requests, timers, world.scheduler(), settings.repair());
-    this.receiver = new SlotReceiver(new SlotReceiver.Dependencies(state, world.store(), local, sync,
+    SlotSync sync =
+        new SlotSync(state, local, requests, timers, world.scheduler(), settings.repair());
+    this.receiver =
+        new SlotReceiver(
+            new SlotReceiver.Dependencies(
+                state,
+                world.store(),
+                local,
+                sync,
                 requests,
                 timers,
                 world.scheduler(),
@@ -249,11 +256,13 @@ public final class Node implements Inbox {
                 requests,
                 timers,
                 world.scheduler(),
-                rings::survivors, world.marksFile(), sync,
+                rings::survivors,
+                world.marksFile(),
+                sync,
                 settings.databases(),
                 settings.requests().requestTimeoutMillis()));
     state.isRecovering(recovery::isRecovering);
-    
+
     this.repair =
         new AntiEntropy(
             state,
@@ -444,7 +453,8 @@ public final class Node implements Inbox {
       LOG.debug("dropped a message of node {}: this node takes no part", from);
     } else if (membership.refuses(from) && !(message instanceof Message.Gossip)) {
       LOG.debug("dropped a message of node {}, which is too old", from);
-    } else if (message instanceof Message.Request request && ((recovery.isRecovering() && Gate.stops(request)) || rings.isFenced(from, request))) {
+    } else if (message instanceof Message.Request request
+        && ((recovery.isRecovering() && Gate.stops(request)) || rings.isFenced(from, request))) {
       replyTo.send(new WriteMessages.WriteReply(request.id(), Message.Status.NOT_READY));
     } else {
       handlers.handle(from, message, replyTo);

@@ -1,7 +1,7 @@
 package dev.rondo.cluster.node;
 
-import dev.rondo.cluster.antientropy.AntiEntropy;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.antientropy.AntiEntropy;
 import dev.rondo.cluster.gossip.Membership;
 import dev.rondo.cluster.lifecycle.MemberLifecycle;
 import dev.rondo.cluster.lifecycle.RingMember;
@@ -33,7 +33,12 @@ final class RingPart {
 
   private final SlotSender sender;
 
-  RingPart(Node.Core node, DataPath data, Recovery recovery, AntiEntropy repair, List<NodeAddress> seeds) {
+  RingPart(
+      Node.Core node,
+      DataPath data,
+      Recovery recovery,
+      AntiEntropy repair,
+      List<NodeAddress> seeds) {
     NodeId self = node.state().self();
     RingHolder rings = node.rings();
     Membership membership = node.membership();
@@ -95,7 +100,9 @@ final class RingPart {
                 transfer,
                 data.leases,
                 data.keyspace,
-                data.hintDelivery, recovery, repair,
+                data.hintDelivery,
+                recovery,
+                repair,
                 world.store(),
                 world.hints(),
                 node.transport(),

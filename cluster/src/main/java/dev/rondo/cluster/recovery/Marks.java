@@ -7,7 +7,6 @@ import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.storage.store.Store;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -8,9 +8,10 @@ final class PeerMerge {
   private static final long NEVER = Long.MAX_VALUE;
 
   private final BitSet merged = new BitSet();
-  
+
   private long dueMillis = NEVER;
   private boolean isRunning;
+
   /**
    * The member has answered.
    *
@@ -19,7 +20,6 @@ final class PeerMerge {
   void answered(long drainedMillis) {
     if (dueMillis == NEVER) {
       dueMillis = drainedMillis;
-      
     }
   }
 
@@ -40,7 +40,7 @@ final class PeerMerge {
   /** An attempt has merged some slots, or none. */
   void ended(BitSet slots, long nowMillis) {
     merged.or(slots);
-    
+
     dueMillis = nowMillis + RETRY_MILLIS;
     isRunning = false;
   }

@@ -1,12 +1,12 @@
 package dev.rondo.cluster.recovery;
 
-import dev.rondo.cluster.antientropy.SlotSync;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.StateFile;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.antientropy.PullRule;
+import dev.rondo.cluster.antientropy.SlotSync;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Placement;
 import dev.rondo.cluster.peer.Requests;
@@ -25,7 +25,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +46,7 @@ public final class Recovery {
 
   private static final long FSYNC_RETRY_MILLIS = 60_000;
 
-/**
+  /**
    * What a recovery uses.
    *
    * @param members the members of the ring that are not declared lost; none while there is no ring
@@ -118,7 +117,8 @@ public final class Recovery {
       check = new StartCheck(now());
       savedMillis = now() - SAVE_MILLIS;
       if (isMerging) {
-        begin(); }
+        begin();
+      }
     }
     tick();
   }
@@ -191,7 +191,6 @@ public final class Recovery {
     return uses.timers().monotonicMillis();
   }
 
-  
   private synchronized void judge(NodeId member, RecoveryMessages.MarkReply reply) {
     settledUpTo = Math.max(settledUpTo, reply.settledUpTo());
     for (int i = 0; i < Math.min(flushedUpTo.length, reply.flushedUpTo().size()); i++) {
@@ -259,7 +258,10 @@ public final class Recovery {
         merge.answered(now() + uses.drainMillis());
         if (mayMerge && merge.tryBegin(now())) {
           PullRule rule = ruleFor(member);
-          steps.add(() -> uses.sync().forRecovery(member, missing, rule, result -> ended(merge, result.slots())));
+          steps.add(
+              () ->
+                  uses.sync()
+                      .forRecovery(member, missing, rule, result -> ended(merge, result.slots())));
         }
       }
     }
@@ -333,8 +335,8 @@ public final class Recovery {
 
   private synchronized void count() {
     merges.clear();
- marks.clearUnmerged();
-marks.wentBack(false);
+    marks.clearUnmerged();
+    marks.wentBack(false);
     savedMillis = now() - SAVE_MILLIS;
     isEnding = false;
     isMerging = false;

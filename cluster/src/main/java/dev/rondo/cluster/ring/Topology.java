@@ -1,15 +1,15 @@
 package dev.rondo.cluster.ring;
 
-import java.util.BitSet;
-import java.util.function.IntPredicate;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.ring.Plan.Phase;
 import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +48,8 @@ public record Topology(Ring ring, @Nullable Plan plan) {
   }
 
   /**
-   * Whether this topology developed from another one by plans alone. Otherwise this node missed a plan, the previous release removed a node, or the other ring was bootstrapped separately.
+   * Whether this topology developed from another one by plans alone. Otherwise this node missed a
+   * plan, the previous release removed a node, or the other ring was bootstrapped separately.
    */
   public boolean follows(Topology former) {
     return origin().hasSameSlotsAs(former.origin()) || origin().hasSameSlotsAs(former.target());
@@ -59,7 +60,8 @@ public record Topology(Ring ring, @Nullable Plan plan) {
    * decommissioned.
    */
   public boolean hasLost(NodeId node, Topology former) {
-    return (former.isGone(node) || (former.ring.contains(node) && !follows(former))) && !contains(node)
+    return (former.isGone(node) || (former.ring.contains(node) && !follows(former)))
+        && !contains(node)
         && identity().isSameCluster(former.identity());
   }
 
@@ -209,7 +211,8 @@ public record Topology(Ring ring, @Nullable Plan plan) {
       if (holders.contains(node) && survivors > 1 && survivors < holders.size()) {
         IntPredicate stays = slot -> plan.other().preferenceList(slot).contains(node);
         for (SlotRun run : runsOf(range.first(), range.last(), stays)) {
-          runs.add(new Movement(run.first(), run.last(), Optional.empty(), Optional.of(node), holders));
+          runs.add(
+              new Movement(run.first(), run.last(), Optional.empty(), Optional.of(node), holders));
         }
       }
     }
@@ -227,7 +230,12 @@ public record Topology(Ring ring, @Nullable Plan plan) {
   }
 
   private static List<SlotRun> slotsOfOne(Ring in, Ring butNotIn, NodeId node) {
-    return runsOf(0, Slots.COUNT - 1, slot -> in.preferenceList(slot).contains(node) && !butNotIn.preferenceList(slot).contains(node));
+    return runsOf(
+        0,
+        Slots.COUNT - 1,
+        slot ->
+            in.preferenceList(slot).contains(node)
+                && !butNotIn.preferenceList(slot).contains(node));
   }
 
   private static List<SlotRun> runsOf(int from, int last, IntPredicate condition) {

@@ -1,13 +1,12 @@
 package dev.rondo.cluster.ringchange;
 
-import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.gossip.Membership;
 import dev.rondo.cluster.gossip.MembershipView;
-import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.storage.store.HintStore;
 

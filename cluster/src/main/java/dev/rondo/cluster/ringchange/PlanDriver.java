@@ -2,7 +2,6 @@ package dev.rondo.cluster.ringchange;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
-import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.Membership;
 import dev.rondo.cluster.gossip.MembershipView;
 import dev.rondo.cluster.peer.ClusterState;
@@ -106,7 +105,7 @@ public final class PlanDriver {
 
   /** Does the next steps that are possible; called regularly. */
   public void tick() {
- long nowNanos = timers.nowNanos();
+    long nowNanos = timers.nowNanos();
     Topology topology = rings.topology();
     if (topology == null || topology.plan() == null || !isKeeper(topology)) {
       synchronized (this) {
@@ -185,9 +184,9 @@ public final class PlanDriver {
 
   private boolean isKeeper(Topology topology) {
     return RingKeeper.isKeeper(membership.view(), topology);
-}
+  }
 
-/** Whether the plan is for a node that has left again, or seems to be lost. */
+  /** Whether the plan is for a node that has left again, or seems to be lost. */
   private synchronized boolean giveUp(Topology topology, Plan plan, long nowNanos) {
     MembershipView view = membership.view();
     List<NodeId> missing =

@@ -1,6 +1,5 @@
 package dev.rondo.cluster.ringchange;
 
-import java.util.stream.Stream;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
@@ -14,11 +13,14 @@ import dev.rondo.cluster.ring.Topology;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts and cancels plans. There is one at a time, and it starts only while every node of the ring is up. Plans that remove lost nodes are the exception: they replace the plan in progress, which would wait for these nodes forever. Thread-safe.
+ * Starts and cancels plans. There is one at a time, and it starts only while every node of the ring
+ * is up. Plans that remove lost nodes are the exception: they replace the plan in progress, which
+ * would wait for these nodes forever. Thread-safe.
  */
 public final class Plans {
   private static final Logger LOG = LoggerFactory.getLogger(Plans.class);
@@ -41,7 +43,10 @@ public final class Plans {
     for (RingNode node : topology.ring().nodes()) {
       Member member = view.member(node.id());
       // a node that catches up may be waiting for the lost one
-      boolean serves = member != null && view.isLive(node.id()) && (member.state() == MemberState.UP || !gone.isEmpty());
+      boolean serves =
+          member != null
+              && view.isLive(node.id())
+              && (member.state() == MemberState.UP || !gone.isEmpty());
       if (!serves && !gone.contains(node.id())) {
         return Optional.of("node " + node.id() + " is not up");
       }

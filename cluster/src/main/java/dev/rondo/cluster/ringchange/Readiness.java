@@ -1,13 +1,9 @@
 package dev.rondo.cluster.ringchange;
 
-import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.gossip.Member;
-import dev.rondo.cluster.gossip.MemberState;
-import dev.rondo.cluster.gossip.Membership;
-import dev.rondo.cluster.gossip.MembershipView;
 import dev.rondo.cluster.hintedhandoff.HintDelivery;
 import dev.rondo.cluster.movement.SlotReceiver;
+import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.request.ReplicatedKeyspace;
 import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.RingNode;
@@ -18,18 +14,19 @@ import dev.rondo.cluster.ring.Topology;
  * {@code docs/internals/INTERNALS.md}. Thread-safe.
  */
 public final class Readiness {
-  
- private final ClusterState state;
+
+  private final ClusterState state;
   private final ReplicatedKeyspace coordinator;
   private final HintDelivery replay;
   private final SlotReceiver receiver;
 
-  public Readiness( ClusterState state,
+  public Readiness(
+      ClusterState state,
       ReplicatedKeyspace coordinator,
       HintDelivery replay,
       SlotReceiver receiver) {
-    
- this.state = state;
+
+    this.state = state;
     this.coordinator = coordinator;
     this.replay = replay;
     this.receiver = receiver;
@@ -42,7 +39,11 @@ public final class Readiness {
     }
     return switch (plan.phase()) {
       case PREPARE -> receiver.isCleared(topology) && isDelivered(topology);
-      case MOVE -> receiver.isComplete(topology) && isDelivered(topology) && !state.isRecovering() && areUp(topology);
+      case MOVE ->
+          receiver.isComplete(topology)
+              && isDelivered(topology)
+              && !state.isRecovering()
+              && areUp(topology);
       case SWITCH -> true;
     };
   }
@@ -60,7 +61,8 @@ public final class Readiness {
   private boolean areUp(Topology topology) {
     return topology.target().nodes().stream()
         .map(RingNode::id)
-        .allMatch(node -> state.isLive(node) && (state.isCaughtUp(node) || survives(topology, node)));
+        .allMatch(
+            node -> state.isLive(node) && (state.isCaughtUp(node) || survives(topology, node)));
   }
 
   /** A survivor of a loss may be unable to catch up until the lost nodes are removed. */

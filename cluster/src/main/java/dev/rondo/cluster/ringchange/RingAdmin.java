@@ -12,7 +12,6 @@ import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.TokenAllocator;
 import dev.rondo.cluster.ring.Topology;
-import java.util.List;
 
 /**
  * The changes of the ring that an operator can ask a node for. Those that start a plan throw {@link
@@ -57,7 +56,9 @@ public final class RingAdmin {
   public void replace(NodeId lost, NodeId fresh) {
     MembershipView view = membership.view();
 
-    plans.replace(view, lost,
+    plans.replace(
+        view,
+        lost,
         ring -> {
           require(ring.contains(lost), "node " + lost + " is not in the ring");
           require(!view.isLive(lost), "node " + lost + " is live: use leave");

@@ -1,8 +1,5 @@
 package dev.rondo.cluster.ringchange;
 
-import dev.rondo.cluster.transport.WriteMessages;
-import dev.rondo.cluster.transport.LeaseMessages;
-import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.StateFile;
@@ -12,6 +9,9 @@ import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ring.TopologyCodec;
+import dev.rondo.cluster.transport.LeaseMessages;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.WriteMessages;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -1,6 +1,5 @@
 package dev.rondo.cluster.ringchange;
 
-import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
@@ -9,6 +8,7 @@ import dev.rondo.cluster.ring.ClusterIdentity;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.TokenAllocator;
+import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.transport.Contact;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.Transport;
@@ -19,10 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates the first ring, adds waiting nodes to it,  and raises the cluster
- * version. The live node with the lowest id does that. If nodes disagree and two do it at once, the
- * ring with the higher epoch wins, or with equal epochs the one that the node with the higher id
- * made, and nodes that are missing in it are added by the next plan.
+ * Creates the first ring, adds waiting nodes to it, and raises the cluster version. The live node
+ * with the lowest id does that. If nodes disagree and two do it at once, the ring with the higher
+ * epoch wins, or with equal epochs the one that the node with the higher id made, and nodes that
+ * are missing in it are added by the next plan.
  *
  * <p>All nodes that wait at that moment are added by one plan; see {@link Plans}.
  */
@@ -169,10 +169,14 @@ public final class RingKeeper {
     }
   }
 
-  /** Whether this node is the keeper of the ring: the live node with the lowest id that is in it and not lost. */
- static boolean isKeeper(MembershipView view, Topology topology) {
+  /**
+   * Whether this node is the keeper of the ring: the live node with the lowest id that is in it and
+   * not lost.
+   */
+  static boolean isKeeper(MembershipView view, Topology topology) {
     for (Member member : view.live()) {
-      if (topology.ring().contains(member.id()) && !topology.isGone(member.id())) { return member.id().equals(view.self().id());
+      if (topology.ring().contains(member.id()) && !topology.isGone(member.id())) {
+        return member.id().equals(view.self().id());
       }
     }
     return false;

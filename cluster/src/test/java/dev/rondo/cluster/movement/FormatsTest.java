@@ -1,7 +1,5 @@
 package dev.rondo.cluster.movement;
 
-import java.nio.ByteBuffer;
-import dev.rondo.cluster.transport.KeyedRow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,10 +7,11 @@ import dev.rondo.cluster.KeptInMemory;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.TestPeers;
 import dev.rondo.cluster.ring.SlotRun;
-import dev.rondo.cluster.transport.Message.ReadKind;
+import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -37,8 +36,7 @@ final class FormatsTest {
             read -> assertThat(EntryCodec.encode(StoredRow.of(read.entry()))).isEqualTo(row));
     for (int length = 1; length < rows.size(); length++) {
       byte[] cut = Arrays.copyOf(rows.toBytes(), length);
-      assertThatThrownBy(() -> RowPage.read(cut))
-          .isInstanceOf(IllegalArgumentException.class);
+      assertThatThrownBy(() -> RowPage.read(cut)).isInstanceOf(IllegalArgumentException.class);
     }
   }
 
@@ -48,8 +46,9 @@ final class FormatsTest {
     RowPage rows = new RowPage(EntryCodec::encodeVersion);
     rows.add(TestPeers.key("k1"), entry);
     assertThat(rows.size()).isLessThan(100);
-    assertThat(KeyedRow.read(ByteBuffer.wrap(rows.toBytes())).bytes()).isEqualTo(EntryCodec.encodeVersion(entry));
-}
+    assertThat(KeyedRow.read(ByteBuffer.wrap(rows.toBytes())).bytes())
+        .isEqualTo(EntryCodec.encodeVersion(entry));
+  }
 
   @Test
   void leftoversBytesAreFixedAndSurviveRestart() {

@@ -1,18 +1,18 @@
 package dev.rondo.cluster.movement;
 
-import dev.rondo.cluster.transport.RepairMessages;
-import dev.rondo.cluster.antientropy.RepairSettings;
-import dev.rondo.cluster.antientropy.SlotSync;
-import dev.rondo.cluster.Scheduler;
 import static dev.rondo.storage.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.KeptInMemory;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.antientropy.RepairSettings;
+import dev.rondo.cluster.antientropy.SlotSync;
 import dev.rondo.cluster.coordinator.TestPeers;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.ring.Movement;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.RepairMessages;
 import dev.rondo.cluster.transport.RingMessages;
 import dev.rondo.storage.store.ScanPage;
 import java.util.List;
@@ -34,9 +34,28 @@ class SlotFetchTest {
   @BeforeEach
   void start() {
     peers = new TestPeers(InFlightLimits.DEFAULT);
-    Scheduler scheduler = (delayMillis, task) -> { peers.pass(delayMillis);
- task.run(); return () -> {}; };
-    SlotReceiver.Dependencies dependencies = new SlotReceiver.Dependencies(peers, peers.store, peers.replica, new SlotSync(peers, peers.replica, peers.requests, peers.timers, scheduler, RepairSettings.DEFAULT), peers.requests, peers.timers, scheduler,new KeptInMemory(),
+    Scheduler scheduler =
+        (delayMillis, task) -> {
+          peers.pass(delayMillis);
+          task.run();
+          return () -> {};
+        };
+    SlotReceiver.Dependencies dependencies =
+        new SlotReceiver.Dependencies(
+            peers,
+            peers.store,
+            peers.replica,
+            new SlotSync(
+                peers,
+                peers.replica,
+                peers.requests,
+                peers.timers,
+                scheduler,
+                RepairSettings.DEFAULT),
+            peers.requests,
+            peers.timers,
+            scheduler,
+            new KeptInMemory(),
             new KeptInMemory(),
             1 << 20);
     fetch = new SlotFetch(dependencies, () -> true, 1, List.of(RUN), List.of());

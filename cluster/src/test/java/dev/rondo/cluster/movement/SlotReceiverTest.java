@@ -1,13 +1,12 @@
 package dev.rondo.cluster.movement;
 
-import java.util.BitSet;
-import dev.rondo.cluster.antientropy.RepairSettings;
-import dev.rondo.cluster.antientropy.SlotSync;
-import dev.rondo.cluster.Scheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.KeptInMemory;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.antientropy.RepairSettings;
+import dev.rondo.cluster.antientropy.SlotSync;
 import dev.rondo.cluster.coordinator.TestPeers;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.peer.SlotLeases;
@@ -27,6 +26,7 @@ import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -53,11 +53,27 @@ class SlotReceiverTest {
   @BeforeEach
   void open() {
     peers = new TestPeers(InFlightLimits.DEFAULT);
-    Scheduler scheduler = (delayMillis, task) -> { throw new AssertionError("nothing is tried again", null); };
-    receiver = new SlotReceiver(
+    Scheduler scheduler =
+        (delayMillis, task) -> {
+          throw new AssertionError("nothing is tried again", null);
+        };
+    receiver =
+        new SlotReceiver(
             new SlotReceiver.Dependencies(
                 peers,
-                peers.store, peers.replica, new SlotSync(peers, peers.replica, peers.requests, peers.timers, scheduler, RepairSettings.DEFAULT), peers.requests, peers.timers, scheduler,new KeptInMemory(),
+                peers.store,
+                peers.replica,
+                new SlotSync(
+                    peers,
+                    peers.replica,
+                    peers.requests,
+                    peers.timers,
+                    scheduler,
+                    RepairSettings.DEFAULT),
+                peers.requests,
+                peers.timers,
+                scheduler,
+                new KeptInMemory(),
                 new KeptInMemory(),
                 1 << 20));
     service =

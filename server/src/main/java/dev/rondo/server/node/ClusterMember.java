@@ -1,7 +1,5 @@
 package dev.rondo.server.node;
 
-import java.util.BitSet;
-import dev.rondo.server.admin.backup.OwnedSlots;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.ForwardHandler;
@@ -24,6 +22,7 @@ import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.cluster.time.ClusterClock;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.server.admin.backup.Manifest;
+import dev.rondo.server.admin.backup.OwnedSlots;
 import dev.rondo.server.admin.logbook.EventList;
 import dev.rondo.server.admin.logbook.Logbook;
 import dev.rondo.server.admin.metrics.ClusterMeters;
@@ -80,6 +79,7 @@ import dev.rondo.storage.key.Key;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;

@@ -1,7 +1,5 @@
 package dev.rondo.server.node;
 
-import java.util.BitSet;
-import dev.rondo.server.admin.backup.OwnedSlots;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.lifecycle.WarmUp;
 import dev.rondo.cluster.replica.PutListener;
@@ -9,6 +7,7 @@ import dev.rondo.cluster.ringchange.RingAdmin;
 import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.cluster.time.ClusterClock;
 import dev.rondo.server.admin.backup.Manifest;
+import dev.rondo.server.admin.backup.OwnedSlots;
 import dev.rondo.server.admin.logbook.Logbook;
 import dev.rondo.server.admin.logbook.NodeLogbook;
 import dev.rondo.server.admin.status.ClusterView;
@@ -25,6 +24,7 @@ import dev.rondo.server.support.catalog.Exchange;
 import dev.rondo.storage.key.Key;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
+import java.util.BitSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

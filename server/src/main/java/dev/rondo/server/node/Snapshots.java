@@ -1,9 +1,9 @@
 package dev.rondo.server.node;
 
-import dev.rondo.server.admin.backup.OwnedSlots;
 import dev.rondo.server.admin.backup.BackupWriter;
 import dev.rondo.server.admin.backup.LastBackup;
 import dev.rondo.server.admin.backup.NodeBackups;
+import dev.rondo.server.admin.backup.OwnedSlots;
 import dev.rondo.server.command.admin.Checkpoints;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.feature.functions.Libraries;
@@ -25,7 +25,8 @@ record Snapshots(Checkpoints checkpoints, NodeBackups backups, LastBackup lastBa
     BackupWriter writer =
         new BackupWriter(
             base.directory().resolve("backup.unfinished"),
-            OwnedSlots.addedTo(base.store()::checkpoint, others::ownedSlots), () -> FunctionPayload.dump(libraries.all().stream().map(Library::body).toList()),
+            OwnedSlots.addedTo(base.store()::checkpoint, others::ownedSlots),
+            () -> FunctionPayload.dump(libraries.all().stream().map(Library::body).toList()),
             base.clock());
     ExecutorService thread =
         Executors.newSingleThreadExecutor(task -> new Thread(task, "rondo-backup"));

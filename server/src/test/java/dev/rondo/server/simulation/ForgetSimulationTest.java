@@ -73,7 +73,8 @@ final class ForgetSimulationTest {
   }
 
   private static Predicate<Topology> isIn(Phase phase) {
-    return topology -> topology != null && topology.plan() != null && topology.plan().phase() == phase;
+    return topology ->
+        topology != null && topology.plan() != null && topology.plan().phase() == phase;
   }
 
   /** Slots with one surviving replica get two empty ones. */
@@ -109,16 +110,18 @@ final class ForgetSimulationTest {
   @Test
   void survivorsDropTheSlotsThatTheyLose() {
     withNodes(
-        5,
+        6,
         cluster -> {
           SimMember first = cluster.member(0);
-          SimMember lost = cluster.member(4);
+          SimMember lost = cluster.member(3);
           cluster.lose(lost);
           cluster.forget(first, lost);
           Topology plan = first.node().topology();
           List<String> names =
               SimClient.keys("s", 10_000).stream()
-                  .filter(name -> cluster.present().stream().anyMatch(each -> loses(plan, each, key(name))))
+                  .filter(
+                      name ->
+                          cluster.present().stream().anyMatch(each -> loses(plan, each, key(name))))
                   .limit(SESSIONS)
                   .toList();
           assertThat(names).isNotEmpty();

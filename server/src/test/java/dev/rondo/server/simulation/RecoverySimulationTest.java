@@ -162,7 +162,6 @@ final class RecoverySimulationTest {
           dead.start();
           cluster.awaitService(SECONDS);
 
-          
           expect(cluster, cluster.member(0), Level.Named.QUORUM, "HGET %s a", keys, "1");
         });
   }

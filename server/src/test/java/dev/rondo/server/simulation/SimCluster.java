@@ -1,6 +1,5 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.ringchange.ForgetResult;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.antientropy.RepairSettings;
 import dev.rondo.cluster.gossip.MemberState;
@@ -11,6 +10,7 @@ import dev.rondo.cluster.node.NodeSettings;
 import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.Topology;
+import dev.rondo.cluster.ringchange.ForgetResult;
 import dev.rondo.cluster.ringchange.PlanRefusedException;
 import dev.rondo.cluster.simulation.Frames;
 import dev.rondo.cluster.simulation.LinkQuality;

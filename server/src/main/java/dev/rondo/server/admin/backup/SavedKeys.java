@@ -1,8 +1,5 @@
 package dev.rondo.server.admin.backup;
 
-import java.util.Objects;
-import java.util.HashMap;
-import java.util.BitSet;
 import dev.rondo.storage.engine.CheckpointReader;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.RangeDifference;
@@ -12,17 +9,20 @@ import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
  * Iterates over the keys of several nodes' checkpoints together, in ring order. Each key's versions
- * are merged as replicas merge them, without data that any of the nodes had flushed, and without rows of slots that their node did not own. Expired
- * entries and tombstones are included.
+ * are merged as replicas merge them, without data that any of the nodes had flushed, and without
+ * rows of slots that their node did not own. Expired entries and tombstones are included.
  *
  * <p>Not thread-safe. A returned entry stays usable until this is closed.
  */
@@ -30,7 +30,7 @@ public final class SavedKeys implements AutoCloseable {
   private final List<CheckpointReader> readers = new ArrayList<>();
   private final List<CheckpointReader> atRow = new ArrayList<>();
   private final Map<CheckpointReader, BitSet> owned = new HashMap<>();
- private Iterator<Map.Entry<Key, Entry>> here = List.<Map.Entry<Key, Entry>>of().iterator();
+  private Iterator<Map.Entry<Key, Entry>> here = List.<Map.Entry<Key, Entry>>of().iterator();
 
   private SavedKeys() {}
 
@@ -46,7 +46,7 @@ public final class SavedKeys implements AutoCloseable {
       for (Path directory : directories) {
         CheckpointReader reader = CheckpointReader.open(directory, logDirectory);
         keys.readers.add(reader);
- keys.owned.put(reader, OwnedSlots.of(directory));
+        keys.owned.put(reader, OwnedSlots.of(directory));
         if (reader.next()) {
           keys.atRow.add(reader);
         }

@@ -4,8 +4,9 @@
  * <p><b>Writing</b>, on each node: {@link dev.rondo.server.admin.backup.NodeBackups} asks {@link
  * dev.rondo.server.admin.backup.BackupWriter} for a checkpoint of the store (hard links), which is
  * copied to {@code <backup-dir>/<name>/<node>}. Files that the node's last backup has are linked
- * instead. A {@link dev.rondo.server.admin.backup.Manifest} lists all files with their checksums, and {@link dev.rondo.server.admin.backup.OwnedSlots} the slots to restore.
- * {@code server/BACKUP.md} specifies the format.
+ * instead. A {@link dev.rondo.server.admin.backup.Manifest} lists all files with their checksums,
+ * and {@link dev.rondo.server.admin.backup.OwnedSlots} the slots to restore. {@code
+ * server/BACKUP.md} specifies the format.
  *
  * <p><b>Reading</b>, on the command line: {@link dev.rondo.server.admin.backup.BackupSet} finds and
  * verifies the parts of a backup, {@link dev.rondo.server.admin.backup.SavedKeys} reads them all in

@@ -56,7 +56,9 @@ final class ClusterChecks {
             .orElse(0);
     String subject = "The change of the ring (%s)".formatted(change.kind());
     if (!missing.isEmpty()) {
-      String text = "%s waits for %s.".formatted(subject, Words.list(missing.stream().map(Node::label).toList()));
+      String text =
+          "%s waits for %s."
+              .formatted(subject, Words.list(missing.stream().map(Node::label).toList()));
       boolean forgets = !change.participants().containsAll(change.subjects());
       findings.accept(
           forgets

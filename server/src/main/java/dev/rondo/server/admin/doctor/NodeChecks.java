@@ -83,9 +83,12 @@ final class NodeChecks {
     String text = name + " is down.";
     Layout layout = survey.layout();
     Layout.Change change = layout.change();
-    if (change != null && !change.participants().contains(node.id()) && layout.isPlaced(node.id())) {
+    if (change != null
+        && !change.participants().contains(node.id())
+        && layout.isPlaced(node.id())) {
       String what = change.kind().equals("replace") ? "A replacement" : "Its removal";
-      found(Check.NODE_DOWN, text, what + " is under way. Wait for its end:", "rondo doctor --wait");
+      found(
+          Check.NODE_DOWN, text, what + " is under way. Wait for its end:", "rondo doctor --wait");
       return;
     }
     if (layout.ranges().stream().noneMatch(range -> range.replicas().contains(node.id()))) {
@@ -198,7 +201,10 @@ final class NodeChecks {
           Check.NODE_RECOVERING,
           "%s may have lost writes, and does not count until it has merged %s."
               .formatted(name, others.isEmpty() ? "the other replicas" : "the copies of " + others),
-          "Start the nodes that are down. If their data is lost, replace or forget them. Then wait:", "rondo doctor --wait"); } }
+          "Start the nodes that are down. If their data is lost, replace or forget them. Then wait:",
+          "rondo doctor --wait");
+    }
+  }
 
   private void transaction(Facts.OpenTransaction open) {
     found(
