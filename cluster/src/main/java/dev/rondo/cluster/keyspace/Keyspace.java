@@ -76,6 +76,15 @@ public interface Keyspace {
   <T extends @Nullable Object> void update(
       Key key, Consistency consistency, Update<T> update, Completion<T> done);
 
+  /**
+   * Changes a key on the node's own initiative, as eviction does. In a cluster that needs the
+   * slot's lease and a majority of its replicas, so the update sees the key's current version.
+   */
+  default <T extends @Nullable Object> void updateUnderLease(
+      Key key, Update<T> update, Completion<T> done) {
+    update(key, Consistency.QUORUM, update, done);
+  }
+
   /** Reads and changes the named keys in one transaction. */
   <T extends @Nullable Object> void transact(
       Iterable<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done);

@@ -282,6 +282,11 @@ public interface ClusterState {
     return firstCaughtUp(replicasOfLevel(level, replicas(slot)));
   }
 
+  /** Whether this node coordinates a slot, and enough replicas are live to grant it the lease. */
+  default boolean leads(int slot) {
+    return self().equals(writeCoordinator(slot)) && hasMajority(replicas(slot));
+  }
+
   /** The first replica that is live and caught up; if there is none, the first live one. */
   default @Nullable NodeId firstCaughtUp(List<NodeId> replicas) {
     NodeId firstLive = null;

@@ -225,6 +225,20 @@ public final class ReplicatedKeyspace implements Keyspace {
   }
 
   @Override
+  public <T extends @Nullable Object> void updateUnderLease(
+      Key key, Update<T> update, Completion<T> done) {
+    coordinated.update(
+        new WriteAdmission.Request(
+            List.of(key),
+            null,
+            Level.Named.QUORUM,
+            WriteAdmission.Mode.LEASED,
+            waitPolicy.deadline()),
+        update,
+        done);
+  }
+
+  @Override
   public <T extends @Nullable Object> void transact(
       Iterable<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
     List<Key> named = distinct(keys);

@@ -243,7 +243,7 @@ final class ClusterMember implements OtherNodes {
 
   @Override
   public boolean coordinates(int slot) {
-    return node.state().self().equals(node.state().writeCoordinator(slot));
+    return node.state().leads(slot);
   }
 
   @Override

@@ -67,6 +67,12 @@ public final class FanOutKeyspace implements Keyspace {
   }
 
   @Override
+  public <T extends @Nullable Object> void updateUnderLease(
+      Key key, Update<T> update, Completion<T> done) {
+    coordinator.updateUnderLease(key, update, done);
+  }
+
+  @Override
   public <T extends @Nullable Object> void transact(
       Iterable<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
     coordinator.transact(keys, consistency, work, done);

@@ -87,6 +87,7 @@ final class SimMember implements Inbox {
   private @Nullable StoreProbe probe;
   private @Nullable ClusterClock clock;
   private @Nullable HybridClock hybridClock;
+  private @Nullable SimEviction eviction;
 
   /** Until when, in virtual time, this process stood still. */
   private long stoodStillUntilNanos;
@@ -206,6 +207,20 @@ final class SimMember implements Inbox {
   /** The time that this running node uses. */
   long timeMillis() {
     return Objects.requireNonNull(clock).millis();
+  }
+
+  /** The eviction of this run of the node. It has no limit at first. */
+  SimEviction eviction() {
+    if (eviction == null) {
+      eviction =
+          new SimEviction(
+              node(),
+              store(),
+              machine.scheduler(),
+              Objects.requireNonNull(clock),
+              simulation.newRandom());
+    }
+    return eviction;
   }
 
   /** The milliseconds of this running node's hybrid time. */
@@ -395,6 +410,7 @@ final class SimMember implements Inbox {
     frontEnd = null;
     store = null;
     probe = null;
+    eviction = null;
     clock = null;
   }
 

@@ -2,7 +2,6 @@ package dev.rondo.server.feature.eviction;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Update;
@@ -34,13 +33,17 @@ import org.slf4j.LoggerFactory;
  * the store's threads; remaining chosen keys are deleted on the thread that starts the evictor.
  *
  * <p>In a cluster a node evicts only keys of the slots that it coordinates. So each key is deleted
- * once, and its other replicas receive the deletion like any other.
+ * once, and its other replicas receive the deletion like any other. The candidates come from this
+ * node's copy, which may be stale. So the deletion runs under the lease, and only if the key's
+ * current version is the chosen one.
  */
 final class Evictor {
   private static final Logger LOG = LoggerFactory.getLogger(Evictor.class);
 
   /** How many keys of the first page are evicted if all its keys are evictable. */
   private static final int CHOSEN_OF_PAGE = 32;
+
+  private static final int CHOSEN_IN_A_HURRY = 256;
 
   /** How long leftover candidates may still be evicted without a new search. */
   private static final long CHOICE_MILLIS = 1000;
@@ -212,7 +215,9 @@ final class Evictor {
   }
 
   private void read(Search current) {
-    int rows = current.isAtBeginning() ? CHOSEN_OF_PAGE * ranking.samples() : LONG_PAGE;
+    // each step waits for the replicas, so it takes more keys while writes wait for it
+    int chosen = heldBack == NOTHING ? CHOSEN_OF_PAGE : CHOSEN_IN_A_HURRY;
+    int rows = current.isAtBeginning() ? chosen * ranking.samples() : LONG_PAGE;
     Completion<ScanPage> done =
         Completions.of(
             page -> guarded(() -> passed(current, page)),
@@ -269,7 +274,8 @@ final class Evictor {
           case RANDOM -> random.nextLong();
         };
     long bytes = key.bytes().length + entry.elements().weightBytes();
-    return new Candidate(key, entry.latestHybridTime(), bytes, order, rank);
+    return new Candidate(
+        key, entry.clock().changes(), entry.latestHybridTime(), bytes, order, rank);
   }
 
   private long idleMillis(Key key, Entry entry, long nowMillis) {
@@ -291,9 +297,8 @@ final class Evictor {
       Candidate candidate = chosen.removeFirst();
       freed += candidate.bytes();
       left.incrementAndGet();
-      keyspace.update(
+      keyspace.updateUnderLease(
           candidate.key(),
-          Consistency.ONE,
           deletion(candidate),
           Completions.of(
               deleted -> {
@@ -332,7 +337,7 @@ final class Evictor {
   private static Update<Boolean> deletion(Candidate candidate) {
     return Update.ofVersion(
         (current, nowMillis) ->
-            current != null && current.latestHybridTime() == candidate.latestHybridTime()
+            current != null && candidate.isVersionOf(current)
                 ? Change.delete(true).as(KeyEvent.EVICTED)
                 : Change.keep(false));
   }

@@ -1,8 +1,10 @@
 package dev.rondo.server.feature.eviction;
 
 import dev.rondo.server.feature.eviction.EvictionPolicy.Order;
+import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -21,11 +23,18 @@ final class Search {
   /**
    * An evictable key.
    *
-   * @param latestHybridTime of the version that was found
+   * @param changes the clock of the version that was found, without write-backs
+   * @param latestHybridTime of that version; on a single node, a deleted key's clock starts again
    * @param bytes the size of its data
    * @param rank keys with a higher rank are evicted first; compared with keys of the same order
    */
-  record Candidate(Key key, long latestHybridTime, long bytes, Order order, long rank) {}
+  record Candidate(
+      Key key, VectorClock changes, long latestHybridTime, long bytes, Order order, long rank) {
+    boolean isVersionOf(Entry entry) {
+      return entry.clock().changes().equals(changes)
+          && entry.latestHybridTime() == latestHybridTime;
+    }
+  }
 
   final int scope;
   private final long start;

@@ -1,7 +1,6 @@
 package dev.rondo.server.feature.expiry;
 
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.server.command.hashes.HashCommands;
 import dev.rondo.server.edge.session.ClientPause;
@@ -73,7 +72,7 @@ public final class ExpiredFields {
     // a thread of the store may wait for the pages of a large hash, and commits afterwards
     store.execute(
         () -> {
-          keyspace.update(key, Consistency.QUORUM, HashCommands::removeExpiredFields, done);
+          keyspace.updateUnderLease(key, HashCommands::removeExpiredFields, done);
           return true;
         },
         Completions.of(started -> {}, ended::completeExceptionally));
