@@ -14,6 +14,9 @@ public enum Feature {
    * without a plan.
    */
   FORGET_BY_PLAN(10),
+
+  /** The receiver of a forwarded write asks its sender for more time with a ForwardRenewal. */
+  FORWARD_FENCE(10),
   ;
 
   private final int version;

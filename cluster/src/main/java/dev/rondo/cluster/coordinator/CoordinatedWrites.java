@@ -14,6 +14,7 @@ import dev.rondo.cluster.keyspace.WritePermit;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.peer.SlotLeases.Lease;
+import dev.rondo.cluster.read.MissingRows;
 import dev.rondo.cluster.replica.AppliedTransaction;
 import dev.rondo.cluster.replica.ChangeGuard;
 import dev.rondo.cluster.replica.Replica;
@@ -58,7 +59,9 @@ public final class CoordinatedWrites {
     this.local = local;
     this.leases = leases;
     this.unconfirmed = unconfirmed;
-    this.holder = new LeasePermit.Holder(state, local, leases, unconfirmed, writes);
+    this.holder =
+        new LeasePermit.Holder(
+            state, local, leases, unconfirmed, new MissingRows(state, local, leases), writes);
     this.retries = retries;
     this.replication = replication;
   }
@@ -82,14 +85,15 @@ public final class CoordinatedWrites {
   }
 
   /**
-   * Gives a key a version of this term that a majority has, unless it has one, or no row.
+   * Gives a key a version of this term that a majority has, unless it has one, or its absence is
+   * certain.
    *
    * @param done receives whether it has a row
    */
-  public void writeBack(Key key, long deadlineNanos, Completion<Boolean> done) {
+  public void writeBack(Key key, Level level, long deadlineNanos, Completion<Boolean> done) {
     WriteAdmission.Request request =
         new WriteAdmission.Request(
-            List.of(key), null, Level.Named.QUORUM, WriteAdmission.Mode.READ, deadlineNanos);
+            List.of(key), null, level, WriteAdmission.Mode.READ, deadlineNanos);
     retries.run(
         request,
         null,
@@ -99,7 +103,12 @@ public final class CoordinatedWrites {
             ended.failure(ClusterException.unavailable("most replicas cannot be reached"));
           } else {
             Completion<RowWrite<Boolean>> applied =
-                new Applied<>(present, lease, null, write -> write.basis().size() > 0, ended);
+                new Applied<>(
+                    present,
+                    lease,
+                    null,
+                    write -> write.basis().size() > 0 || write.isWriteBack(),
+                    ended);
             local.writes().writeBack(key, permit(present, lease), applied);
           }
         });

@@ -1,10 +1,12 @@
 package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.keyspace.LeaseEndedException;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.WritePermit;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.peer.SlotLeases.Lease;
+import dev.rondo.cluster.read.MissingRows;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.storage.key.Key;
@@ -24,6 +26,7 @@ record LeasePermit(
       Replica local,
       SlotLeases leases,
       UnconfirmedKeys unconfirmed,
+      MissingRows missingRows,
       WriteAdmission writes) {
     WritePermit permit(WriteAdmission.Request request, Lease lease) {
       long term = request.max(leases::term);
@@ -61,9 +64,18 @@ record LeasePermit(
       node.local.observe(clock.latest()); // so that the next lease allows it
       throw new LeaseEndedException();
     }
+    if (clock.size() == 0) {
+      boolean isSerialRead =
+          request.mode() == WriteAdmission.Mode.READ && request.level() == Level.Named.SERIAL;
+      return node.missingRows.needTombstone(key.slot(), isSerialRead);
+    }
     long term = Math.min(node.leases.term(key.slot()), lease.number());
-    return clock.size() > 0
-        && (!clock.version().isOfTerm(node.state.leasedActor(), term)
-            || node.unconfirmed.isDoubtful(key));
+    return !clock.version().isOfTerm(node.state.leasedActor(), term)
+        || node.unconfirmed.isDoubtful(key);
+  }
+
+  @Override
+  public long flushedUpTo(Key key) {
+    return node.local.store().flushedUpTo(key.database());
   }
 }

@@ -57,6 +57,12 @@ final class CommandBatch implements Requests.Outcome {
   /** Null in the place of each that has ended. Guarded by this, once the batch is sent. */
   private final List<@Nullable Command> open = new ArrayList<>();
 
+  // On the monotonic clock. Guarded by this.
+  private long deadlineMillis;
+
+  /** The receiver's fence is certain to be closed by then, unless it is renewed. */
+  private long fencedMillis;
+
   CommandBatch(
       ClusterState state,
       Requests requests,
@@ -111,6 +117,10 @@ final class CommandBatch implements Requests.Outcome {
   void send(Runnable answered) {
     whenAnswered = answered;
     long sentMillis = timers.monotonicMillis();
+    synchronized (this) {
+      deadlineMillis = sentMillis + timeoutMillis;
+      fencedMillis = sentMillis + Grants.FIRST_MILLIS + Grants.TRANSIT_MILLIS;
+    }
     if (needsLiveNode && !state.isLive(node)) {
       failed(Requests.Failure.UNSENT);
     } else if (!requests.hasRoomFor(node)) {
@@ -127,6 +137,17 @@ final class CommandBatch implements Requests.Outcome {
         requests.disconnected(node); // the suspicion ended its requests just before this one began
       }
     }
+  }
+
+  /** Gives the receiver more time, in milliseconds; 0 if the batch has ended. */
+  synchronized int renew() {
+    long nowMillis = timers.monotonicMillis();
+    if (open.isEmpty() || nowMillis >= deadlineMillis) {
+      return 0;
+    }
+    int granted = (int) Math.min(Grants.RENEWAL_MILLIS, deadlineMillis - nowMillis);
+    fencedMillis = Math.max(fencedMillis, nowMillis + granted + Grants.DRIFT_MILLIS);
+    return granted;
   }
 
   @Override
@@ -159,22 +180,33 @@ final class CommandBatch implements Requests.Outcome {
   }
 
   private void failUnexpectedly() {
-    fail(ClusterException.timeout("node " + node + " sent an unexpected reply"));
+    giveUp("sent an unexpected reply");
   }
 
   @Override
   public void failed(Requests.Failure failure) {
     whenAnswered.run();
-    fail(
-        switch (failure) {
-          case UNSENT -> ClusterException.unavailable("node " + node + " cannot be reached");
-          case OVERLOADED -> ClusterException.overloaded("too many requests wait for node " + node);
-          case BROKEN, LATE -> ClusterException.timeout("node " + node + " did not answer");
-        });
+    switch (failure) {
+      case UNSENT ->
+          fail(takeAll(), ClusterException.unavailable("node " + node + " cannot be reached"));
+      case OVERLOADED ->
+          fail(takeAll(), ClusterException.overloaded("too many requests wait for node " + node));
+      case BROKEN, LATE -> giveUp("did not answer");
+    }
   }
 
-  private void fail(ClusterException cause) {
-    endEach(takeAll(), command -> command.done().failure(cause));
+  private void giveUp(String why) {
+    List<Command> unanswered;
+    long openMillis;
+    synchronized (this) {
+      unanswered = takeAll(); // no renewal is granted after this
+      openMillis = Math.max(0, fencedMillis - timers.monotonicMillis());
+    }
+    fail(unanswered, new UnansweredException("node " + node + " " + why, openMillis));
+  }
+
+  private static void fail(List<Command> commands, ClusterException cause) {
+    endEach(commands, command -> command.done().failure(cause));
   }
 
   /** No deadline covers these commands any more, so an exception must not skip the others. */

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.forward;
 
+import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.storage.Completion;
 import java.util.List;
 
@@ -15,9 +16,11 @@ public interface ForwardHandler {
    * @param command as the other node's server module encoded it; to be checked
    * @param timeoutMillis how long the other node waits
    * @param lateMillis how much longer than usual the command was on its way
+   * @param fence of the command, if it writes
    * @param done receives the reply for the other node
    */
-  void run(byte[] command, int timeoutMillis, long lateMillis, Completion<byte[]> done);
+  void run(
+      byte[] command, int timeoutMillis, long lateMillis, Fence fence, Completion<byte[]> done);
 
   /** Some commands run next; see {@link dev.rondo.storage.store.Store#prefetch}. */
   default void prefetch(List<byte[]> commands) {}

@@ -2,6 +2,7 @@ package dev.rondo.cluster.forward;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.transport.ForwardMessages;
 import dev.rondo.cluster.transport.ForwardMessages.ForwardReply;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
@@ -33,7 +34,7 @@ public final class ForwardReceiver {
   }
 
   /** Starts the commands of a batch, in their order, while its sender may still wait. */
-  public void run(ForwardMessages.ForwardBatch batch, ReplyTo replyTo) {
+  public void run(ForwardMessages.ForwardBatch batch, Fence fence, ReplyTo replyTo) {
     List<byte[]> commands = batch.commands();
     accepted.addAndGet(commands.size());
     ReplyBatches replies =
@@ -47,7 +48,7 @@ public final class ForwardReceiver {
       Answer answer = new Answer(i, replies);
       long nowMillis = timers.monotonicMillis();
       if (nowMillis < endMillis) {
-        run(batch, commands.get(i), nowMillis - batch.sentMillis(), answer);
+        run(batch, commands.get(i), nowMillis - batch.sentMillis(), fence, answer);
       } else {
         answer.failure(ClusterException.unavailable("the command came too late"));
       }
@@ -57,11 +58,15 @@ public final class ForwardReceiver {
 
   /** The command is counted before the flag is read, so that a stop waits or this refuses. */
   private void run(
-      Message.Timed request, byte[] command, long lateMillis, Completion<byte[]> done) {
+      Message.Timed request,
+      byte[] command,
+      long lateMillis,
+      Fence fence,
+      Completion<byte[]> done) {
     if (isRefusing) {
       done.failure(ClusterException.unavailable("a node is stopping"));
     } else {
-      handler.run(command, request.timeoutMillis(), lateMillis, done);
+      handler.run(command, request.timeoutMillis(), lateMillis, fence, done);
     }
   }
 

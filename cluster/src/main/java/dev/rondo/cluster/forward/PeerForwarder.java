@@ -4,6 +4,8 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.transport.ForwardMessages;
+import dev.rondo.cluster.transport.Inbox;
 import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.storage.Completion;
 import java.util.ArrayList;
@@ -60,6 +62,16 @@ public final class PeerForwarder implements Forwarder {
   @Override
   public void forwardRead(NodeId to, byte[] command, Runnable slow, Completion<byte[]> done) {
     add(to, timeoutMillis, new CommandBatch.Command(command, slow, done));
+  }
+
+  /** Answers a node that needs more time for a batch. */
+  public void renew(
+      NodeId receiver, ForwardMessages.ForwardRenewal request, Inbox.ReplyTo replyTo) {
+    int grantedMillis =
+        requests.outcomeOf(receiver, request.batchId()) instanceof CommandBatch batch
+            ? batch.renew()
+            : 0;
+    replyTo.send(new ForwardMessages.ForwardRenewalReply(request.id(), grantedMillis));
   }
 
   private void add(NodeId to, int millis, CommandBatch.Command command) {

@@ -8,7 +8,7 @@
  *   ForwardReceiver -> ReplyBatches  runs them, and sends the replies that are ready
  * </pre>
  *
- * <p>In this module it may use {@code peer} and {@code transport}.
+ * <p>In this module it may use {@code keyspace}, {@code peer} and {@code transport}.
  */
 @NullMarked
 package dev.rondo.cluster.forward;

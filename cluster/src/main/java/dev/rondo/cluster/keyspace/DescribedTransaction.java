@@ -9,7 +9,8 @@ record DescribedTransaction<T extends @Nullable Object>(
     long origin,
     @Nullable RetryGuard retryGuard,
     WriteOrder.@Nullable Turn turn,
-    Claims.@Nullable Claim claim)
+    Claims.@Nullable Claim claim,
+    Fence fence)
     implements Transaction<T> {
   @Override
   public T run(Transaction.View view) {

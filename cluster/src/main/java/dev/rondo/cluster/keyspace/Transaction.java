@@ -66,21 +66,33 @@ public interface Transaction<T extends @Nullable Object> {
     return null;
   }
 
+  /** Must be open when the changes of the work take effect. */
+  default Fence fence() {
+    return Fence.NONE;
+  }
+
   /** Some work as work of a kind. */
   static <T extends @Nullable Object> Transaction<T> of(Kind kind, Transaction<T> work) {
     return new DescribedTransaction<>(
-        work, kind, work.origin(), work.retryGuard(), work.turn(), work.claim());
+        work, kind, work.origin(), work.retryGuard(), work.turn(), work.claim(), work.fence());
   }
 
   /** The same work, requested by a client. */
   default Transaction<T> by(
       long client, @Nullable RetryGuard retryGuard, WriteOrder.@Nullable Turn turn) {
-    return new DescribedTransaction<>(this, kind(), client, retryGuard, turn, claim());
+    return new DescribedTransaction<>(this, kind(), client, retryGuard, turn, claim(), fence());
   }
 
   /** The same work, done by the owner of a claim. */
   default Transaction<T> under(Claims.@Nullable Claim claim) {
-    return new DescribedTransaction<>(this, kind(), origin(), retryGuard(), turn(), claim);
+    return new DescribedTransaction<>(this, kind(), origin(), retryGuard(), turn(), claim, fence());
+  }
+
+  /** The same work with a {@link #fence}. */
+  default Transaction<T> behind(Fence fence) {
+    return fence.equals(fence())
+        ? this
+        : new DescribedTransaction<>(this, kind(), origin(), retryGuard(), turn(), claim(), fence);
   }
 
   /** The keys as the transaction sees them, with its own changes. */

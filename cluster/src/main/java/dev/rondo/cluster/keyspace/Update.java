@@ -77,6 +77,22 @@ public interface Update<T extends @Nullable Object> {
         : new Described<>(update, Use.CONTENTS, List.of(), client, retryGuard, turn);
   }
 
+  /** The same update, which fails unless a fence is open when it is applied. */
+  static <T extends @Nullable Object> Update<T> behind(Fence fence, Update<T> update) {
+    if (fence.equals(Fence.NONE)) {
+      return update;
+    }
+    Update<T> checked =
+        (current, nowMillis) -> {
+          fence.check();
+          return update.apply(current, nowMillis);
+        };
+    return update instanceof Described<T> known
+        ? new Described<>(
+            checked, known.use, known.fields, known.origin, known.retryGuard, known.turn)
+        : checked;
+  }
+
   /** An update that uses only existence, type, version and expiry of the entry. */
   static <T extends @Nullable Object> Update<T> ofVersion(Update<T> update) {
     return new Described<>(update, Use.VERSION, List.of());

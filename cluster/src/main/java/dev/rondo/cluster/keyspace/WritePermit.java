@@ -52,4 +52,11 @@ public interface WritePermit {
   default boolean needsWriteBack(Key key, VectorClock version) {
     return false;
   }
+
+  /**
+   * When a key's database was last emptied. The write-back of a missing row must rank above that.
+   */
+  default long flushedUpTo(Key key) {
+    return 0;
+  }
 }

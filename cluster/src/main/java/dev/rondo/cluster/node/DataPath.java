@@ -2,10 +2,12 @@ package dev.rondo.cluster.node;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.forward.Fences;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.forward.ForwardReceiver;
 import dev.rondo.cluster.forward.PeerForwarder;
 import dev.rondo.cluster.hintedhandoff.HintDelivery;
+import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.lease.CopyComparison;
 import dev.rondo.cluster.lease.Leases;
 import dev.rondo.cluster.peer.Requests;
@@ -38,6 +40,7 @@ final class DataPath {
   final HintDelivery hintDelivery;
   private final UnconfirmedKeys unconfirmed;
 
+  private final Fences fences;
   private final CopyComparison copies;
   private final ReadService reads;
   private final WriteService writes;
@@ -56,6 +59,7 @@ final class DataPath {
     long timeoutMillis = settings.requestTimeoutMillis();
     Hints hints = (target, key, row) -> world.hints().add(target.actor(), key, row);
     this.forwarder = new PeerForwarder(state, requests, timers, world.iterations(), timeoutMillis);
+    this.fences = new Fences(state, requests, timers, world.clock()::machineOffsetNanos);
     this.forwarded = new ForwardReceiver(timers, world.iterations(), withTransactions(forwards));
 
     this.leases =
@@ -100,11 +104,16 @@ final class DataPath {
   private ForwardHandler withTransactions(ForwardHandler commands) {
     return new ForwardHandler() {
       @Override
-      public void run(byte[] request, int timeoutMillis, long lateMillis, Completion<byte[]> done) {
+      public void run(
+          byte[] request,
+          int timeoutMillis,
+          long lateMillis,
+          Fence fence,
+          Completion<byte[]> done) {
         if (Transactions.isRequest(request)) {
-          keyspace.transactions().answer(request, done);
+          keyspace.transactions().answer(request, fence, done);
         } else {
-          commands.run(request, timeoutMillis, lateMillis, done);
+          commands.run(request, timeoutMillis, lateMillis, fence, done);
         }
       }
 
@@ -129,11 +138,15 @@ final class DataPath {
             ReadMessages.ReadConfirmed.class,
             (from, read, replyTo) -> keyspace.readConfirmed(read, reads.replying(read, replyTo)))
         .on(ReadMessages.ReadRanges.class, this::readRanges)
-        .on(ForwardMessages.ForwardBatch.class, this::runForwarded);
+        .on(ForwardMessages.ForwardBatch.class, this::runForwarded)
+        .on(ForwardMessages.ForwardRenewal.class, forwarder::renew);
   }
 
   private void runForwarded(NodeId from, ForwardMessages.ForwardBatch batch, ReplyTo replyTo) {
-    forwarded.run(batch, keyspace.streams().whileAnswering(from, batch.parts(), replyTo));
+    forwarded.run(
+        batch,
+        fences.of(from, batch),
+        keyspace.streams().whileAnswering(from, batch.parts(), replyTo));
   }
 
   private void readRanges(NodeId from, ReadMessages.ReadRanges read, ReplyTo replyTo) {

@@ -290,6 +290,12 @@ public final class Requests {
     }
   }
 
+  /** The outcome of an open request to a node; null if it has ended. */
+  public @Nullable Outcome outcomeOf(NodeId node, long id) {
+    Pending request = pending.get(id);
+    return request != null && request.node.equals(node) ? request.outcome : null;
+  }
+
   /** Whether a read took longer than usual for a node, which has answered nothing since. */
   public boolean isOverdue(NodeId node) {
     return peer(node).overdue;

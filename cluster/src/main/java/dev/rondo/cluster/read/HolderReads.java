@@ -3,6 +3,7 @@ package dev.rondo.cluster.read;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.LeaseEndedException;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.MarkedException;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.SlotLeases;
@@ -30,13 +31,14 @@ public final class HolderReads {
      *
      * @param done receives whether the key has a row
      */
-    void run(Key key, long deadlineNanos, Completion<Boolean> done);
+    void run(Key key, Level level, long deadlineNanos, Completion<Boolean> done);
   }
 
   private final ClusterState state;
   private final Replica local;
   private final SlotLeases leases;
   private final UnconfirmedKeys unconfirmed;
+  private final MissingRows missingRows;
   private final WriteBack writeBack;
   private final MarkedException.Waiting marks;
 
@@ -52,6 +54,7 @@ public final class HolderReads {
     this.local = local;
     this.leases = leases;
     this.unconfirmed = unconfirmed;
+    this.missingRows = new MissingRows(state, local, leases);
     this.writeBack = writeBack;
   }
 
@@ -106,7 +109,7 @@ public final class HolderReads {
         done.failure(new LeaseEndedException());
       } else if (stored != null && stored.isMarked() && !isMarkedSinceStart(stored)) {
         atMark(stored);
-      } else if (stored == null ? !leases.isSettled(request.slot()) : !isOfTerm(stored)) {
+      } else if (stored == null ? !isAbsenceCertain() : !isOfTerm(stored)) {
         writeBack();
       } else if (unconfirmed.isListed(request.key())) {
         awaitMajority(stored == null ? null : stored.owned());
@@ -148,6 +151,11 @@ public final class HolderReads {
       return stored.version().isOfTerm(state.leasedActor(), term);
     }
 
+    private boolean isAbsenceCertain() {
+      return leases.isSettled(request.slot())
+          && !missingRows.needTombstone(request.slot(), request.isFinal());
+    }
+
     private void awaitMajority(@Nullable Entry stored) {
       // the open write may be a renewal that began in time
       boolean readsAgain =
@@ -180,6 +188,7 @@ public final class HolderReads {
     void writeBack() {
       writeBack.run(
           request.key(),
+          request.isFinal() ? Level.Named.SERIAL : Level.Named.QUORUM,
           request.deadlineNanos(),
           Completions.then(
               done,

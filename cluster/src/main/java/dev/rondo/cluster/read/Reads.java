@@ -22,7 +22,6 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -104,6 +103,11 @@ public final class Reads {
 
     int slot() {
       return key.slot();
+    }
+
+    /** Whether no failed write may take effect after it, so that only the holder can answer. */
+    boolean isFinal() {
+      return level == Level.Named.SERIAL;
     }
 
     /** How contents are requested. Only a replica of the key can fetch what an offer leaves out. */
@@ -197,9 +201,12 @@ public final class Reads {
     private int repetitions;
 
     /** Null until the replicas are asked. */
-    private @Nullable TermCheck check;
+    private @Nullable TermCheck termCheck;
 
     private long holderPauseMillis = 1;
+
+    /** Whether the holder has named the version, whose contents the replicas are to provide. */
+    private boolean hasHolderAnswered;
 
     Read(Request request, boolean usesLeases, Completion<@Nullable Entry> done) {
       this.request = request;
@@ -261,13 +268,15 @@ public final class Reads {
         }
         return;
       }
+      if (request.isFinal() && scope == TermCheck.Scope.ALL && !hasHolderAnswered) {
+        askHolder();
+        return;
+      }
       if (requirement.total() > 1) {
         // a node that hangs counts as live for half a second; reads need not wait for it meanwhile
         candidates.sort(Comparator.comparing(requests::isOverdue));
       }
-      if (check == null) {
-        check = new TermCheck(state, leases, client, request);
-      }
+      TermCheck check = termCheck();
       check.begin(scope);
       ReadOperation operation =
           new ReadOperation(
@@ -282,6 +291,13 @@ public final class Reads {
       } else {
         operation.start();
       }
+    }
+
+    private TermCheck termCheck() {
+      if (termCheck == null) {
+        termCheck = new TermCheck(state, leases, client, request);
+      }
+      return termCheck;
     }
 
     private Completion<@Nullable Entry> unlessMarked() {
@@ -325,7 +341,7 @@ public final class Reads {
     @Override
     public void askHolder() {
       NodeId node = state.writeCoordinator(request.slot());
-      if (check != null && check.isDisputed()) {
+      if (termCheck != null && termCheck.isDisputed()) {
         done.failure(new ExpiryDoubt.DisputedException());
       } else if (node == null || state.isSwitching(request.slot())) {
         attemptLater();
@@ -348,7 +364,8 @@ public final class Reads {
                 if (stored == null || stored.isLoaded() || takesVersion) {
                   success(stored);
                 } else {
-                  Objects.requireNonNull(check).confirmed(Entry.clockOf(stored));
+                  hasHolderAnswered = true;
+                  termCheck().confirmed(Entry.clockOf(stored));
                   attemptLater();
                 }
               },

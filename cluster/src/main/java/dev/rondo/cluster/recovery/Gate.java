@@ -21,6 +21,7 @@ public final class Gate {
         || request instanceof RecoveryMessages.Recover
         || request instanceof ReadMessages.ReadRanges // follows a read or a write that was allowed
         || request instanceof ForwardMessages.ForwardBatch // commands use the replicas that count
+        || request instanceof ForwardMessages.ForwardRenewal
         || request instanceof RelayMessages.Relay // its message meets the gate of its last node
         || request instanceof ClockMessages.Clock
         || request instanceof RingMessages.TopologyUpdate);

@@ -76,6 +76,9 @@ final class TransactionView implements Transaction.View {
 
   /** Does the work, and abandons it at its end if it has met an obstacle. */
   <R extends @Nullable Object> R run(Transaction<R> work) {
+    if (!work.kind().onlyReads()) {
+      work.fence().check();
+    }
     RetryGuard other = replica.writes().toCheck(work.retryGuard(), permit.since());
     return other != null ? repeat(work, other) : runOnce(work);
   }

@@ -292,8 +292,10 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
       // the first attempt may be a failed write, which must not take effect after this reply
       writesBack = true;
       return Outcome.put(result, tombstone(StoredRow.ABSENT.entry()));
-    } else if (!needsWriteBack || stored == null) {
+    } else if (!needsWriteBack) {
       return Outcome.keep(result);
+    } else if (stored == null) {
+      return marked(null, new Change.SetMark(null, permit.flushedUpTo(key)), result);
     }
     writesBack = true;
     VectorClock next = stored.version().writtenBack(versioning.actor(), timeAfter(stored));

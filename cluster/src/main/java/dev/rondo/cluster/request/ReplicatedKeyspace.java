@@ -188,16 +188,16 @@ public final class ReplicatedKeyspace implements Keyspace {
     local.store().prefetch(held, withContents);
   }
 
-  /** Reads a key for another node, as the holder of its slot's lease. */
+  /** Reads a key for another node, as the holder of its slot's lease. The result is final. */
   public void readConfirmed(ReadMessages.ReadConfirmed read, Completion<@Nullable Entry> done) {
     boolean needsElements = read.kind() != Message.ReadKind.VERSION;
     reads.readAsHolder(
-        new Reads.Request(read.key(), needsElements, Level.Named.QUORUM, waitPolicy.deadline()),
+        new Reads.Request(read.key(), needsElements, Level.Named.SERIAL, waitPolicy.deadline()),
         done);
   }
 
-  private void writeBack(Key key, long deadlineNanos, Completion<Boolean> done) {
-    coordinated.writeBack(key, deadlineNanos, done);
+  private void writeBack(Key key, Level level, long deadlineNanos, Completion<Boolean> done) {
+    coordinated.writeBack(key, level, deadlineNanos, done);
   }
 
   private void awaitMark(MarkedException marked, long deadlineNanos, Completion<Done> done) {

@@ -2,6 +2,7 @@ package dev.rondo.cluster.scratch;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.storage.Completion;
@@ -54,6 +55,13 @@ public interface OpenTransaction extends AutoCloseable {
 
     /** The changes are about to take effect. Throws if the work was cancelled. */
     void committing();
+
+    /**
+     * The fence of all commands whose changes the view has, given that of the transaction's work.
+     */
+    default Fence fence(Fence own) {
+      return own;
+    }
   }
 
   /** Begins an attempt, and reads the keys that are known. */

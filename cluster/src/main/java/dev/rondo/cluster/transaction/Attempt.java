@@ -1,8 +1,10 @@
 package dev.rondo.cluster.transaction;
 
+import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.transaction.HolderRequest.Claimant;
 import dev.rondo.storage.Completion;
@@ -55,10 +57,20 @@ final class Attempt implements AutoCloseable {
 
   /** Sends a request that releases its keys if it is done. */
   void finish(NodeId holder, List<Key> keys, HolderRequest request, Completion<Done> done) {
+    finish(holder, keys, request, Fence.NONE, done);
+  }
+
+  /** The same behind a fence, which only this node can check. */
+  void finish(
+      NodeId holder, List<Key> keys, HolderRequest request, Fence fence, Completion<Done> done) {
+    if (!fence.equals(Fence.NONE) && !holders.isSelf(holder)) {
+      done.failure(ClusterException.unavailable("another node has the slot's lease"));
+      return;
+    }
     holders.ask(
         holder,
         request,
-        client,
+        client.behind(fence),
         HolderReply.required(Completions.map(done, isDone -> released(holder, keys))));
   }
 

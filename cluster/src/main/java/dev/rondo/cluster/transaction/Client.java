@@ -1,5 +1,6 @@
 package dev.rondo.cluster.transaction;
 
+import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.WriteOrder;
 import org.jspecify.annotations.Nullable;
 
@@ -8,9 +9,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param origin see {@link Transaction#origin}
  * @param turn see {@link Transaction#turn}
+ * @param fence of a direct write
  */
-record Client(long origin, WriteOrder.@Nullable Turn turn) {
-  static final Client NONE = new Client(0, null);
+record Client(long origin, WriteOrder.@Nullable Turn turn, Fence fence) {
+  static final Client NONE = new Client(0, null, Fence.NONE);
+
+  Client behind(Fence other) {
+    return new Client(origin, turn, other);
+  }
 
   /** Lets the client's later writes run. */
   void endTurn() {

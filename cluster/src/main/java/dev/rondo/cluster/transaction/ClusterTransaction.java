@@ -3,6 +3,7 @@ package dev.rondo.cluster.transaction;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.keyspace.Claims;
+import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.cluster.keyspace.Transaction;
@@ -76,7 +77,7 @@ final class ClusterTransaction implements OpenTransaction {
     this.keyspace = keyspace;
     this.plan = plan;
     this.host = host;
-    this.client = new Client(plan.work().origin(), plan.work().turn());
+    this.client = new Client(plan.work().origin(), plan.work().turn(), Fence.NONE);
     this.age = attempts.newAge();
   }
 
@@ -207,10 +208,14 @@ final class ClusterTransaction implements OpenTransaction {
     if (commits && view.isExclusive()) {
       writeExclusively(attempt, view, ended);
     } else if (commits && view.isChanged()) {
-      committer.commit(result, ended);
+      committer.commit(result, fence(), ended);
     } else {
       committer.validate(result, ended);
     }
+  }
+
+  private Fence fence() {
+    return host.fence(plan.work().fence());
   }
 
   /** Needs one coordinator of all keys. The write would wait for the attempt's own claims. */
@@ -218,7 +223,7 @@ final class ClusterTransaction implements OpenTransaction {
     attempt.attempt.close();
     Transaction<HolderReply> work = locked -> HolderReply.of(view.apply(locked, false));
     keyspace.transactExclusively(
-        work.by(client.origin(), null, client.turn()),
+        work.by(client.origin(), null, client.turn()).behind(fence()),
         Completions.of(
             HolderReply.required(done)::success, cause -> done.failure(new Final(cause))));
   }

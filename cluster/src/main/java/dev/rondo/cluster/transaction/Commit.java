@@ -2,6 +2,7 @@ package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.peer.ClusterState;
@@ -65,16 +66,19 @@ final class Commit {
   /**
    * Starts.
    *
+   * @param fence must be open after the last mark. A client that gets TIMEOUT later finds the marks
    * @param committed runs when no later write can come before this transaction
    * @param done fails with an {@link UnknownOutcomeException} unless nothing was done
    */
-  void start(Runnable committed, Completion<Done> done) {
+  void start(Fence fence, Runnable committed, Completion<Done> done) {
     Runnable apply =
         () -> {
           committed.run();
           apply(done);
         };
-    Completion<Done> valid = Completions.of(all -> enter(apply, done), cause -> abort(cause, done));
+    Completion<Done> awaited =
+        Completions.of(all -> enter(apply, done), cause -> abort(cause, done));
+    Completion<Done> valid = Completions.then(awaited, all -> fence.await(awaited));
     // only after all marks: a reader could see a later write of a validated key, and then an
     // unmarked one
     holders.<UsedKey>atEach(

@@ -18,6 +18,8 @@ enum CommitMode {
   /** Where the keys are. */
   enum Spread {
     ONE_KEY,
+    /** One key of another node, for a forwarded command. Its fence cannot be checked there. */
+    ONE_KEY_BEYOND_FENCE,
     ONE_COORDINATOR,
     SEVERAL_COORDINATORS
   }
@@ -53,6 +55,9 @@ enum CommitMode {
     }
     if (leases == Leases.HELD && fitsLedger) {
       return TWO_PHASE;
+    }
+    if (spread == Spread.ONE_KEY_BEYOND_FENCE) {
+      return SINGLE_KEY;
     }
     // a failed move could come back in its source alone, so it is no single write under a lease
     if (spread == Spread.ONE_COORDINATOR && !(work == Work.MOVE && leases == Leases.HELD)) {

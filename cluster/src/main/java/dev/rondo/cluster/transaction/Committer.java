@@ -4,6 +4,7 @@ import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.clone.CloneDelivery;
 import dev.rondo.cluster.keyspace.Claims;
+import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.UsedKey;
@@ -67,7 +68,7 @@ final class Committer {
         || leasesOf(result, used, levelOf(result, used)) == CommitMode.Leases.HELD) {
       result.inputs().validate(used, true, done);
     } else if (spreadOf(used) != CommitMode.Spread.SEVERAL_COORDINATORS) {
-      directWrites(result, plan.level()).together(used, false, done);
+      directWrites(result, plan.level()).together(used, false, Fence.NONE, done);
     } else if (plan.needs() == CommitMode.Work.ISOLATED) {
       done.failure(noMajority());
     } else if (result.inputs().areClaimed()) {
@@ -78,17 +79,31 @@ final class Committer {
   }
 
   /** Makes the changes. Fails with an {@link UnknownOutcomeException} unless nothing was done. */
-  void commit(Result result, Completion<Done> done) {
+  void commit(Result result, Fence fence, Completion<Done> done) {
+    // abandoned work sets no marks, at which readers would wait
+    fence.await(Completions.then(done, open -> write(result, fence, done)));
+  }
+
+  private void write(Result result, Fence fence, Completion<Done> done) {
     List<UsedKey> used = result.view().usedKeys();
     Level level = levelOf(result, used);
     CommitMode.Leases leases = leasesOf(result, used, level);
     boolean fitsLedger = UsedKey.bytesOf(used) <= MAX_LEDGER_BYTES;
-    switch (CommitMode.choose(result.plan().needs(), spreadOf(used), leases, fitsLedger)) {
-      case SINGLE_KEY -> directWrites(result, level).together(used, false, done);
-      case TWO_PHASE -> commitInTwoPhases(result, used, level, done);
+    CommitMode.Spread spread = spreadOf(used);
+    if (spread == CommitMode.Spread.ONE_KEY
+        && !fence.equals(Fence.NONE)
+        && !state.self().equals(holders.holderOf(used.get(0).key().slot(), level))) {
+      spread = CommitMode.Spread.ONE_KEY_BEYOND_FENCE;
+    }
+    switch (CommitMode.choose(result.plan().needs(), spread, leases, fitsLedger)) {
+      case SINGLE_KEY ->
+          directWrites(result, level)
+              .together(
+                  used, false, spread == CommitMode.Spread.ONE_KEY ? fence : Fence.NONE, done);
+      case TWO_PHASE -> commitInTwoPhases(result, used, level, fence, done);
       case ONE_BATCH ->
           directWrites(result, level)
-              .together(used, leases == CommitMode.Leases.MISSING && fitsLedger, done);
+              .together(used, leases == CommitMode.Leases.MISSING && fitsLedger, Fence.NONE, done);
       case NON_ATOMIC -> writeOneByOne(result, used, level, done);
       case TOO_LARGE ->
           done.failure(
@@ -101,13 +116,13 @@ final class Committer {
   }
 
   private void commitInTwoPhases(
-      Result result, List<UsedKey> used, Level level, Completion<Done> done) {
+      Result result, List<UsedKey> used, Level level, Fence fence, Completion<Done> done) {
     Runnable committed =
         () -> {
           counts.commits.increment();
           result.attempt().client.endTurn();
         };
-    new Commit(state, local, holders, resolver, result, level, used).start(committed, done);
+    new Commit(state, local, holders, resolver, result, level, used).start(fence, committed, done);
   }
 
   private void writeOneByOne(

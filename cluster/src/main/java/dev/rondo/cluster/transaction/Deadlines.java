@@ -1,6 +1,7 @@
 package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.forward.UnansweredException;
 import dev.rondo.cluster.quorum.WaitPolicy;
 
 /** The deadlines of a transaction's steps, and the pause between their retries. Thread-safe. */
@@ -39,5 +40,15 @@ final class Deadlines {
 
   void afterPause(Runnable retry) {
     timers.later(RETRY_MILLIS, retry);
+  }
+
+  /** Runs a task once the request that has failed cannot take effect at its receiver any more. */
+  void whenFenced(Throwable cause, Runnable task) {
+    long openMillis = UnansweredException.openMillisAfter(cause);
+    if (openMillis == 0) {
+      task.run();
+    } else {
+      timers.later(openMillis, task);
+    }
   }
 }

@@ -5,6 +5,7 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.clone.CloneDelivery;
 import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.scratch.ScratchView;
@@ -43,23 +44,29 @@ final class DirectWrites {
    *
    * @param lacksLease see {@link HolderRequest.WriteAll}
    */
-  void together(List<UsedKey> used, boolean lacksLease, Completion<Done> done) {
+  void together(List<UsedKey> used, boolean lacksLease, Fence fence, Completion<Done> done) {
     boolean changes = used.stream().anyMatch(UsedKey::isChanged);
     HolderRequest write = new HolderRequest.WriteAll(claimant, used, lacksLease);
     holders.<UsedKey>atEach(
         used.subList(0, 1),
         UsedKey::key,
         claimant.level(),
-        (holder, first, ended) -> attempt.finish(holder, UsedKey.keysOf(used), write, ended),
+        (holder, first, ended) -> attempt.finish(holder, UsedKey.keysOf(used), write, fence, ended),
         Completions.of(
             done::success,
-            cause ->
-                done.failure(
-                    changes
-                            && cause instanceof ClusterException
-                            && !UnknownOutcomeException.didNothing(cause)
-                        ? new UnknownOutcomeException("the write may have been applied", cause)
-                        : cause)));
+            cause -> {
+              if (changes
+                  && cause instanceof ClusterException
+                  && !UnknownOutcomeException.didNothing(cause)) {
+                deadlines.whenFenced(
+                    cause,
+                    () ->
+                        done.failure(
+                            new UnknownOutcomeException("the write may have been applied", cause)));
+              } else {
+                done.failure(cause);
+              }
+            }));
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.cluster.transport.Handlers;
@@ -49,7 +50,7 @@ final class HolderService {
   }
 
   /** Runs the request of another node. */
-  void answer(byte[] forwarded, Completion<byte[]> done) {
+  void answer(byte[] forwarded, Fence fence, Completion<byte[]> done) {
     local.runBySize(
         forwarded.length,
         () -> {
@@ -62,7 +63,7 @@ final class HolderService {
           }
           run(
               request,
-              Client.NONE,
+              Client.NONE.behind(fence),
               Completions.<HolderReply, byte[]>map(done, HolderCodec::encode));
         },
         done::failure);

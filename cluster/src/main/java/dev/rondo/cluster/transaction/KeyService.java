@@ -303,7 +303,10 @@ final class KeyService {
         WriteAdmission.Request.of(keys, claimant.level(), deadlineNanos).in(mode),
         client.turn(),
         hasLease ->
-            work.choose(hasLease).by(client.origin(), null, null).under(holdings.claimOf(claimant)),
+            work.choose(hasLease)
+                .by(client.origin(), null, null)
+                .under(holdings.claimOf(claimant))
+                .behind(client.fence()),
         release,
         Completions.after(release, done));
   }

@@ -1,6 +1,7 @@
 package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
@@ -75,6 +76,7 @@ final class Retries {
       afterConflict(conflict, again, done);
     } else if (!(cause instanceof ClusterException failure)
         || cause instanceof UnknownOutcomeException
+        || cause instanceof Fence.ClosedException
         || failure.kind() == ClusterException.Kind.OVERLOADED
         || failure.kind() == ClusterException.Kind.TOO_FEW_REPLICAS) {
       done.failure(cause);

@@ -10,6 +10,7 @@ import dev.rondo.cluster.coordinator.WriteAdmission;
 import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.MarkedException;
@@ -195,8 +196,8 @@ public final class Transactions implements OpenTransaction.Factory {
   }
 
   /** Runs the request of another node, as a {@link ForwardHandler} does. */
-  public void answer(byte[] forwarded, Completion<byte[]> done) {
-    service.answer(forwarded, done);
+  public void answer(byte[] forwarded, Fence fence, Completion<byte[]> done) {
+    service.answer(forwarded, fence, done);
   }
 
   /** As {@link MarkedException.Waiting#await}. */

@@ -81,6 +81,30 @@ public interface ForwardMessages {
   }
 
   /**
+   * Asks the sender of a {@link ForwardBatch} for more time in which its writes may take effect.
+   */
+  record ForwardRenewal(long id, long batchId) implements Message.Request {
+    static final Kind<ForwardRenewal, MessageReader> KIND =
+        new Kind<>(
+            50,
+            (m, out) -> out.varint(m.id).varint(m.batchId),
+            in -> new ForwardRenewal(in.varint(), in.varint()));
+  }
+
+  /**
+   * Answers a {@link ForwardRenewal}.
+   *
+   * @param grantedMillis counted from the request; 0 if the sender has given up
+   */
+  record ForwardRenewalReply(long id, int grantedMillis) implements Reply {
+    static final Kind<ForwardRenewalReply, MessageReader> KIND =
+        new Kind<>(
+            51,
+            (m, out) -> out.varint(m.id).varint(m.grantedMillis),
+            in -> new ForwardRenewalReply(in.varint(), in.integer()));
+  }
+
+  /**
    * The reply to one forwarded command; as a message, to all commands of its request.
    *
    * @param status OK, or why the command was not run

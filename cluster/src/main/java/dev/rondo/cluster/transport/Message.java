@@ -14,6 +14,7 @@ public sealed interface Message
   /** A message that needs a {@link Reply} with the same id. */
   sealed interface Request extends Message
       permits Timed,
+          ForwardMessages.ForwardRenewal,
           ReadMessages.Read,
           ReadMessages.ReadConfirmed,
           ReadMessages.ReadChanges,
@@ -63,6 +64,7 @@ public sealed interface Message
           WriteMessages.WriteReply,
           WriteMessages.BatchReply,
           ForwardMessages.ForwardBatchReply,
+          ForwardMessages.ForwardRenewalReply,
           ForwardMessages.ForwardReply,
           RelayMessages.RelayReply,
           LeaseMessages.LeaseReply,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.TestPeers;
+import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.transport.ForwardMessages.ForwardBatch;
 import dev.rondo.cluster.transport.ForwardMessages.ForwardBatchReply;
@@ -40,7 +41,8 @@ final class ForwardReceiverTest {
         new ForwardReceiver(
             peers.timers,
             loop,
-            (command, timeoutMillis, lateMillis, done) -> run(new String(command, US_ASCII), done));
+            (command, timeoutMillis, lateMillis, fence, done) ->
+                run(new String(command, US_ASCII), done));
   }
 
   @AfterEach
@@ -64,7 +66,7 @@ final class ForwardReceiverTest {
 
   private void receive(String... commands) {
     List<byte[]> bytes = Stream.of(commands).map(each -> each.getBytes(US_ASCII)).toList();
-    receiver.run(new ForwardBatch(ID, 0, TIMEOUT_MILLIS, bytes), this::sent);
+    receiver.run(new ForwardBatch(ID, 0, TIMEOUT_MILLIS, bytes), Fence.NONE, this::sent);
   }
 
   private void sent(Message.Reply reply) {

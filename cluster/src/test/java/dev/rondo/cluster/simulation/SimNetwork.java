@@ -271,7 +271,7 @@ public final class SimNetwork {
   }
 
   private void deliver(Stream stream, Message message) {
-    Message arriving = codec.apply(message);
+    Message arriving = onClockOfReceiver(stream.link, codec.apply(message));
     long now = simulation.nowNanos();
     stream.lastArrivalNanos = Math.max(stream.lastArrivalNanos + 1, now + delayNanos(stream.link));
     String label = stream.label(message);
@@ -301,7 +301,28 @@ public final class SimNetwork {
             transmit(link.back.stream(stream.connectionClass, stream.loop), reply);
           }
         };
-    to.onLoop(stream.loop, () -> to.withInbox(inbox -> inbox.receive(from.id(), message, replyTo)));
+    to.onLoop(
+        stream.loop,
+        () ->
+            to.withInbox(inbox -> inbox.receive(from.id(), notInTheFuture(to, message), replyTo)));
+  }
+
+  /** Translates the time at which a message was sent, as the receiving end of a connection does. */
+  private static Message onClockOfReceiver(Link link, Message message) {
+    return message instanceof Message.Timed timed
+        ? timed.sentAt(Math.max(0, timed.sentMillis() + millisOf(link.to) - millisOf(link.from)))
+        : message;
+  }
+
+  /** What was sent during a suspension looks new, because the receiver's clock stood still. */
+  private static Message notInTheFuture(SimNode to, Message message) {
+    return message instanceof Message.Timed timed
+        ? timed.sentAt(Math.min(timed.sentMillis(), millisOf(to)))
+        : message;
+  }
+
+  private static long millisOf(SimNode node) {
+    return node.nanoClock().getAsLong() / 1_000_000;
   }
 
   private long delayNanos(Link link) {

@@ -97,6 +97,8 @@ final class MessageCodecTest {
         new Golden(new WriteReply(128, Status.NOT_MINE), "0105800101/"),
         new Golden(new WriteReply(1, Status.NOT_READY), "01050103/"),
         new Golden(new ForwardReply(1, Status.FAILED, ascii("")), "01070104/"),
+        new Golden(new ForwardMessages.ForwardRenewal(1, 2), "01320102/"),
+        new Golden(new ForwardMessages.ForwardRenewalReply(1, 3), "01330103/"),
         new Golden(commands, "01120103e80703020001/616263"),
         new Golden(replies, "01130102020001000302/726e6f"),
         new Golden(

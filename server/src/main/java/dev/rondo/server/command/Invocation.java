@@ -1,6 +1,7 @@
 package dev.rondo.server.command;
 
 import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.LargeValues;
@@ -434,14 +435,21 @@ public final class Invocation {
   }
 
   private <T extends @Nullable Object> Update<T> by(Update<T> update) {
-    return Update.by(session.caching().origin(), retryGuard, turn, update);
+    return Update.by(session.caching().origin(), retryGuard, turn, Update.behind(fence(), update));
   }
 
   /** The command's flags say of what kind its work is, unless the work does. */
   private <T extends @Nullable Object> Transaction<T> by(Transaction<T> work) {
     Transaction.Kind kind =
         work.kind() == Transaction.Kind.WRITES ? spec().kindOfWork() : work.kind();
-    return Transaction.of(kind, work).by(session.caching().origin(), retryGuard, turn);
+    return Transaction.of(kind, work)
+        .by(session.caching().origin(), retryGuard, turn)
+        .behind(fence());
+  }
+
+  /** Inside EXEC or a script, the whole transaction has the fence. */
+  private Fence fence() {
+    return mayWait() ? session.fence() : Fence.NONE;
   }
 
   /**

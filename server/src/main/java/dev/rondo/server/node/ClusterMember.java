@@ -4,6 +4,7 @@ import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.forward.Forwarder;
+import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.lifecycle.WarmUp;
 import dev.rondo.cluster.netty.ClusterSecret;
@@ -482,12 +483,13 @@ final class ClusterMember implements OtherNodes {
   /** The node is made before the service that it passes forwarded requests to. */
   private final class Forwards implements ForwardHandler {
     @Override
-    public void run(byte[] command, int timeoutMillis, long lateMillis, Completion<byte[]> done) {
+    public void run(
+        byte[] command, int timeoutMillis, long lateMillis, Fence fence, Completion<byte[]> done) {
       ForwardHandler handler = forwards;
       if (handler == null) {
         done.failure(ClusterException.unavailable("still starting"));
       } else {
-        handler.run(command, timeoutMillis, lateMillis, done);
+        handler.run(command, timeoutMillis, lateMillis, fence, done);
       }
     }
 

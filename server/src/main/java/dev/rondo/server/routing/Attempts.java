@@ -4,6 +4,7 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.forward.MovedException;
+import dev.rondo.cluster.forward.UnansweredException;
 import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.Replica;
@@ -31,6 +32,7 @@ final class Attempts implements ReplyTarget {
   private final Peers peers;
   private final Router router;
   private final Replica local;
+  private final TimedOutSlots timedOut;
   private final RoutedCall call;
   private final ReplyTarget client;
 
@@ -46,13 +48,23 @@ final class Attempts implements ReplyTarget {
   /** Whether an attempt of a write has ended without showing if it ran. */
   private boolean mayHaveRun;
 
+  /** When the fences of those attempts are closed, as in {@link Repetition#elapsedMillis}. */
+  private long fencedMillis;
+
   /** Whether the last attempt went to the node that another one had named. */
   private boolean wasRedirected;
 
-  Attempts(Peers peers, Router router, Replica local, RoutedCall call, ReplyTarget client) {
+  Attempts(
+      Peers peers,
+      Router router,
+      Replica local,
+      TimedOutSlots timedOut,
+      RoutedCall call,
+      ReplyTarget client) {
     this.peers = peers;
     this.router = router;
     this.local = local;
+    this.timedOut = timedOut;
     this.call = call;
     this.client = client;
   }
@@ -109,6 +121,10 @@ final class Attempts implements ReplyTarget {
   private void failed(Throwable cause) {
     Repetition rule = repetition();
     mayHaveRun |= call.writes() && FailureKind.of(cause) != FailureKind.NOT_RUN;
+    long openMillis = call.writes() ? UnansweredException.openMillisAfter(cause) : 0;
+    if (openMillis > 0) {
+      fencedMillis = Math.max(fencedMillis, rule.elapsedMillis() + openMillis + 1);
+    }
     ClientConnection loop = call.session.connection();
     if (cause instanceof MovedException moved && mayFollow(moved)) {
       wasRedirected = true;
@@ -144,7 +160,22 @@ final class Attempts implements ReplyTarget {
       // the error is that of one attempt: the client must not believe that nothing was done
       CommandException uncertain =
           new CommandException("TIMEOUT the command may have run, and could not be repeated");
-      client.deliverFailure(uncertain, out -> out.error(Bytes.of(uncertain.reply())));
+      deliverTimeout(uncertain, out -> out.error(Bytes.of(uncertain.reply())));
+    } else if (call.writes() && FailureKind.of(cause) == FailureKind.MAY_HAVE_RUN) {
+      deliverTimeout(cause, reply);
+    } else {
+      client.deliverFailure(cause, reply);
+    }
+  }
+
+  /** The client may read its keys next, so no attempt must be able to begin after this. */
+  private void deliverTimeout(Throwable cause, Reply reply) {
+    timedOut.add(call.keys());
+    long openMillis = fencedMillis == 0 ? 0 : fencedMillis - repetition().elapsedMillis();
+    if (openMillis > 0) {
+      peers.after(
+          openMillis,
+          () -> call.session.connection().execute(() -> client.deliverFailure(cause, reply)));
     } else {
       client.deliverFailure(cause, reply);
     }

@@ -25,6 +25,7 @@ public final class ClusterRouting implements CommandRouting {
   private final Router router;
   private final Replica local;
   private final ScriptLines scripts;
+  private final TimedOutSlots timedOut;
 
   /**
    * @param local this node's own copies of the keys
@@ -34,6 +35,7 @@ public final class ClusterRouting implements CommandRouting {
     this.peers = peers;
     this.router = new Router(peers.state(), needsOneSlot);
     this.local = local;
+    this.timedOut = new TimedOutSlots(peers::nanoTime);
     this.scripts = new ScriptLines(this::start, nanos -> !needsOneSlot.getAsBoolean());
   }
 
@@ -42,8 +44,9 @@ public final class ClusterRouting implements CommandRouting {
       Dispatcher dispatcher,
       Command command,
       Session session,
-      Consistency consistency,
+      Consistency chosen,
       ReplyTarget target) {
+    Consistency consistency = timedOut.levelsOf(command, session.database(), chosen);
     RoutedCall call = new RoutedCall(dispatcher, command, session, consistency);
     TransactionState queue = session.multi().transaction();
     if (command.is(CommandFlag.ENDS_TRANSACTION) && queue != null && !queue.isAborted()) {
@@ -62,7 +65,7 @@ public final class ClusterRouting implements CommandRouting {
   }
 
   private void start(RoutedCall call, ReplyTarget target) {
-    new Attempts(peers, router, local, call, target).next();
+    new Attempts(peers, router, local, timedOut, call, target).next();
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.forward.ForwardHandler;
+import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.cluster.replica.Replica;
@@ -124,9 +125,10 @@ public final class ForwardService implements ForwardHandler {
    * the keys any more, too few replicas can be reached.
    */
   @Override
-  public void run(byte[] command, int timeoutMillis, long lateMillis, Completion<byte[]> done) {
+  public void run(
+      byte[] command, int timeoutMillis, long lateMillis, Fence fence, Completion<byte[]> done) {
     try {
-      Arrival arrival = new Arrival(clock.millis(), timeoutMillis, lateMillis, 0);
+      Arrival arrival = new Arrival(clock.millis(), timeoutMillis, lateMillis, fence, 0);
       handlers.handle(arrival, ForwardCodec.decode(command, limits.get()), done);
     } catch (MalformedMessageException e) {
       LOG.warn("another node sent an invalid request: {}", e.getMessage());
@@ -175,7 +177,7 @@ public final class ForwardService implements ForwardHandler {
             });
     try {
       handlers.handle(
-          new Arrival(at.millis(), at.timeoutMillis(), at.lateMillis(), origin),
+          new Arrival(at.millis(), at.timeoutMillis(), at.lateMillis(), at.fence(), origin),
           request,
           withChanges);
     } catch (MalformedMessageException e) {
@@ -194,6 +196,9 @@ public final class ForwardService implements ForwardHandler {
     }
     Dispatcher dispatcher = spec.is(CommandFlag.EVERYWHERE) ? local : coordinating;
     Session session = session(at, command.caller());
+    if (spec.is(CommandFlag.EVERYWHERE)) {
+      session.fence(Fence.NONE); // the other nodes have run it, so this one must follow
+    }
     noteOtherAttempt(
         session, command.caller(), spec.changesData() && own.isRepeatable(), at.lateMillis());
     dispatch(
@@ -402,6 +407,7 @@ public final class ForwardService implements ForwardHandler {
             new ForwardedConnection(caller.clientAddress()),
             at.millis(),
             unrestricted);
+    session.fence(at.fence());
     session.caching().origin(at.origin());
     session.access().checkedElsewhere();
     session.turns(() -> orders.next(caller.clientAddress()));

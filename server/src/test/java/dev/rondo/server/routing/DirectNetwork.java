@@ -3,6 +3,7 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.Forwarder;
+import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.transaction.Transactions;
 import dev.rondo.cluster.transport.ConnectionClass;
@@ -73,7 +74,7 @@ final class DirectNetwork {
     @Override
     public void forward(NodeId to, byte[] command, Completion<byte[]> done) {
       if (Transactions.isRequest(command)) {
-        nodes.apply(to).coordinator.transactions().answer(command, done);
+        nodes.apply(to).coordinator.transactions().answer(command, Fence.NONE, done);
         return;
       }
       forwarded.add(new Forwarded(id, to));
@@ -83,7 +84,7 @@ final class DirectNetwork {
       } else if (fault == Fault.OVERLOADED) {
         done.failure(new ClusterException(ClusterException.Kind.OVERLOADED, "too much waits"));
       } else if (fault == Fault.DELAYED) {
-        delayed = () -> nodes.apply(to).service().run(command, 2000, 1000, unheard());
+        delayed = () -> nodes.apply(to).service().run(command, 2000, 1000, Fence.NONE, unheard());
         done.failure(new ClusterException(ClusterException.Kind.TIMEOUT, "no answer"));
       } else if (fault == Fault.LOST) {
         done.failure(new ClusterException(ClusterException.Kind.TIMEOUT, "no answer"));
@@ -91,7 +92,7 @@ final class DirectNetwork {
         nodes
             .apply(to)
             .service()
-            .run(command, 2000, 0, fault == Fault.ANSWER_LOST ? losing(done) : done);
+            .run(command, 2000, 0, Fence.NONE, fault == Fault.ANSWER_LOST ? losing(done) : done);
       }
     }
 

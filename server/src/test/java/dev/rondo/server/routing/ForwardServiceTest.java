@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.resp.InlineArguments;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.command.Bytes;
@@ -59,6 +60,7 @@ final class ForwardServiceTest {
             request,
             2000,
             0,
+            Fence.NONE,
             new Completion<>() {
               @Override
               public void success(byte[] reply) {

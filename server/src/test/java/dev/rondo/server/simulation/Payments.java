@@ -23,21 +23,38 @@ import java.util.stream.Stream;
  * Work that finds a key as it runs, in place of scripts. {@code PAY from pointer prefix amount} is
  * specified by the {@link Model}. It runs as a command does, and claims its keys. {@code SCRIPTPAY}
  * does the same as a script does, so only validation protects its first attempt. Both run on the
- * client's node.
+ * client's node. {@code SCRIPTINCR counter [id]} adds 1 to its keys, and is forwarded as a script
+ * is.
  */
 final class Payments {
   private Payments() {}
 
   static List<CommandSpec> rows(OpenTransaction.Factory transactions) {
-    return Stream.of(
-            CommandSpec.named("pay", 5, CommandGroup.STRING, Payments::asCommand),
-            CommandSpec.named(
-                "scriptpay",
-                5,
+    Stream<CommandSpec> paying =
+        Stream.of(
+                CommandSpec.named("pay", 5, CommandGroup.STRING, Payments::asCommand),
+                CommandSpec.named(
+                    "scriptpay",
+                    5,
+                    CommandGroup.STRING,
+                    call -> new Script(call, work(call), transactions).begin()))
+            .map(
+                row -> row.flags(CommandFlag.WRITE).keys(KeySpec.at(1, "RW"), KeySpec.at(2, "RO")));
+    // these flags send it to the coordinator of its first key, without a time limit
+    CommandSpec counting =
+        CommandSpec.named(
+                "scriptincr",
+                -2,
                 CommandGroup.STRING,
-                call -> new Script(call, transactions).begin()))
-        .map(row -> row.flags(CommandFlag.WRITE).keys(KeySpec.at(1, "RW"), KeySpec.at(2, "RO")))
-        .toList();
+                call -> new Script(call, counting(call), transactions).begin())
+            .flags(CommandFlag.WRITE, CommandFlag.MOVES, CommandFlag.MAY_TAKE_LONG)
+            .keys(KeySpec.allFrom(1, 1, "RW"));
+    return Stream.concat(paying, Stream.of(counting)).toList();
+  }
+
+  private static Transaction<Long> counting(Invocation call) {
+    Transaction<Long> work = view -> call.keys().stream().mapToLong(key -> add(view, key, 1)).sum();
+    return work.behind(call.session().fence());
   }
 
   private static Transaction<Long> work(Invocation call) {
@@ -77,13 +94,14 @@ final class Payments {
     }
 
     private final Invocation call;
+    private final Transaction<Long> work;
     private final OpenTransaction open;
     private CompletableFuture<?> awaited;
 
-    Script(Invocation call, OpenTransaction.Factory transactions) {
+    Script(Invocation call, Transaction<Long> work, OpenTransaction.Factory transactions) {
       this.call = call;
-      this.open =
-          transactions.open(call.keyspace(), call.keys(), call.consistency(), work(call), this);
+      this.work = work;
+      this.open = transactions.open(call.keyspace(), call.keys(), call.consistency(), work, this);
     }
 
     void begin() {
@@ -93,7 +111,7 @@ final class Payments {
     private void run(ScratchView view) {
       long sum;
       try {
-        sum = view.run(work(call));
+        sum = view.run(work);
       } catch (Waits waits) {
         var unused = awaited.whenComplete((value, cause) -> run(view));
         return;

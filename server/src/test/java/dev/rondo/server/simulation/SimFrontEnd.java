@@ -4,6 +4,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.peer.ClusterState;
@@ -14,6 +15,7 @@ import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.admin.logbook.Logbook;
 import dev.rondo.server.admin.logbook.MemoryFile;
 import dev.rondo.server.command.access.AccessControl;
+import dev.rondo.server.command.consistency.ConsistencyCommands;
 import dev.rondo.server.command.dispatch.CommandObserver;
 import dev.rondo.server.command.dispatch.DataLimit;
 import dev.rondo.server.command.dispatch.Dispatcher;
@@ -136,6 +138,7 @@ final class SimFrontEnd implements ForwardHandler {
             new SortedSetCommands(random).rows(),
             new StreamCommands(clock).rows(),
             new TransactionCommands().rows(),
+            new ConsistencyCommands().rows(),
             Payments.rows(node.keyspace().transactions()),
             new KeyCommands(DATABASES, clock, random, key -> -1, scheduler::schedule, log).rows())
         .flatMap(List::stream)
@@ -185,9 +188,10 @@ final class SimFrontEnd implements ForwardHandler {
   }
 
   @Override
-  public void run(byte[] command, int timeoutMillis, long lateMillis, Completion<byte[]> done) {
+  public void run(
+      byte[] command, int timeoutMillis, long lateMillis, Fence fence, Completion<byte[]> done) {
     witnesses.during(
         SimConnection.numberIn(command),
-        () -> forwards.run(command, timeoutMillis, lateMillis, done));
+        () -> forwards.run(command, timeoutMillis, lateMillis, fence, done));
   }
 }

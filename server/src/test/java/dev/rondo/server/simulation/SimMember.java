@@ -262,8 +262,8 @@ final class SimMember implements Inbox {
                   member(),
                   seeds,
                   replica,
-                  (command, timeoutMillis, lateMillis, done) ->
-                      frontEnd().run(command, timeoutMillis, lateMillis, done),
+                  (command, timeoutMillis, lateMillis, fence, done) ->
+                      frontEnd().run(command, timeoutMillis, lateMillis, fence, done),
                   new Node.World(
                       transport(self.transport(), opened),
                       iterations,

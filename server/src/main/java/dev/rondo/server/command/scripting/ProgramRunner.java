@@ -119,7 +119,7 @@ final class ProgramRunner {
                   call.keyspace(),
                   keys,
                   call.consistency(),
-                  work.by(origin, null, turn),
+                  work.by(origin, null, turn).behind(call.session().fence()),
                   call.answering(reply)));
     } else {
       call.transact(keys, work, reply);

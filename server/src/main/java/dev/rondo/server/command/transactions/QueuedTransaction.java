@@ -215,7 +215,8 @@ public final class QueuedTransaction {
     Transaction<Optional<Replies>> work =
         Transaction.of(
                 mayWrite ? Transaction.Kind.ISOLATED : Transaction.Kind.READS_AS_WRITER, run::work)
-            .by(session.caching().origin(), session.retryGuard(), null);
+            .by(session.caching().origin(), session.retryGuard(), null)
+            .behind(session.fence());
     boolean usesAllKeys = has(CommandFlag.WHOLE_KEYSPACE);
     TransactionRunner runner =
         runsScripts() || (usesAllKeys && !keyspace.canLockAll())

@@ -1,5 +1,6 @@
 package dev.rondo.server.edge.session;
 
+import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.cluster.keyspace.WriteOrder;
 import dev.rondo.resp.RespVersion;
@@ -61,6 +62,7 @@ public final class Session {
   private LastWrite lastWrite = LastWrite.NONE;
 
   private @Nullable RetryGuard retryGuard;
+  private Fence fence = Fence.NONE;
   private @Nullable Supplier<WriteOrder.Turn> turns;
   private WriteOrder.@Nullable Turn reservedTurn;
 
@@ -264,6 +266,16 @@ public final class Session {
   /** Sets the other attempt, for a session that runs a single command. */
   public void retryGuard(@Nullable RetryGuard attempt) {
     retryGuard = attempt;
+  }
+
+  /** The fence of its writes. */
+  public Fence fence() {
+    return fence;
+  }
+
+  /** Sets the fence, for a session that runs a single forwarded command. */
+  public void fence(Fence ofCommand) {
+    fence = ofCommand;
   }
 
   /** Runs a command of which another attempt may have run; on the session's thread. */

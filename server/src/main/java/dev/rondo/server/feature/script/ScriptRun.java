@@ -2,6 +2,7 @@ package dev.rondo.server.feature.script;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.scratch.OpenTransaction;
@@ -10,6 +11,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -318,6 +320,13 @@ final class ScriptRun<T extends @Nullable Object>
   public void committing() {
     execution.applying(true);
     convoy.followers().forEach(follower -> follower.execution.applying(true));
+  }
+
+  @Override
+  public Fence fence(Fence own) {
+    List<Fence> all = new ArrayList<>(List.of(own));
+    convoy.followers().forEach(follower -> all.add(follower.request.work().fence()));
+    return Fence.allOf(all);
   }
 
   /** Waits for an operation on the keyspace, which only script threads may do. */

@@ -1,0 +1,156 @@
+package dev.rondo.cluster.forward;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Feature;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.keyspace.Fence;
+import dev.rondo.cluster.keyspace.LeaseEndedException;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.ReplyCallback;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.ForwardMessages;
+import dev.rondo.cluster.transport.ForwardMessages.ForwardRenewal;
+import dev.rondo.cluster.transport.ForwardMessages.ForwardRenewalReply;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** The fences of the batches that this node receives. Thread-safe. */
+public final class Fences {
+  /** A larger step of the wall clock may be a suspension, which stops the monotonic clock. */
+  private static final long SUSPENDED_NANOS = 50_000_000;
+
+  /**
+   * After a suspension, old batches may look new until their connections have drained or broken.
+   */
+  private static final long DISTRUST_MILLIS = 10_000;
+
+  /** A time until which a fence is open, unless the machine is suspended. */
+  private record Grant(long untilMillis, long machineOffsetNanos) {}
+
+  private final ClusterState state;
+  private final Requests requests;
+  private final Timers timers;
+  private final LongUnaryOperator machineOffset;
+
+  private volatile long lastOffsetNanos;
+  private volatile long trustedFromMillis = Long.MIN_VALUE;
+
+  /**
+   * @param machineOffset the difference between the wall clock and a time of the monotonic clock,
+   *     in nanoseconds
+   */
+  public Fences(
+      ClusterState state, Requests requests, Timers timers, LongUnaryOperator machineOffset) {
+    this.state = state;
+    this.requests = requests;
+    this.timers = timers;
+    this.machineOffset = machineOffset;
+    this.lastOffsetNanos = offsetNanos();
+  }
+
+  /** The fence of a batch that has just arrived. */
+  public Fence of(NodeId sender, ForwardMessages.ForwardBatch batch) {
+    long offsetNanos = offsetNanos();
+    if (Math.abs(offsetNanos - lastOffsetNanos) >= SUSPENDED_NANOS) {
+      trustedFromMillis = timers.monotonicMillis() + DISTRUST_MILLIS;
+      lastOffsetNanos = offsetNanos;
+    }
+    if (!state.has(Feature.FORWARD_FENCE)) {
+      return Fence.NONE;
+    }
+    long untilMillis =
+        batch.sentMillis() < trustedFromMillis
+            ? Long.MIN_VALUE
+            : batch.sentMillis() + Grants.FIRST_MILLIS;
+    return new BatchFence(sender, batch.id(), new Grant(untilMillis, offsetNanos));
+  }
+
+  private long offsetNanos() {
+    return machineOffset.applyAsLong(timers.nowNanos());
+  }
+
+  private final class BatchFence implements Fence {
+    private final NodeId sender;
+    private final long batchId;
+    private volatile Grant grant;
+    private volatile boolean isClosed;
+
+    /** Those that wait for the renewal in flight; null without one. Guarded by this. */
+    private @Nullable List<Completion<Done>> waiting;
+
+    BatchFence(NodeId sender, long batchId, Grant grant) {
+      this.sender = sender;
+      this.batchId = batchId;
+      this.grant = grant;
+    }
+
+    private boolean isOpen() {
+      Grant last = grant;
+      return timers.monotonicMillis() < last.untilMillis()
+          && Math.abs(offsetNanos() - last.machineOffsetNanos()) < SUSPENDED_NANOS;
+    }
+
+    @Override
+    public void check() {
+      if (isOpen()) {
+        return;
+      }
+      if (isClosed) {
+        throw new ClosedException();
+      }
+      renew(List.of());
+      throw new LeaseEndedException("the node that forwarded the command did not answer");
+    }
+
+    @Override
+    public void await(Completion<Done> done) {
+      if (isOpen()) {
+        done.success(Done.DONE);
+      } else if (isClosed) {
+        done.failure(new ClosedException());
+      } else {
+        renew(List.of(done));
+      }
+    }
+
+    private void renew(List<Completion<Done>> waiters) {
+      synchronized (this) {
+        if (waiting != null) {
+          waiting.addAll(waiters);
+          return;
+        }
+        waiting = new ArrayList<>(waiters);
+      }
+      long askedMillis = timers.monotonicMillis();
+      long offsetNanos = offsetNanos();
+      Completion<ForwardRenewalReply> answered =
+          Completions.of(
+              reply -> {
+                grant = new Grant(askedMillis + reply.grantedMillis(), offsetNanos);
+                isClosed = reply.grantedMillis() == 0;
+                takeWaiting().forEach(this::await);
+              },
+              cause -> takeWaiting().forEach(done -> done.failure(cause)));
+      requests.send(
+          sender,
+          state.addressOf(sender),
+          ConnectionClass.DATA,
+          timers.deadlineIn(Grants.RENEWAL_MILLIS),
+          id -> new ForwardRenewal(id, batchId),
+          new ReplyCallback<>(ForwardRenewalReply.class, answered));
+    }
+
+    private synchronized List<Completion<Done>> takeWaiting() {
+      List<Completion<Done>> taken = Objects.requireNonNull(waiting);
+      waiting = null;
+      return taken;
+    }
+  }
+}

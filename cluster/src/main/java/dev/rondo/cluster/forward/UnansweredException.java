@@ -1,0 +1,24 @@
+package dev.rondo.cluster.forward;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.transport.Kind;
+
+/** A forwarded request got no reply. It may have run, and may still do so for a moment. */
+public final class UnansweredException extends ClusterException {
+  private static final long serialVersionUID = 1L;
+
+  private final long openMillis;
+
+  UnansweredException(String message, long openMillis) {
+    super(Kind.TIMEOUT, message);
+    this.openMillis = openMillis;
+  }
+
+  /**
+   * For how long after a failure the request's fence may stay open. No client may get {@code
+   * TIMEOUT} for a write before that.
+   */
+  public static long openMillisAfter(Throwable cause) {
+    return cause instanceof UnansweredException unanswered ? unanswered.openMillis : 0;
+  }
+}

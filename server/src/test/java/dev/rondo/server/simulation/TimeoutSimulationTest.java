@@ -1,0 +1,192 @@
+package dev.rondo.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.linearizability.Model;
+import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.cluster.transport.RelayMessages;
+import dev.rondo.cluster.transport.WriteMessages;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** After {@code TIMEOUT}, the read of {@code docs/using/ERRORS.md} is final. A holds the keys. */
+final class TimeoutSimulationTest {
+  private static final String FINAL_READ = PayingClients.finalRead() + " %s";
+
+  private static void scenes(Consumer<CommitScene> test) {
+    Seeds.run(Seeds.count(1), simulation -> test.accept(new CommitScene(simulation, 3, 3)));
+  }
+
+  private static String lines(PayingClients.Way way, String account, String id) {
+    return String.join(Model.THEN, way.lines(account, id));
+  }
+
+  /** Sends a payment in each way; returns their keys. */
+  private static List<String> beginPayments(
+      CommitScene s, SimMember at, List<CompletableFuture<Answer>> answers) {
+    List<String> accounts = new ArrayList<>();
+    for (PayingClients.Way way : PayingClients.Way.values()) {
+      String account = s.keyOf(s.a);
+      accounts.add(account);
+      answers.add(s.begin(at, lines(way, account, s.keyOf(s.c))));
+    }
+    return accounts;
+  }
+
+  private static void assertTimeout(CommitScene s, CompletableFuture<Answer> answer) {
+    assertThat(s.await(answer).text()).startsWith("TIMEOUT");
+  }
+
+  private static void assertStayAbsent(CommitScene s, List<String> keys) {
+    s.endFaults();
+    s.pass(3000);
+    s.cluster.repair();
+    keys.forEach(key -> assertThat(s.reply(s.a, "GET %s", key)).as(key).isEqualTo(Answer.NIL));
+  }
+
+  @Test
+  void eachPaymentIsMadeOnceUnderFaults() {
+    scenes(
+        s -> {
+          PayingClients clients = new PayingClients(s.cluster, 12, Level.Named.QUORUM);
+          List<Consumer<SimMember>> faults =
+              List.of(SimMember::pause, SimMember::suspend, s::cutOff, SimMember::crash);
+          for (int i = 0; i < faults.size(); i++) {
+            s.pass(500);
+            faults.get(i).accept(s.cluster.member(i % 3));
+            s.pass(2500);
+            s.endFaults();
+          }
+          clients.finishAndCheck();
+          assertThat(clients.retried()).isPositive();
+        });
+  }
+
+  @Test
+  void workInTheSocketOfAStoppedNodeIsFencedOff() {
+    for (Consumer<SimMember> stop :
+        List.<Consumer<SimMember>>of(SimMember::pause, SimMember::suspend)) {
+      scenes(
+          s -> {
+            stop.accept(s.a);
+            List<CompletableFuture<Answer>> answers = new ArrayList<>();
+            List<String> keys = beginPayments(s, s.b, answers);
+            answers.forEach(answer -> assertTimeout(s, answer));
+            keys.forEach(key -> assertThat(s.reply(s.b, FINAL_READ, key)).isEqualTo(Answer.NIL));
+            assertStayAbsent(s, keys);
+          });
+    }
+  }
+
+  /** A keeps its term, and nobody suspects it. The sender must outwait the time it has granted. */
+  @Test
+  void timeoutWaitsForWorkThatOutlivesItsConnection() {
+    scenes(
+        s -> {
+          s.delay(s.b, s.a, 200);
+          List<CompletableFuture<Answer>> answers = new ArrayList<>();
+          List<String> keys = beginPayments(s, s.b, answers);
+          s.pass(10);
+          s.b.disconnected(s.a.id(), s.a.machine.address());
+          answers.forEach(answer -> assertTimeout(s, answer));
+          List<String> seen = keys.stream().map(key -> s.reply(s.c, FINAL_READ, key)).toList();
+          s.pass(3000);
+          assertThat(keys.stream().map(key -> s.reply(s.c, "GET %s", key)))
+              .containsExactlyElementsOf(seen);
+        });
+  }
+
+  /** The fence is open when the commit begins, and closed when the id has its mark. */
+  @Test
+  void transactionIsFencedOffAfterItsLastMark() {
+    scenes(
+        s -> {
+          String account = s.keyOf(s.a);
+          String id = s.keyOf(s.c);
+          CompletableFuture<Answer> paid =
+              s.begin(s.b, lines(PayingClients.Way.SCRIPT, account, id));
+          s.pass(CommitScene.HOP_MILLIS + 2); // A has sent its read of the id
+          s.delay(s.a, s.c, 700);
+          s.untilMarked(account);
+          s.delay(s.a, s.c, CommitScene.HOP_MILLIS);
+          s.b.disconnected(s.a.id(), s.a.machine.address());
+          assertTimeout(s, paid);
+          assertThat(s.reply(s.c, FINAL_READ, id)).isEqualTo(Answer.NIL);
+          assertStayAbsent(s, List.of(account, id));
+        });
+  }
+
+  @Test
+  void slowWorkGetsMoreTimeWhileItsClientWaits() {
+    scenes(
+        s -> {
+          s.delay(s.b, s.a, 350);
+          List<CompletableFuture<Answer>> answers = new ArrayList<>();
+          List<String> keys = beginPayments(s, s.b, answers);
+          s.pass(10);
+          s.delay(s.b, s.a, CommitScene.HOP_MILLIS);
+          answers.forEach(
+              answer -> assertThat(s.await(answer).outcome()).isEqualTo(Answer.Outcome.DONE));
+          keys.forEach(key -> assertThat(s.reply(s.c, "GET %s", key)).isEqualTo("1"));
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"GET %s, (nil), 0", "DEL %s, 0, 0", "AT SERIAL GET %s, (nil), 61000"})
+  void failedWriteOfANewKeyStaysUndone(String read, String reply, int laterMillis) {
+    scenes(
+        s -> {
+          String key = s.keyOf(s.a);
+          s.cutOff(s.a);
+          assertTimeout(s, s.begin(s.a, "SET %s ada NX".formatted(key)));
+          s.pass(laterMillis);
+          assertThat(s.reply(s.c, read, key)).isEqualTo(reply);
+          assertStayAbsent(s, List.of(key));
+        });
+  }
+
+  /** A keeps its lease, but is slow, and its write reaches no replica. These could answer alone. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void finalReadIsNotAnsweredByReplicas(boolean isOnSameNode) {
+    scenes(
+        s -> {
+          String key = s.keyOf(s.a);
+          assertThat(s.reply(s.b, "SET %s 5", key)).isEqualTo("OK");
+          s.cluster.network.drop(
+              (from, to, message) ->
+                  from == s.a.machine
+                      && (message instanceof WriteMessages.Batch
+                          || message instanceof WriteMessages.Write
+                          || message instanceof RelayMessages.Relay));
+          assertTimeout(s, s.begin(s.b, "INCR " + key));
+          CompletableFuture<Answer> read =
+              isOnSameNode ? s.begin(s.b, "GET " + key) : s.begin(s.c, FINAL_READ.formatted(key));
+          s.pass(700);
+          s.endFaults();
+          Answer first = s.await(read);
+          String seen = first.isDone() ? first.text() : s.reply(s.c, FINAL_READ, key);
+          s.pass(3000);
+          assertThat(s.reply(s.a, "GET %s", key)).isEqualTo(seen).isEqualTo("6");
+        });
+  }
+
+  @Test
+  void missesWriteNothingInAHealthyCluster() {
+    scenes(
+        s -> {
+          s.pass(500);
+          String key = s.keyOf(s.a);
+          assertThat(s.reply(s.b, "GET %s", key)).isEqualTo(Answer.NIL);
+          assertThat(s.reply(s.b, "DEL %s", key)).isEqualTo("0");
+          assertThat(s.cluster.copies(CommitScene.key(key))).containsOnlyNulls();
+        });
+  }
+}
