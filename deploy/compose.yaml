@@ -12,6 +12,7 @@ x-node: &node
   pull_policy: never
   environment:
     RONDO_SEEDS: node1:6379,node2:6379,node3:6379
+    RONDO_CLUSTER_BOOTSTRAP_QUORUM: "yes"
     RONDO_PROTECTED_MODE: "no"
     RONDO_SENTINEL_PORT: "26379"
     RONDO_NODE_MEMORY: 1gb

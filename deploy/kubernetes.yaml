@@ -114,6 +114,8 @@ spec:
               valueFrom: {resourceFieldRef: {resource: requests.cpu, divisor: 1m}}
             - name: RONDO_SEEDS
               value: rondo-0.rondo-nodes:6379,rondo-1.rondo-nodes:6379,rondo-2.rondo-nodes:6379
+            - name: RONDO_CLUSTER_BOOTSTRAP_QUORUM
+              value: "yes"
             - name: RONDO_CLUSTER_ANNOUNCE_IP
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
             - name: RONDO_REQUIREPASS

@@ -60,6 +60,8 @@ spec:
               valueFrom: {resourceFieldRef: {resource: requests.cpu, divisor: 1m}}
             - name: RONDO_SEEDS
               value: {{ include "rondo.seeds" . }}
+            - name: RONDO_CLUSTER_BOOTSTRAP_QUORUM
+              value: "yes"
             - name: RONDO_CLUSTER_ANNOUNCE_IP
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
             {{- include "rondo.credentials" . | nindent 12 }}

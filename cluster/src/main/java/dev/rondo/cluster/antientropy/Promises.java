@@ -79,6 +79,7 @@ final class Promises {
         state.isCaughtUp(state.self())
             && HybridClock.millisOf(upTo) < local.hybridClock().millis()
             && hints.targets().isEmpty()
+            && !state.isProvisional() // its tombstones may concern another cluster
             && !isMoving.getAsBoolean()
             && !requests.hasWriteOlderThan(settleAgeMillis / 2);
     if (can) {

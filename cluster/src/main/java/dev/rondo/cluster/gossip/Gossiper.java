@@ -191,6 +191,18 @@ final class Gossiper {
     }
   }
 
+  /**
+   * This node has kept its shared state although another node's has a higher epoch, as happens
+   * between separate clusters. Digests would never make it send that state.
+   */
+  List<Outgoing> declined(NodeId from, SharedState.Value kept, long nowNanos) {
+    Report sender = table.get(from);
+    if (sender != null && statePackets.mayGoTo(from, nowNanos)) {
+      out.add(new Outgoing(sender.member().busAddress(), new State(kept)));
+    }
+    return finish(nowNanos);
+  }
+
   /** A connection to a node broke. */
   List<Outgoing> disconnected(NodeId node, long nowNanos) {
     detector.disconnected(node);

@@ -121,6 +121,10 @@ public final class Membership {
     act(() -> gossiper.receive(from, packet, nanoClock.getAsLong(), state));
     if (packet instanceof State offered && !refuses(from)) {
       shared.offer(offered.value());
+      SharedState.Value kept = shared.current();
+      if (offered.value().isNewerThan(kept.epoch(), kept.tieBreak())) {
+        act(() -> gossiper.declined(from, kept, nanoClock.getAsLong()));
+      }
     }
   }
 

@@ -48,6 +48,6 @@ public interface SharedState {
     return ClusterVersion.PREVIOUS;
   }
 
-  /** The version of another node; to be ignored unless it is newer and valid. */
+  /** The version of another node; to be ignored unless it is valid and replaces this one. */
   void offer(Value value);
 }

@@ -100,6 +100,11 @@ public record Change<T extends @Nullable Object>(T result, Effect effect, List<K
    */
   public record Concurrent(Effect effect, VectorClock seen) implements Effect {}
 
+  /** The same result and notifications, for a change that deletes the key. */
+  public Change<T> deleting() {
+    return new Change<>(result, Delete.INSTANCE, events);
+  }
+
   /** The same change with another result. */
   public <R extends @Nullable Object> Change<R> answering(R other) {
     return new Change<>(other, effect, events);

@@ -12,11 +12,12 @@ import dev.rondo.cluster.movement.SlotReceiver;
 import dev.rondo.cluster.recovery.Recovery;
 import dev.rondo.cluster.request.ReplicatedKeyspace;
 import dev.rondo.cluster.ring.Topology;
+import dev.rondo.cluster.ringchange.Bootstrap;
+import dev.rondo.cluster.ringchange.ClusterMerge;
 import dev.rondo.cluster.ringchange.NewSlots;
 import dev.rondo.cluster.ringchange.NodeRemoval;
 import dev.rondo.cluster.ringchange.RingHolder;
 import dev.rondo.cluster.ringchange.RingKeeper;
-import dev.rondo.cluster.ringchange.Transfer;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
@@ -43,11 +44,12 @@ public final class RingMember {
   public record Dependencies(
       RingHolder rings,
       Membership membership,
+      Bootstrap bootstrap,
       RingKeeper keeper,
       NodeRemoval removal,
       NewSlots newSlots,
       SlotReceiver receiver,
-      Transfer transfer,
+      ClusterMerge merge,
       Leases leases,
       ReplicatedKeyspace keyspace,
       HintDelivery hintDelivery,
@@ -83,7 +85,7 @@ public final class RingMember {
   public void start() {
     Topology saved = rings.topology();
     if (saved != null) {
-      node.receiver().follow(null, saved);
+      follow(null, saved);
     }
     rings.addListener(this::topologyChanged);
   }
@@ -98,7 +100,9 @@ public final class RingMember {
   public void tick() {
     long ageNanos = now() - startedNanos;
     MembershipView view = membership.view();
-    node.keeper().tick(view, ageNanos);
+    node.bootstrap().tick(view, ageNanos);
+    node.keeper().tick(view);
+    node.merge().tick();
     updateState();
     node.removal().tick();
     // a node that was unreachable first learns whether it is still in the ring, and its hints valid
@@ -161,7 +165,7 @@ public final class RingMember {
         && node.hints().targets().stream()
             .map(NodeId::new)
             .noneMatch(target -> awaitsHints(topology, target))
-        && !node.transfer().isUnderWay()) {
+        && !node.merge().isInProgress()) {
       node.receiver().hintsAreDelivered(topology);
     }
   }
@@ -176,7 +180,7 @@ public final class RingMember {
   /** Whether slots move: replicas differ for that reason then. */
   public boolean isMoving() {
     Topology topology = rings.topology();
-    return node.transfer().isUnderWay() || (topology != null && topology.plan() != null);
+    return node.merge().isInProgress() || (topology != null && topology.plan() != null);
   }
 
   private void topologyChanged(@Nullable Topology before, Topology after) {
@@ -190,20 +194,25 @@ public final class RingMember {
                         .equals(after.ring().preferenceList(slot)));
     if (!rings.isDeclaredLost()) {
       if (before != null && !after.follows(before)) {
-        changedWithoutPlan(before, after); // first: no row is dropped while it transfers them
+        changedWithoutPlan(before, after);
       }
-      node.receiver().follow(before, after);
+      follow(before, after);
     }
     if (before != null && after.follows(before)) {
       planWentOn(before, after);
     }
   }
 
+  private void follow(@Nullable Topology before, Topology after) {
+    if (node.merge().isInProgress()) {
+      node.receiver().forgetFormerCluster();
+    }
+    node.receiver().follow(before, after);
+  }
+
   private void changedWithoutPlan(Topology before, Topology after) {
     if (after.identity().isSameCluster(before.identity())) {
       node.repair().fillAllReplicas(); // a node of the previous release has forgotten another
-    } else {
-      node.transfer().ringChanged(before.ring(), after.ring());
     }
     if (before.ring().contains(self)
         && after.ring().contains(self)
@@ -230,7 +239,7 @@ public final class RingMember {
    */
   private void notifyCaughtUp(MembershipView view) {
     Topology topology = rings.topology();
-    if (topology == null || node.transfer().isUnderWay() || node.repair().isFillingReplicas()) {
+    if (topology == null || node.merge().isInProgress() || node.repair().isFillingReplicas()) {
       return;
     }
     for (Member member : view.live()) {

@@ -127,7 +127,16 @@ public final class SlotReceiver {
   }
 
   /**
-   * A row was written to a slot that does not belong to this node yet, by a newer topology.
+   * This node comes from another cluster. Its rows are dropped where it is no replica, and the
+   * epochs of what it has fetched mean nothing here.
+   */
+  public void forgetFormerCluster() {
+    leftovers.add(List.of(new SlotRun(0, Slots.COUNT - 1)));
+    dependencies.file().save(FetchedSlots.none(0).toBytes());
+  }
+
+  /**
+   * * A row was written to a slot that does not belong to this node yet, by a newer topology.
    *
    * @param epoch of that topology
    */

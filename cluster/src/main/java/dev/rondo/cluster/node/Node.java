@@ -128,6 +128,7 @@ public final class Node implements Inbox {
    * @param takenFile stores which slots the plan under way has fetched
    * @param leftoversFile stores which lost slots still have rows
    * @param marksFile stores what exposes an old copy of the disk
+   * @param mergeFile stores which rows are still to be handed over to another cluster
    * @param clockFile stores an upper bound of hybrid time
    * @param warmUp comes before the first leases, if other nodes serve meanwhile
    */
@@ -144,6 +145,7 @@ public final class Node implements Inbox {
       StateFile takenFile,
       StateFile leftoversFile,
       StateFile marksFile,
+      StateFile mergeFile,
       StateFile clockFile,
       WarmUp warmUp) {}
 
@@ -194,6 +196,7 @@ public final class Node implements Inbox {
         new UnreachableNodes(world.nanoClock(), SHORT_ABSENCE_MILLIS * NANOS_PER_MILLI);
     membership.addListener(absences);
     this.state = new NodeState(self, rings, membership, newSlots, absences);
+    local.notesDeletions(state::isProvisional);
     this.quickTimer = new QuickTimer(world.scheduler(), this::tickRequests);
     this.requests =
         new Requests(

@@ -12,6 +12,7 @@ import dev.rondo.cluster.quorum.RequestSettings;
  * @param keepsTogether whether one node is to coordinate all slots of a ring that this node founds
  * @param mayFound whether this node is known to be one of its own seeds, or has none; only such a
  *     node founds a ring
+ * @param needsSeedMajority whether a ring is founded only with a majority of the seeds
  * @param foundingDelayMillis how long to wait for all seeds before a ring is founded without them
  * @param catchUpMillis how long a node that returned waits at least before it coordinates writes
  * @param joinTimeoutMillis how long a joining node may be unreachable before its plan is cancelled
@@ -25,6 +26,7 @@ public record NodeSettings(
     int databases,
     boolean keepsTogether,
     boolean mayFound,
+    boolean needsSeedMajority,
     int foundingDelayMillis,
     int catchUpMillis,
     int joinTimeoutMillis,

@@ -112,6 +112,12 @@ final class NodeState implements ClusterState {
   }
 
   @Override
+  public boolean isProvisional() {
+    Ring ring = rings.ring();
+    return ring != null && ring.identity().isProvisional();
+  }
+
+  @Override
   public NodeId self() {
     return self;
   }

@@ -8,6 +8,8 @@ import dev.rondo.cluster.lifecycle.RingMember;
 import dev.rondo.cluster.movement.SlotReceiver;
 import dev.rondo.cluster.movement.SlotSender;
 import dev.rondo.cluster.recovery.Recovery;
+import dev.rondo.cluster.ringchange.Bootstrap;
+import dev.rondo.cluster.ringchange.ClusterMerge;
 import dev.rondo.cluster.ringchange.NodeRemoval;
 import dev.rondo.cluster.ringchange.PlanDriver;
 import dev.rondo.cluster.ringchange.Plans;
@@ -15,7 +17,7 @@ import dev.rondo.cluster.ringchange.Readiness;
 import dev.rondo.cluster.ringchange.RingAdmin;
 import dev.rondo.cluster.ringchange.RingHolder;
 import dev.rondo.cluster.ringchange.RingKeeper;
-import dev.rondo.cluster.ringchange.Transfer;
+import dev.rondo.cluster.ringchange.Seeds;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
@@ -48,15 +50,18 @@ final class RingPart {
     NodeSettings settings = node.settings();
     Plans plans = new Plans(self, rings);
     this.sender = new SlotSender(node.state(), node.local());
-    Transfer transfer =
-        new Transfer(
-            self,
-            world.store(),
-            world.hints(),
-            world.scheduler(),
-            settings.databases(),
-            settings.spreadMillis(),
-            recovery::wentBack);
+    ClusterMerge merge =
+        new ClusterMerge(
+            new ClusterMerge.Dependencies(
+                node.state(),
+                rings,
+                node.local(),
+                world.hints(),
+                data.keyspace,
+                world.scheduler(),
+                world.mergeFile(),
+                settings.databases(),
+                recovery::wentBack));
     this.driver =
         new PlanDriver(
             self,
@@ -68,17 +73,18 @@ final class RingPart {
             plans,
             new Readiness(node.state(), data.keyspace, data.hintDelivery, receiver)::isReady,
             settings.joinTimeoutMillis() * NANOS_PER_MILLI);
-    RingKeeper keeper =
-        new RingKeeper(
+    Bootstrap bootstrap =
+        new Bootstrap(
             self,
+            new Bootstrap.Settings(
+                settings.replicas(),
+                settings.keepsTogether(),
+                settings.needsSeedMajority(),
+                settings.foundingDelayMillis() * NANOS_PER_MILLI),
+            new Seeds(self, seeds, settings.mayFound(), world.transport()),
             rings,
             plans,
-            settings.replicas(),
-            settings.keepsTogether(),
-            settings.mayFound(),
-            seeds,
-            world.transport(),
-            settings.foundingDelayMillis() * NANOS_PER_MILLI);
+            world.clock()::millis);
     NodeRemoval removal = new NodeRemoval(membership, rings, plans, driver, world.hints());
     this.admin = new RingAdmin(membership, rings, plans, removal);
     MemberLifecycle lifecycle =
@@ -93,11 +99,12 @@ final class RingPart {
             new RingMember.Dependencies(
                 rings,
                 membership,
-                keeper,
+                bootstrap,
+                new RingKeeper(rings, plans),
                 removal,
                 node.state().newSlots(),
                 receiver,
-                transfer,
+                merge,
                 data.leases,
                 data.keyspace,
                 data.hintDelivery,

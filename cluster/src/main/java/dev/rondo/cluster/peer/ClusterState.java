@@ -53,6 +53,14 @@ public interface ClusterState {
     return ReservedActors.lease(leaseName());
   }
 
+  /**
+   * Whether this cluster was bootstrapped without a majority of its seeds, so that another cluster
+   * may have its keys.
+   */
+  default boolean isProvisional() {
+    return false;
+  }
+
   /** Whether one node coordinates all slots, which makes transactions faster. */
   default boolean keepsTogether() {
     return false;

@@ -56,6 +56,14 @@ public final class ReplicaAvailability {
     return enough(level, requirement, "read", all, live);
   }
 
+  /** Why a level is refused whichever nodes can be reached; null if it is not. */
+  public @Nullable ClusterException refusal(Level level) {
+    return level == Level.Named.SERIAL && state.isProvisional()
+        ? ClusterException.unavailable(
+            "SERIAL is refused until a majority of the seeds has joined this cluster")
+        : null;
+  }
+
   /** Why some replicas are too few for a read; null when they are enough. */
   public @Nullable ClusterException readers(Level level, List<NodeId> all) {
     return areAllReady(level, all)
@@ -86,7 +94,10 @@ public final class ReplicaAvailability {
   /** The usual case, in which nothing has to be counted. */
   private boolean areAllReady(Level level, List<NodeId> replicas) {
     boolean areReady =
-        !level.isLocal() && level.required(replicas.size()) <= replicas.size() && state.isReady();
+        !level.isLocal()
+            && level.required(replicas.size()) <= replicas.size()
+            && state.isReady()
+            && refusal(level) == null;
     for (int i = 0; areReady && i < replicas.size(); i++) {
       areReady = state.isLive(replicas.get(i)) && !isFull(replicas.get(i));
     }
@@ -115,6 +126,10 @@ public final class ReplicaAvailability {
       Level level, Requirement requirement, String verb, List<NodeId> all, List<NodeId> live) {
     if (!state.isReady()) {
       return new UnknownTimeException();
+    }
+    ClusterException refusal = refusal(level);
+    if (refusal != null) {
+      return refusal;
     }
     int reachable = live.size();
     boolean full = false;

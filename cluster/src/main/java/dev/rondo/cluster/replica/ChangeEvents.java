@@ -29,7 +29,8 @@ final class ChangeEvents {
     }
     boolean isGone = written == null || written.isTombstone();
     if (effect instanceof Change.Delete) {
-      return current == null ? List.of() : change.events();
+      boolean isMiss = change.events().contains(KeyEvent.MISSED);
+      return current == null && !isMiss ? List.of() : change.events();
     }
     if (isGone && effect instanceof Change.PutCollection) {
       return current == null ? List.of() : KeyEvent.DELETED.alone();

@@ -16,6 +16,7 @@ import dev.rondo.storage.version.HybridClock;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,7 @@ public final class Replica {
   private final VersionWriter writes;
   private final Keyspace keyspace;
   private final RowEncoding encoding = new RowEncoding(this);
+  private volatile BooleanSupplier notesDeletions = () -> false;
   private volatile PutListener listener = PutListener.NONE;
   private volatile KeyEventListener events = KeyEventListener.NONE;
   private volatile ExpiryDoubt expiryDoubt = ExpiryDoubt.NONE;
@@ -71,7 +73,8 @@ public final class Replica {
     this.store = store;
     this.clock = clock;
 
-    this.versioning = new Versioning(store.actor(), hybridClock, deletions, pruning);
+    this.versioning =
+        new Versioning(store.actor(), hybridClock, deletions, pruning, this::notesDeletions);
     this.claims = new Claims(() -> new Claims.Age(hybridClock.next(), store.actor()));
     this.lost = new RowRecovery(this, store, hybridClock);
     this.merges = new Merges(this, store, clock, recent);
@@ -97,6 +100,16 @@ public final class Replica {
   /** From now on, rows that cannot be read are replaced by the copies of other replicas. */
   public void others(OtherCopies copies) {
     lost.others(copies);
+  }
+
+  /** Sets the test for {@link Versioning#notesDeletions}. */
+  public void notesDeletions(BooleanSupplier condition) {
+    notesDeletions = condition;
+  }
+
+  /** See {@link Versioning#notesDeletions}. */
+  public boolean notesDeletions() {
+    return notesDeletions.getAsBoolean();
   }
 
   /** The keys that commands and scripts have claimed: other writes to them wait. */

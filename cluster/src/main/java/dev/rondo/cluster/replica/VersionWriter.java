@@ -10,8 +10,10 @@ import dev.rondo.cluster.keyspace.WritePermit;
 import dev.rondo.cluster.vectorclock.Actors;
 import dev.rondo.cluster.vectorclock.Versioning;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Mutation.Outcome;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +53,19 @@ public final class VersionWriter {
   /** As {@link #apply}, for a reader: only writes the row back, if that is needed. */
   public void writeBack(Key key, WritePermit permit, Completion<RowWrite<Boolean>> done) {
     start(SingleWrite.Kind.WRITE_BACK, key, UNCHANGED, permit, done);
+  }
+
+  /** Gives a row, if there is one, a weak write of this node that changes nothing else. */
+  public void renew(Key key, Completion<Done> done) {
+    replica.store().mutate(key, this::renewed, done);
+  }
+
+  private Outcome<Done> renewed(@Nullable Entry stored) {
+    if (stored == null) {
+      return Outcome.keep(Done.DONE);
+    }
+    long time = versioning.clock().nextAfter(stored.clock().latest());
+    return Outcome.put(Done.DONE, stored.with(stored.clock().advance(versioning.actor(), time)));
   }
 
   private <T extends @Nullable Object> void start(

@@ -213,6 +213,10 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     }
     Entry written = written(stored, current, effect);
     checkOtherAttempt(stored, current, written);
+    if (effect instanceof Change.Delete && versioning.notesDeletions().getAsBoolean()) {
+      Entry deleted = tombstone(stored == null ? StoredRow.ABSENT.entry() : stored);
+      return Outcome.put(change.result(), deleted.with(deleted.clock().version().notingDeletion()));
+    }
     if (written == null) {
       return delete(stored, change.result());
     }

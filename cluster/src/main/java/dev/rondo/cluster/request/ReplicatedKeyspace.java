@@ -171,6 +171,11 @@ public final class ReplicatedKeyspace implements Keyspace {
   @Override
   public void read(
       Key key, boolean needsElements, Consistency consistency, Completion<@Nullable Entry> done) {
+    ClusterException refusal = availability.refusal(consistency.read());
+    if (refusal != null) {
+      done.failure(refusal);
+      return;
+    }
     reads.readLive(
         new Reads.Request(key, needsElements, consistency.read(), waitPolicy.deadline()), done);
   }

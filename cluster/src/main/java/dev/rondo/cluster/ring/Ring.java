@@ -1,5 +1,6 @@
 package dev.rondo.cluster.ring;
 
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
@@ -36,6 +37,15 @@ public final class Ring {
 
   /** The longest preference list: N times the number of data centres. */
   public static final int MAX_PREFERENCE = 128;
+
+  private static final Comparator<Ring> BY_EPOCH =
+      Comparator.comparingLong(Ring::epoch).thenComparing(Ring::proposer);
+
+  private static final Comparator<Ring> BY_CLUSTER =
+      Comparator.comparing((Ring ring) -> !ring.identity.isProvisional())
+          .thenComparingLong(ring -> -ring.identity.bootstrapMillis())
+          .thenComparingInt(ring -> ring.nodes.size())
+          .thenComparing(ring -> ring.identity.founder());
 
   private final long epoch;
   private final NodeId proposer;
@@ -301,12 +311,17 @@ public final class Ring {
   public record SlotRange(int first, int last, List<NodeId> replicas) {}
 
   /**
-   * Whether this ring replaces another one: its epoch is higher, or the epochs are equal and its
-   * proposer's id is higher. So all nodes choose the same ring, unless one proposer makes two rings
-   * of one epoch, which it must not.
+   * Whether this ring replaces another one, so that all nodes choose the same. Within a cluster the
+   * higher epoch wins, and then the higher proposer; a proposer must not make two rings of one
+   * epoch. Between clusters, the one wins that is likelier to have the data.
    */
   public boolean supersedes(Ring other) {
-    return epoch != other.epoch ? epoch > other.epoch : proposer.compareTo(other.proposer) > 0;
+    // nodes of the previous release compare only epochs
+    boolean comparesClusters =
+        !identity.isSameCluster(other.identity)
+            && Feature.CLUSTER_IDENTITY.isIn(
+                Math.max(identity.version(), other.identity.version()));
+    return (comparesClusters ? BY_CLUSTER : BY_EPOCH).compare(this, other) > 0;
   }
 
   /** The same ring with another epoch. */

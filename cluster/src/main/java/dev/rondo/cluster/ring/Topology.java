@@ -13,8 +13,8 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ring and, while it changes, the plan. All nodes use the topology with the highest epoch.
- * Immutable.
+ * The ring and, while it changes, the plan. All nodes use the topology that {@link #supersedes} the
+ * others. Immutable.
  *
  * @param ring the ring in use: its replicas are read and, except in {@link Phase#SWITCH},
  *     coordinate writes

@@ -4,6 +4,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.gossip.MembershipView;
+import dev.rondo.cluster.ring.ClusterIdentity;
 import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.Plan.Kind;
 import dev.rondo.cluster.ring.Ring;
@@ -13,6 +14,7 @@ import dev.rondo.cluster.ring.Topology;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,16 +76,12 @@ public final class Plans {
     }
   }
 
-  /**
-   * Raises the cluster version to the lowest version of the live members, when a plan could start.
-   * Members outside the ring count, too, because they serve clients.
-   */
-  synchronized void completeUpgrade(MembershipView view) {
-    Topology topology = rings.topology();
-    if (topology != null
-        && topology.identity().version() < view.lowestVersion()
-        && obstacle(view, topology, List.of()).isEmpty()) {
-      rings.propose(topology.with(topology.identity().upgradedTo(view.lowestVersion()), self));
+  /** Changes the cluster's identity, when a plan could start. */
+  synchronized void changeIdentity(MembershipView view, UnaryOperator<ClusterIdentity> change) {
+    Topology topology = topology();
+    ClusterIdentity changed = change.apply(topology.identity());
+    if (!changed.equals(topology.identity()) && obstacle(view, topology, List.of()).isEmpty()) {
+      rings.propose(topology.with(changed, self));
     }
   }
 

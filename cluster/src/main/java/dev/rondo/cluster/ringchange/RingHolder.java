@@ -37,6 +37,7 @@ public final class RingHolder implements SharedState {
   private final StateFile store;
   private final List<BiConsumer<@Nullable Topology, Topology>> listeners =
       new CopyOnWriteArrayList<>();
+  private volatile BiConsumer<@Nullable Topology, Topology> entering = (before, after) -> {};
   private volatile @Nullable Topology topology;
   private volatile Value value = NONE;
   private volatile boolean declaredLost;
@@ -95,6 +96,14 @@ public final class RingHolder implements SharedState {
     listeners.add(listener);
   }
 
+  /**
+   * Sets the listener for the first topology and for that of another cluster. It is called as the
+   * others are, but before the topology is saved.
+   */
+  void beforeAnotherCluster(BiConsumer<@Nullable Topology, Topology> listener) {
+    entering = listener;
+  }
+
   @Override
   public Value current() {
     return value;
@@ -147,6 +156,14 @@ public final class RingHolder implements SharedState {
         propose(newer.with(merged, self));
         return;
       }
+    } else if (!declaredLost) {
+      if (before != null) {
+        LOG.warn(
+            "the ring of cluster {} replaces that of cluster {}",
+            newer.identity().founder(),
+            before.identity().founder());
+      }
+      entering.accept(before, newer);
     }
     if (!declaredLost && before != null && newer.hasLost(self, before)) {
       declaredLost = true;

@@ -1,12 +1,13 @@
 /**
  * Adds, removes and replaces nodes (Dynamo paper, section 4.9). {@code RingHolder} has the newest
- * ring. {@code RingKeeper} founds it and admits waiting nodes; {@code RingAdmin} takes an
- * operator's requests. {@code PlanDriver} leads each plan through its phases.
+ * ring. {@code Bootstrap} creates it, {@code RingKeeper} admits waiting nodes; {@code RingAdmin}
+ * takes an operator's requests. {@code PlanDriver} leads each plan through its phases. {@code
+ * ClusterMerge} brings a node's data to another cluster.
  *
  * <p>The package {@code ring} computes the new ring, and {@code movement} moves the rows.
  *
- * <p>In this module it may use {@code gossip}, {@code hintedhandoff}, {@code movement}, {@code
- * peer}, {@code request}, {@code ring} and {@code transport}.
+ * <p>In this module it may use {@code gossip}, {@code hintedhandoff}, {@code keyspace}, {@code
+ * movement}, {@code peer}, {@code replica}, {@code request}, {@code ring} and {@code transport}.
  */
 @NullMarked
 package dev.rondo.cluster.ringchange;

@@ -43,6 +43,7 @@ final class ScratchKey {
   private final @Nullable Version before;
   private final VectorClock changes;
   private final long endMillis;
+  private final boolean notesDeletion;
 
   /** The row that was read, if that is not live. */
   private final @Nullable Entry tombstone;
@@ -58,8 +59,10 @@ final class ScratchKey {
 
   /**
    * @param held the key's row; the copy closes it
+   * @param notesDeletion whether a deletion is a change even if the key was absent
    */
-  ScratchKey(StoreTransaction.Held held, long nowMillis) {
+  ScratchKey(StoreTransaction.Held held, long nowMillis, boolean notesDeletion) {
+    this.notesDeletion = notesDeletion;
     Entry stored = held.entry();
     this.nowMillis = nowMillis;
     this.held = held;
@@ -227,15 +230,19 @@ final class ScratchKey {
     return new ElementEdits().and(edits);
   }
 
+  private boolean deletes() {
+    return deleted && (existed() || notesDeletion);
+  }
+
   /** Whether there is anything to apply. */
   boolean isChanged() {
-    return (deleted && existed()) || contents != null || expiry != null;
+    return deletes() || contents != null || expiry != null;
   }
 
   /** What was read, with the merged change. */
   UsedKey used(Key key) {
     List<Change.Effect> effects = new ArrayList<>(1);
-    if (deleted && existed()) {
+    if (deletes()) {
       effects.add(new Change.Delete());
     }
     if (contents != null) {

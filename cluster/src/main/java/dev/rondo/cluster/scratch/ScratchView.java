@@ -260,7 +260,7 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
   private ScratchKey copy(Key key, boolean needsElements) {
     ScratchKey copy = keys.get(key);
     if (copy == null) {
-      copy = new ScratchKey(source.read(key, needsElements), nowMillis);
+      copy = new ScratchKey(source.read(key, needsElements), nowMillis, versions.notesDeletions());
       keys.put(key, copy);
       if (repeated != null) {
         repeated.uses(key);

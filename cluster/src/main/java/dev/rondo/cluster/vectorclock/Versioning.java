@@ -3,6 +3,7 @@ package dev.rondo.cluster.vectorclock;
 import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.ReservedActors;
 import dev.rondo.storage.version.VectorClock;
+import java.util.function.BooleanSupplier;
 
 /**
  * What this node needs to create versions.
@@ -12,11 +13,18 @@ import dev.rondo.storage.version.VectorClock;
  * @param deletions what a deletion leaves behind
  * @param pruning when vector clocks are shortened; unused on a single node, because it depends on
  *     the time of writes
+ * @param notesDeletions whether a deletion is recorded even if the key is absent, because another
+ *     cluster may have it
  */
-public record Versioning(long actor, HybridClock clock, Deletions deletions, ClockPruning pruning) {
+public record Versioning(
+    long actor,
+    HybridClock clock,
+    Deletions deletions,
+    ClockPruning pruning,
+    BooleanSupplier notesDeletions) {
 
   public Versioning(long actor, HybridClock clock, Deletions deletions) {
-    this(actor, clock, deletions, ClockPruning.DEFAULT);
+    this(actor, clock, deletions, ClockPruning.DEFAULT, () -> false);
   }
 
   /**
@@ -42,6 +50,8 @@ public record Versioning(long actor, HybridClock clock, Deletions deletions, Clo
 
   /** The same under another name. */
   public Versioning as(long otherActor) {
-    return otherActor == actor ? this : new Versioning(otherActor, clock, deletions, pruning);
+    return otherActor == actor
+        ? this
+        : new Versioning(otherActor, clock, deletions, pruning, notesDeletions);
   }
 }

@@ -55,7 +55,8 @@ class ClockPruningTest {
               actor,
               new HybridClock(() -> Instant.ofEpochMilli(now[0])),
               Deletions.KEEP_TOMBSTONE,
-              pruning);
+              pruning,
+              () -> false);
     }
 
     void change(Change<Boolean> change, long now) {

@@ -50,7 +50,7 @@ public final class Versions {
       long nowMillis) {
     HybridClock clock = new HybridClock(InstantSource.fixed(Instant.ofEpochMilli(nowMillis)));
     return new VersionedUpdate<Boolean>(
-            new Versioning(actor, clock, Deletions.KEEP_TOMBSTONE, pruning),
+            new Versioning(actor, clock, Deletions.KEEP_TOMBSTONE, pruning, () -> false),
             Updates.KEY,
             (current, now) -> change,
             nowMillis,

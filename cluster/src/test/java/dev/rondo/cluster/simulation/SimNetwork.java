@@ -135,6 +135,13 @@ public final class SimNetwork {
     return node;
   }
 
+  /** Removes a node that does not run, so that another one can have its address. */
+  public void removeNode(SimNode node) {
+    breakConnectionsOf(node);
+    nodes.remove(node.id());
+    isolated.remove(node);
+  }
+
   public void addTap(Tap tap) {
     taps.add(tap);
   }

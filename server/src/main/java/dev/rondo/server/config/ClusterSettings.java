@@ -36,6 +36,14 @@ public final class ClusterSettings {
           "Addresses of some nodes of the cluster, with their ports for clients; may include"
               + " this node.");
 
+  public static final Setting<Boolean> BOOTSTRAP_QUORUM =
+      fixed(
+          "cluster-bootstrap-quorum",
+          yesNo(),
+          false,
+          "Whether a seed without a ring waits for a majority of the seeds before it bootstraps a"
+              + " cluster. If not, it bootstraps a provisional one after ten seconds.");
+
   public static final Setting<Integer> BUS_PORT =
       fixed(
           "cluster-port",
@@ -271,6 +279,7 @@ public final class ClusterSettings {
       List.of(
           ENABLED,
           SEEDS,
+          BOOTSTRAP_QUORUM,
           BUS_PORT,
           ANNOUNCE_IP,
           ANNOUNCE_PORT,

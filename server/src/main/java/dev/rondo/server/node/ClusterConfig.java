@@ -59,6 +59,7 @@ final class ClusterConfig {
         config.get(StorageSettings.DATABASES),
         config.get(ClusterSettings.KEEP_TOGETHER),
         mayFound,
+        config.get(ClusterSettings.BOOTSTRAP_QUORUM),
         NodeSettings.FOUNDING_DELAY_MILLIS,
         NodeSettings.CATCH_UP_MILLIS,
         config.get(ClusterSettings.JOIN_PATIENCE) * 1000,

@@ -216,6 +216,7 @@ final class ClusterMember implements OtherNodes {
             WholeFile.taken(base.directory()),
             WholeFile.leftovers(base.directory()),
             WholeFile.marks(base.directory()),
+            WholeFile.merge(base.directory()),
             WholeFile.clock(base.directory()),
             warmUp));
   }

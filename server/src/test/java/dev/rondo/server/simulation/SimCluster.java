@@ -48,6 +48,9 @@ final class SimCluster {
   /** Those that have left the ring and are not to come back. */
   final Set<SimMember> left = new HashSet<>();
 
+  /** The setting cluster-bootstrap-quorum of the nodes that start from now on. */
+  boolean needsSeedMajority;
+
   /** Clients that were ever started. */
   int clients;
 
@@ -124,16 +127,30 @@ final class SimCluster {
 
   /** Adds a node that is yet to be started. */
   SimMember add() {
+    return add(address(members.size() + 1));
+  }
+
+  /**
+   * A machine loses its disk. Returns its next node, which has a new id and is yet to be started.
+   */
+  SimMember wipe(SimMember lost) {
+    lose(lost);
+    network.removeNode(lost.machine);
+    return add(lost.machine.address());
+  }
+
+  private SimMember add(NodeAddress address) {
     int number = members.size() + 1;
-    NodeAddress address = address(number);
+    List<NodeAddress> seedAddresses =
+        IntStream.rangeClosed(1, seeds).mapToObj(SimCluster::address).toList();
     SimMember member =
         new SimMember(
             simulation,
             network.addNode(new NodeId(number), address),
             history,
             witnesses,
-            settings(number <= seeds),
-            IntStream.rangeClosed(1, seeds).mapToObj(SimCluster::address).toList(),
+            () -> settings(seedAddresses.contains(address)),
+            seedAddresses,
             slowPercent,
             centres.get(members.size() % centres.size()));
     members.add(member);
@@ -152,6 +169,7 @@ final class SimCluster {
         1,
         false,
         mayFound,
+        needsSeedMajority,
         NodeSettings.FOUNDING_DELAY_MILLIS,
         NodeSettings.CATCH_UP_MILLIS,
         JOIN_PATIENCE_MILLIS,

@@ -80,6 +80,9 @@ final class SimDisk {
   /** The upper bound of hybrid time. */
   StateFile clock = new KeptInMemory();
 
+  /** What is to be handed over to another cluster. */
+  StateFile merge = new KeptInMemory();
+
   /** What is to be dropped yet. */
   StateFile leftovers = new KeptInMemory();
 
@@ -264,6 +267,7 @@ final class SimDisk {
     taken = new KeptInMemory();
     clock = new KeptInMemory();
     marks = new KeptInMemory();
+    merge = new KeptInMemory();
     leftovers = new KeptInMemory();
   }
 }

@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +65,7 @@ final class SimMember implements Inbox {
   private final History history;
   private final Witnesses witnesses;
   private final Set<SimConnection> busy = new LinkedHashSet<>();
-  private final NodeSettings settings;
+  private final Supplier<NodeSettings> settings;
   private final List<NodeAddress> seeds;
   private final int slowPercent;
 
@@ -97,7 +98,7 @@ final class SimMember implements Inbox {
       SimNode machine,
       History history,
       Witnesses witnesses,
-      NodeSettings settings,
+      Supplier<NodeSettings> settings,
       List<NodeAddress> seeds,
       int slowPercent,
       String dataCentre) {
@@ -258,7 +259,7 @@ final class SimMember implements Inbox {
           store = opened;
           node =
               new Node(
-                  settings,
+                  settings.get(),
                   member(),
                   seeds,
                   replica,
@@ -277,6 +278,7 @@ final class SimMember implements Inbox {
                       disk.taken,
                       disk.leftovers,
                       disk.marks,
+                      disk.merge,
                       disk.clock,
                       () -> isWarm));
           frontEnd = new SimFrontEnd(node, replica, self, time, witnesses);

@@ -171,6 +171,15 @@ final class StagedRows implements StoreTransaction.Rows {
   }
 
   @Override
+  public void forgetFlush(int database) {
+    requireExclusive();
+    if (map.flushedUpTo(database) != 0) {
+      map = map.withFlushedUpTo(database, 0);
+      mapChanged = true;
+    }
+  }
+
+  @Override
   public void swap(int one, int other) {
     requireExclusive();
     if (map.physical(one) != map.physical(other)) {

@@ -98,6 +98,9 @@ public interface StoreTransaction<T extends @Nullable Object> {
      */
     void flush(int database, long upTo);
 
+    /** Sets a database's {@link Store#flushedUpTo} back to 0; only in an exclusive transaction. */
+    void forgetFlush(int database);
+
     /** Exchanges two databases; only in an exclusive transaction. */
     void swap(int one, int other);
 

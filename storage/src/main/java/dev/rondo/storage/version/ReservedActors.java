@@ -21,6 +21,9 @@ public final class ReservedActors {
   /** Its counter is no time, but a hash that tells the results of different merges apart. */
   static final long VARIANT = of(0, 3);
 
+  /** A note that all later versions keep: when a provisional cluster deleted the key. */
+  static final long DELETION = of(0, 7);
+
   private ReservedActors() {}
 
   private static long of(int name, long kind) {

@@ -40,6 +40,19 @@ public record RowVersion(VectorClock clock) {
     return clock.variant() != 0;
   }
 
+  /**
+   * The hybrid time of the last deletion that a provisional cluster acknowledged; 0 for none.
+   * Another cluster may have contents of the key that it has not seen.
+   */
+  public long notedDeletion() {
+    return clock.counterOf(ReservedActors.DELETION);
+  }
+
+  /** The clock with its latest write as its {@link #notedDeletion}. */
+  public VectorClock notingDeletion() {
+    return clock.with(ReservedActors.DELETION, clock.latest());
+  }
+
   /** The write intent of the transaction that may change this version; null for none. */
   public @Nullable Mark intent() {
     return intentIn(clock);

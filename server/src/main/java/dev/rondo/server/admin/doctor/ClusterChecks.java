@@ -37,6 +37,7 @@ final class ClusterChecks {
   static void run(Survey survey, Consumer<Finding> findings) {
     ClusterChecks checks = new ClusterChecks(survey, findings);
     Optional.ofNullable(survey.layout().change()).ifPresent(checks::change);
+    checks.bootstrap();
     checks.settings();
     checks.secrets();
     checks.bus();
@@ -74,6 +75,16 @@ final class ClusterChecks {
               "%s has made no progress for %s.".formatted(subject, duration(stillMillis)),
               "Look for errors in the logs of the nodes, or cancel the change:",
               "rondo cancel"));
+    }
+  }
+
+  private void bootstrap() {
+    if (survey.layout().isProvisional()) {
+      findings.accept(
+          Check.CLUSTER_PROVISIONAL.found(
+              "The cluster is provisional: it was bootstrapped without a majority of its seeds.",
+              "Start the other seeds, or repair the network to them. To see the members, run:",
+              "rondo nodes"));
     }
   }
 

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param levels the default levels of reads and writes
  * @param change of the ring; null for none
  * @param isUpgrading whether there is a ring, but its cluster version is that of an earlier release
+ * @param isProvisional whether the cluster was bootstrapped without a majority of its seeds
  */
 public record Layout(
     NodeId self,
@@ -28,7 +29,8 @@ public record Layout(
     List<SlotRange> ranges,
     List<Level> levels,
     @Nullable Change change,
-    boolean isUpgrading) {
+    boolean isUpgrading,
+    boolean isProvisional) {
 
   /** The state of a node. */
   public enum State {
@@ -149,6 +151,7 @@ public record Layout(
         List.of(new SlotRange(0, Slots.COUNT - 1, List.of(self))),
         List.of(Level.Named.ONE),
         null,
+        false,
         false);
   }
 }

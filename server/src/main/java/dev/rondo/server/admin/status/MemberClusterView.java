@@ -122,7 +122,8 @@ public final class MemberClusterView implements ClusterView {
             .distinct()
             .toList(),
         topology == null ? null : change(topology),
-        topology != null && topology.identity().version() < ClusterVersion.CURRENT);
+        topology != null && topology.identity().version() < ClusterVersion.CURRENT,
+        topology != null && topology.identity().isProvisional());
   }
 
   private Layout.Node describe(Member member, MembershipView view, long clockOffsetMillis) {

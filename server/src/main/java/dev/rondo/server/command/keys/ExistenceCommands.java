@@ -24,8 +24,7 @@ final class ExistenceCommands {
               current == null ? Change.keep(false, KeyEvent.MISSED) : Change.keep(true));
 
   private static final Update<Boolean> DELETE =
-      Update.ofExistence(
-          (current, nowMillis) -> current == null ? Change.keep(false) : Change.delete(true));
+      Update.ofExistence((current, nowMillis) -> Change.delete(current != null));
 
   List<CommandSpec> rows() {
     return List.of(

@@ -75,11 +75,15 @@ final class ExpiryCommands {
     ExpireCondition condition = ExpireCondition.parse(call.arguments(), 3);
     long amount = Numbers.parseLong(call.argument(2));
     String command = call.spec().name();
+    boolean isUnconditional = call.argumentCount() == 3;
     call.update(
         call.key(1),
         Update.ofVersion(
             (current, nowMillis) -> {
               long at = time.resolve(amount, nowMillis, command);
+              if (current == null && at <= nowMillis && isUnconditional) {
+                return Change.delete(false);
+              }
               if (current == null || !condition.allows(current, at)) {
                 return Change.keep(false);
               }

@@ -28,7 +28,9 @@ final class GetCommand {
   /** GETDEL key. */
   static void getdel(Invocation call) {
     getAnd(
-        call, (current, nowMillis) -> current == null ? missed() : Change.delete(valueOf(current)));
+        call,
+        (current, nowMillis) ->
+            current == null ? missed().deleting() : Change.delete(valueOf(current)));
   }
 
   /** GETEX key [EX s | PX ms | EXAT s | PXAT ms | PERSIST]. */

@@ -45,6 +45,10 @@ public final class WholeFile implements StateFile, CatalogStore {
     return new WholeFile(dataDirectory, "LEFTOVERS");
   }
 
+  public static WholeFile merge(Path dataDirectory) {
+    return dispensable(dataDirectory, "MERGE"); // the previous release's inventory does not know it
+  }
+
   public static WholeFile marks(Path dataDirectory) {
     return dispensable(dataDirectory, "MARKS"); // the other members notice its loss
   }

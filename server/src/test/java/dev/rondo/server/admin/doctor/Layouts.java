@@ -37,6 +37,7 @@ public final class Layouts {
       ranges.add(new Ring.SlotRange(i, i, ring.stream().limit(3).toList()));
       Collections.rotate(ring, 1);
     }
-    return new Layout(new NodeId(self), all, ranges, List.of(Level.Named.QUORUM), null, false);
+    return new Layout(
+        new NodeId(self), all, ranges, List.of(Level.Named.QUORUM), null, false, false);
   }
 }

@@ -38,6 +38,7 @@ class VerdictTest {
   private Level level = Level.Named.QUORUM;
   private Layout.@Nullable Change change;
   private boolean isUpgrading;
+  private boolean isProvisional;
   private Map<NodeId, Facts> facts = Map.of();
   private Set<NodeId> silent = Set.of();
 
@@ -85,7 +86,8 @@ class VerdictTest {
             replicas.length == 0 ? List.of() : ranges(replicas),
             List.of(level),
             change,
-            isUpgrading);
+            isUpgrading,
+            isProvisional);
     return Verdict.of(new Survey(layout, facts, silent, 0));
   }
 
@@ -233,6 +235,17 @@ class VerdictTest {
     assertThat(verdict.status()).isEqualTo(Verdict.Status.OK);
     assertThat(mayStop(verdict)).isEqualTo("yyy");
     assertThat(verdict.findings()).extracting(Finding::finding).containsExactly("older-version");
+  }
+
+  @Test
+  void aProvisionalClusterIsAWarning() {
+    isProvisional = true;
+
+    assertThat(verdict("uuu", "123").findings())
+        .extracting(Finding::text)
+        .singleElement()
+        .asString()
+        .contains("provisional");
   }
 
   @Test

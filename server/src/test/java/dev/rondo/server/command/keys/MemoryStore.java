@@ -212,6 +212,9 @@ final class MemoryStore implements Store, StoreTransaction.Rows {
   }
 
   @Override
+  public void forgetFlush(int database) {}
+
+  @Override
   public void swap(int one, int other) {
     throw new UnsupportedOperationException("no test needs it");
   }

@@ -1,0 +1,75 @@
+package dev.rondo.cluster.ringchange;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.version.HybridClock;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows that a node brings to another cluster; the file MERGE of {@code cluster/RING.md}.
+ *
+ * @param slots those of which it was a replica; must not be changed
+ * @param wasSingle whether it was a single node, without a ring
+ */
+record FormerSlots(BitSet slots, boolean wasSingle) {
+  static final FormerSlots NONE = new FormerSlots(new BitSet(), false);
+
+  private static final byte VERSION = 1;
+  private static final int HEAD_BYTES = 2;
+
+  /** A single node counts a key's writes from 1, so its numbers are times before February 1970. */
+  private static final long MAX_COUNT_MILLIS = 1L << 31;
+
+  static FormerSlots ofSingleNode() {
+    BitSet all = new BitSet();
+    all.set(0, Slots.COUNT);
+    return new FormerSlots(all, true);
+  }
+
+  /** These slots, and those that a node has in a ring. */
+  FormerSlots and(Ring ring, NodeId node) {
+    BitSet more = (BitSet) slots.clone();
+    for (Ring.SlotRange range : ring.ranges()) {
+      if (range.replicas().contains(node)) {
+        more.set(range.first(), range.last() + 1);
+      }
+    }
+    return new FormerSlots(more, false);
+  }
+
+  /**
+   * Whether a row is one of them. A node without a ring may have rows that a cluster wrote, as in a
+   * copied checkpoint. They may have been deleted since.
+   */
+  boolean contains(ScanPage.Row row) {
+    return slots.get(row.key().slot())
+        && (!wasSingle || HybridClock.millisOf(row.entry().clock().latest()) < MAX_COUNT_MILLIS);
+  }
+
+  /**
+   * @throws IllegalArgumentException if the bytes are malformed
+   */
+  static FormerSlots decode(byte @Nullable [] saved) {
+    if (saved == null) {
+      return NONE;
+    }
+    if (saved.length < HEAD_BYTES || saved[0] != VERSION) {
+      throw new IllegalArgumentException("the file MERGE is corrupt, or has an unknown version");
+    }
+    BitSet slots = BitSet.valueOf(ByteBuffer.wrap(saved, HEAD_BYTES, saved.length - HEAD_BYTES));
+    return new FormerSlots(slots, saved[1] != 0);
+  }
+
+  byte[] encode() {
+    byte[] bits = slots.toByteArray();
+    return ByteBuffer.allocate(HEAD_BYTES + bits.length)
+        .put(VERSION)
+        .put((byte) (wasSingle ? 1 : 0))
+        .put(bits)
+        .array();
+  }
+}

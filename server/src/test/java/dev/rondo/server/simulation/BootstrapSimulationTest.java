@@ -1,0 +1,187 @@
+package dev.rondo.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.ring.ClusterIdentity;
+import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.storage.key.Key;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Seeds that start without a ring, and clusters that meet. */
+final class BootstrapSimulationTest {
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+
+  private static SimCluster withSeeds(Simulation simulation, int nodes, int seeds) {
+    return new SimCluster(simulation, nodes, seeds, true, 0);
+  }
+
+  private static ClusterIdentity identity(SimMember member) {
+    return member.node().ring().identity();
+  }
+
+  private static String reply(SimCluster cluster, SimMember at, String line) {
+    return cluster.ask(at, Level.Named.QUORUM, List.of(line.split("; "))).text();
+  }
+
+  private static String serial(SimCluster cluster, SimMember at, String line) {
+    return cluster.ask(at, Level.Named.SERIAL, List.of(line)).text();
+  }
+
+  /** Starts nodes that reach only each other, and waits until they serve. */
+  private static void startApart(SimCluster cluster, List<SimMember> group) {
+    cluster.network.isolate(group.stream().map(member -> member.machine).toList());
+    group.forEach(SimMember::start);
+    cluster.simulation.runUntil(
+        "the group has a ring", LIMIT, () -> group.stream().allMatch(SimMember::isServing));
+    cluster.simulation.runFor(Duration.ofSeconds(3));
+  }
+
+  @Test
+  void withTheSettingASeedWaitsForAMajorityOfTheSeeds() {
+    Seeds.run(
+        Seeds.count(1),
+        simulation -> {
+          SimCluster cluster = withSeeds(simulation, 4, 3);
+          cluster.needsSeedMajority = true;
+          cluster.member(0).start();
+          cluster.member(3).start(); // no seed, so it does not count
+          simulation.runFor(Duration.ofSeconds(30));
+          assertThat(cluster.running()).allMatch(member -> member.node().ring() == null);
+
+          cluster.member(1).start();
+          simulation.runUntil("there is a ring", LIMIT, cluster.member(1)::isServing);
+          assertThat(identity(cluster.member(1)).isProvisional()).isFalse();
+        });
+  }
+
+  @Test
+  void loneSeedRefusesSerialUntilAMajorityHasJoined() {
+    Seeds.run(
+        Seeds.count(1),
+        simulation -> {
+          SimCluster cluster = withSeeds(simulation, 3, 3);
+          SimMember first = cluster.member(0);
+          startApart(cluster, List.of(first));
+          assertThat(reply(cluster, first, "SET a 1")).isEqualTo("OK");
+          assertThat(reply(cluster, first, "DEL b")).isEqualTo("0");
+          for (String line : List.of("SET lock 1 NX", "GET a", "MSET a 1 b 2")) {
+            assertThat(serial(cluster, first, line)).startsWith("CLUSTERDOWN SERIAL is refused");
+          }
+
+          cluster.heal();
+          assertThat(cluster.members).noneMatch(member -> identity(member).isProvisional());
+          assertThat(serial(cluster, first, "SET lock 1 NX")).isEqualTo("OK");
+          assertThat(reply(cluster, cluster.member(2), "MGET a b")).isEqualTo("1, (nil)");
+        });
+  }
+
+  @Test
+  void wipedSeedNeitherReplacesTheRingNorUndoesItsDeletions() {
+    Seeds.run(
+        Seeds.count(2, 4),
+        simulation -> {
+          SimCluster cluster = withSeeds(simulation, 3, 3);
+          cluster.heal();
+          SimMember old = cluster.member(0);
+          ClusterIdentity identity = identity(old);
+          List<String> strings =
+              List.of(
+                  "kept", "del", "getdel", "expire", "one", "two", "touched", "rewritten", "multi");
+          strings.forEach(key -> reply(cluster, old, "SET " + key + " old"));
+          List.of("visited", "reused")
+              .forEach(key -> reply(cluster, old, "HSET " + key + " user ada"));
+          SimMember empty = cluster.wipe(cluster.member(2));
+
+          startApart(cluster, List.of(empty));
+
+          for (String line :
+              List.of(
+                  "FLUSHALL",
+                  "GET kept",
+                  "DEL del",
+                  "GETDEL getdel",
+                  "EXPIRE expire 0",
+                  "DEL one two touched rewritten visited",
+                  "MULTI; DEL multi; SET added new; EXEC",
+                  "DEL reused",
+                  "HSET reused seen 1")) {
+            assertThat(reply(cluster, empty, line)).doesNotContain("CLUSTERDOWN", "TIMEOUT");
+          }
+          simulation.runFor(Duration.ofSeconds(1));
+          for (String line :
+              List.of("EXPIRE touched 600", "SET rewritten new", "HSET visited seen 1")) {
+            reply(cluster, old, line);
+          }
+          cluster.network.heal();
+          simulation.runUntil("the rings have met", LIMIT, () -> identity(empty).equals(identity));
+          if (simulation.seed() % 2 == 0) {
+            empty.crash(); // before it has handed anything over
+            empty.start();
+          }
+          cluster.replace(old, cluster.member(2), empty);
+          cluster.heal();
+
+          cluster.member(1).crash(); // so that the new node's copies count
+          simulation.runFor(Duration.ofSeconds(2));
+          assertThat(reply(cluster, empty, "MGET kept added rewritten")).isEqualTo("old, new, new");
+          assertThat(reply(cluster, old, "EXISTS del getdel expire one two touched multi"))
+              .isEqualTo("0");
+          assertThat(reply(cluster, old, "HGETALL visited")).isEqualTo("seen, 1");
+          assertThat(reply(cluster, old, "HGETALL reused")).isEqualTo("seen, 1");
+          assertThat(empty.applied(new Key(0, SimCommand.bytes("kept")))).isNotNull();
+        });
+  }
+
+  @Test
+  void provisionalClusterLosesWhateverItsClockSaysAndKeepsItsData() {
+    Seeds.run(
+        Seeds.count(1, 3),
+        simulation -> {
+          SimCluster cluster = withSeeds(simulation, 5, 3);
+          List<SimMember> older = List.of(cluster.member(0), cluster.member(1));
+          startApart(cluster, older);
+          ClusterIdentity identity = identity(older.get(0));
+          SimMember lone = cluster.member(2);
+          lone.machine.jumpWallClock(Duration.ofDays(-1)); // so that it looks older
+          startApart(cluster, List.of(lone));
+          reply(cluster, lone, "SET b 2");
+          reply(cluster, older.get(0), "FLUSHALL"); // after that write
+          IntStream.range(0, 10).forEach(i -> reply(cluster, older.get(0), "SET a" + i + " 1"));
+          cluster.heal();
+
+          assertThat(cluster.members).allMatch(member -> identity(member).equals(identity));
+          IntStream.range(0, 10)
+              .forEach(i -> assertThat(reply(cluster, lone, "GET a" + i)).isEqualTo("1"));
+          assertThat(reply(cluster, older.get(1), "GET b")).isEqualTo("2");
+        });
+  }
+
+  /** The only seed is a majority by itself, so the age of the clusters decides. */
+  @Test
+  void wipedOnlySeedLosesAlthoughItsRingHasTheHigherEpoch() {
+    Seeds.run(
+        Seeds.count(1, 3),
+        simulation -> {
+          SimCluster cluster = FormedRings.formed(withSeeds(simulation, 3, 1));
+          SimMember old = cluster.member(1);
+          ClusterIdentity identity = identity(old);
+          reply(cluster, old, "SET a 1");
+          SimMember empty = cluster.wipe(cluster.member(0));
+          startApart(cluster, List.of(empty, cluster.add()));
+          simulation.runUntil(
+              "the second node has joined", LIMIT, () -> empty.node().topology().plan() == null);
+
+          cluster.network.heal();
+          simulation.runUntil("the rings have met", LIMIT, () -> identity(empty).equals(identity));
+          cluster.replace(old, cluster.member(0), empty);
+          cluster.heal();
+          assertThat(cluster.present()).allMatch(member -> identity(member).equals(identity));
+          assertThat(reply(cluster, empty, "GET a")).isEqualTo("1");
+        });
+  }
+}
