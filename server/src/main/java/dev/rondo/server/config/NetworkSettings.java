@@ -67,6 +67,15 @@ public final class NetworkSettings {
           300,
           "Seconds without traffic before TCP probes a client; 0 for never.");
 
+  public static final Setting<Boolean> PIPELINE_OVERLAP =
+      changeable(
+          "pipeline-overlap",
+          yesNo(),
+          true,
+          "Whether pipelined single-key commands of a connection may run concurrently. With no,"
+              + " all commands take effect in order, as in Redis, and pipelines in a cluster are"
+              + " slower.");
+
   public static final Setting<Integer> TIMEOUT =
       changeable(
           "timeout",
@@ -186,6 +195,7 @@ public final class NetworkSettings {
           TCP_BACKLOG,
           TCP_KEEPALIVE,
           TIMEOUT,
+          PIPELINE_OVERLAP,
           MAXCLIENTS,
           PROTO_MAX_BULK_LEN,
           CLIENT_QUERY_BUFFER_LIMIT,

@@ -53,6 +53,7 @@ final class ClientPorts {
             new NetworkMemory(base.memory().directBytes() / 2),
             clients.waiting(),
             openRequests,
+            () -> config.get(NetworkSettings.PIPELINE_OVERLAP),
             limits.requestLimits(),
             limits::pushLimit,
             users.defaultAccount(),

@@ -36,7 +36,7 @@ public final class ClusterRouting implements CommandRouting {
     this.router = new Router(peers.state(), needsOneSlot);
     this.local = local;
     this.timedOut = new TimedOutSlots(peers::nanoTime);
-    this.scripts = new ScriptLines(this::start, nanos -> !needsOneSlot.getAsBoolean());
+    this.scripts = new ScriptLines(this::start, (first, next, nanos) -> !needsOneSlot.getAsBoolean() && mayShareCommit(first, next));
   }
 
   @Override
@@ -57,11 +57,20 @@ public final class ClusterRouting implements CommandRouting {
       List<Key> keys = command.usedKeys(session.database());
       noteWrite(session, keys, writeLevel(keys, consistency));
       if (call.runsScripts() && !keys.isEmpty()) {
-        scripts.run(call, keys.get(0), target);
+        scripts.run(call, target);
         return;
       }
     }
     start(call, target);
+  }
+
+  /** Across coordinators, a transaction is atomic only at levels that use leases. */
+  private boolean mayShareCommit(RoutedCall first, RoutedCall next) {
+    ClusterState state = peers.state();
+    int slot = first.keys().get(0).slot();
+    return slot == next.keys().get(0).slot()
+        || state.keepsTogether()
+        || state.isLeased(first.consistency.write(), state.replicas(slot));
   }
 
   private void start(RoutedCall call, ReplyTarget target) {

@@ -1,5 +1,7 @@
 package dev.rondo.server.routing;
 
+import java.util.Deque;
+import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.dispatch.CommandRouting;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
@@ -20,11 +22,19 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Keeps the order of a client's scripts with the same first key, which a pipeline lets overlap. One
- * is under way at a time. Those that have arrived meanwhile follow as one transaction, so that they
+ * Runs the pipelined scripts of each client in order, whatever their keys. One transaction is in
+ * flight at a time. The scripts that have arrived meanwhile follow as one transaction, so that they
  * share its commit. Each line is used only on its client's event loop.
  */
 public final class ScriptLines {
+  /** Decides whether a script may share the transaction of an earlier one. */
+  interface JoinRule {
+    /**
+     * @param nanosPerScript how long each script of the last transaction took
+     */
+    boolean mayJoin(RoutedCall first, RoutedCall next, long nanosPerScript);
+  }
+
   /**
    * On a single node, slower scripts gain nothing, and together they could reach the limits of one.
    */
@@ -33,76 +43,82 @@ public final class ScriptLines {
   /** Further scripts wait for the next transaction. */
   private static final long MAX_BYTES = 256 << 10;
 
-  private record Name(Session session, Key firstKey) {}
+  /** The errors after which a transaction has changed nothing. */
+  private static final List<String> REFUSALS = List.of("EXECABORT ", "BUSY ", "CLUSTERDOWN ");
 
-  private record Waiting(RoutedCall call, ReplyTarget target) {}
+  private record Waiting(RoutedCall call, ReplyTarget target, boolean runsAlone) {}
 
   private final BiConsumer<RoutedCall, ReplyTarget> start;
-  private final LongPredicate mayJoin;
-  private final Map<Name, Queue<Waiting>> lines = new ConcurrentHashMap<>();
+  private final JoinRule rule;
+  private final Map<Session, Deque<Waiting>> lines = new ConcurrentHashMap<>();
 
   /**
    * @param start runs a call
-   * @param mayJoin whether scripts may become one transaction, given the nanoseconds for each of
-   *     the last ones
    */
-  ScriptLines(BiConsumer<RoutedCall, ReplyTarget> start, LongPredicate mayJoin) {
+  ScriptLines(BiConsumer<RoutedCall, ReplyTarget> start, JoinRule rule) {
     this.start = start;
-    this.mayJoin = mayJoin;
+    this.rule = rule;
   }
 
   /** Runs the writing scripts of a node without a cluster. */
   public static CommandRouting ofSingleNode() {
-    ScriptLines lines = new ScriptLines(RoutedCall::runHere, nanos -> nanos < QUICK_NANOS);
+    ScriptLines lines =
+        new ScriptLines(RoutedCall::runHere, (first, next, nanos) -> nanos < QUICK_NANOS);
     return (dispatcher, command, session, consistency, target) -> {
       RoutedCall call = new RoutedCall(dispatcher, command, session, consistency);
-      List<Key> keys = call.keys();
-      if (keys.isEmpty()) {
+      if (call.keys().isEmpty()) {
         call.runHere(target);
       } else {
-        lines.run(call, keys.get(0), target);
+        lines.run(call, target);
       }
     };
   }
 
-  void run(RoutedCall script, Key firstKey, ReplyTarget target) {
-    Name name = new Name(script.session, firstKey);
-    Queue<Waiting> line = lines.putIfAbsent(name, new ArrayDeque<>(0));
+  /** Runs a script that declares keys, after the earlier ones of its client. */
+  void run(RoutedCall script, ReplyTarget target) {
+    Waiting waiting = new Waiting(script, target, false);
+    Deque<Waiting> line = lines.putIfAbsent(script.session, new ArrayDeque<>(0));
     if (line == null) {
-      start.accept(script, new Turn(name, script, List.of(target)));
+      start.accept(script, new Turn(List.of(waiting)));
     } else {
-      line.add(new Waiting(script, target));
+      line.add(waiting);
     }
   }
 
-  private void startNext(Name name, boolean joins) {
-    Queue<Waiting> line = Objects.requireNonNull(lines.get(name));
+  private Deque<Waiting> lineOf(Session session) {
+    return Objects.requireNonNull(lines.get(session));
+  }
+
+  private void startNext(Session session, long nanosPerScript) {
+    Deque<Waiting> line = lineOf(session);
     if (line.isEmpty()) {
-      lines.remove(name);
+      lines.remove(session);
       return;
     }
     ClientPause pause = line.element().call().dispatcher.pause();
     if (pause.mode() != ClientPause.Mode.NONE) {
-      pause.whenOver(() -> name.session().connection().execute(() -> startNext(name, joins)));
+      pause.whenOver(() -> session.connection().execute(() -> startNext(session, nanosPerScript)));
       return;
     }
-    List<Waiting> next = take(line, joins);
+    List<Waiting> next = take(line, nanosPerScript);
     RoutedCall first = next.get(0).call();
     start.accept(
         next.size() == 1
             ? first
             : new RoutedScripts(first, next.stream().map(each -> each.call().command).toList()),
-        new Turn(name, first, next.stream().map(Waiting::target).toList()));
+        new Turn(next));
   }
 
-  private static List<Waiting> take(Queue<Waiting> line, boolean joins) {
+  private List<Waiting> take(Deque<Waiting> line, long nanosPerScript) {
     List<Waiting> taken = new ArrayList<>(List.of(line.remove()));
     RoutedCall first = taken.get(0).call();
     long bytes = first.command.sizeBytes();
-    while (!line.isEmpty() && joins) {
+    while (!line.isEmpty() && !taken.get(0).runsAlone()) {
       RoutedCall next = line.element().call();
       bytes += next.command.sizeBytes();
-      if (bytes > MAX_BYTES || !next.consistency.equals(first.consistency)) {
+      if (bytes > MAX_BYTES
+          || !next.consistency.equals(first.consistency)
+          || !rule.mayJoin(first, next, nanosPerScript)) {
         break;
       }
       taken.add(line.remove());
@@ -110,44 +126,55 @@ public final class ScriptLines {
     return taken;
   }
 
-  /** The end of the scripts that are under way. A failure of several is that of each. */
+  /** Receives the outcome of the scripts in flight. */
   private final class Turn implements ReplyTarget {
-    private final Name name;
-    private final List<ReplyTarget> targets;
-
+    private final List<Waiting> scripts;
+    private final Session session;
     private final LongSupplier nanoClock;
     private final long begunNanos;
 
-    Turn(Name name, RoutedCall first, List<ReplyTarget> targets) {
+    Turn(List<Waiting> scripts) {
+      RoutedCall first = scripts.get(0).call();
+      this.scripts = scripts;
+      this.session = first.session;
       this.nanoClock = first.dispatcher.nanoClock();
       this.begunNanos = nanoClock.getAsLong();
-      this.name = name;
-      this.targets = targets;
     }
 
     @Override
     public void deliver(Reply reply) {
-      end(
-          i ->
-              targets
-                  .get(i)
-                  .deliver(reply instanceof RoutedScripts.Replies all ? all.of(i) : reply));
+      end(i -> target(i).deliver(reply instanceof RoutedScripts.Replies all ? all.of(i) : reply));
     }
 
+    /** One script or one slot may be the cause. So if nothing was done, each is retried alone. */
     @Override
     public void deliverFailure(Throwable cause, Reply reply) {
-      end(i -> targets.get(i).deliverFailure(cause, reply));
+      if (scripts.size() > 1 && REFUSALS.stream().anyMatch(ErrorReplies.textOf(cause)::startsWith)) {
+        session.connection().execute(this::retrySeparately);
+      } else {
+        end(i -> target(i).deliverFailure(cause, reply));
+      }
+    }
+
+    private void retrySeparately() {
+      for (int i = scripts.size() - 1; i >= 0; i--) {
+        lineOf(session).addFirst(new Waiting(scripts.get(i).call(), target(i), true));
+      }
+      startNext(session, 0);
+    }
+
+    private ReplyTarget target(int script) {
+      return scripts.get(script).target();
     }
 
     /** The next scripts start first, because a reply lets the client's later commands start. */
     private void end(IntConsumer reply) {
-      name.session()
+      session
           .connection()
           .execute(
               () -> {
-                startNext(
-                    name, mayJoin.test((nanoClock.getAsLong() - begunNanos) / targets.size()));
-                IntStream.range(0, targets.size()).forEach(reply);
+                startNext(session, (nanoClock.getAsLong() - begunNanos) / scripts.size());
+                IntStream.range(0, scripts.size()).forEach(reply);
               });
     }
   }

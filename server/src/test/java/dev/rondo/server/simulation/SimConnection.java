@@ -74,7 +74,7 @@ final class SimConnection implements ClientConnection {
     this.number = witnesses.add(witness);
     this.dispatcher = frontEnd.dispatcher();
     this.session = frontEnd.newSession(number, this);
-    this.order = new PipelineOrder(session, true);
+    this.order = new PipelineOrder(session, true, () -> true);
     this.levels = new ConsistencyChoice(level, level);
   }
 

@@ -1,5 +1,6 @@
 package dev.rondo.server.edge.net;
 
+import java.util.function.BooleanSupplier;
 import dev.rondo.resp.PayloadBudget;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.command.dispatch.Dispatcher;
@@ -20,6 +21,7 @@ import java.util.function.Supplier;
  * What all connections share.
  *
  * @param whenClosed is notified of each client that has disconnected
+ * @param pipelineOverlap see {@link PipelineOrder}
  * @param defaultAccount the user of clients that have not logged in
  * @param certified logs a client in as the user that its certificate names
  */
@@ -35,6 +37,7 @@ public record NetworkContext(
     NetworkMemory memory,
     WaitingMemory waitingMemory,
     OpenRequests openRequests,
+    BooleanSupplier pipelineOverlap,
     Supplier<RequestLimits> requestLimits,
     Function<Session, PushLimit> pushLimits,
     Account defaultAccount,

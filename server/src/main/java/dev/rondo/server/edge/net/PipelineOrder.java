@@ -5,87 +5,104 @@ import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.edge.session.Session;
 import dev.rondo.storage.key.Key;
-import java.util.ArrayDeque;
-import java.util.Collections;
-import java.util.Deque;
+import io.netty.util.collection.IntObjectHashMap;
+import io.netty.util.collection.IntObjectMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which of a client's commands may start while earlier ones have no reply yet.
+ * Decides which of a client's commands may start while earlier ones are in flight. A command runs
+ * alone, as in Redis, with these exceptions:
  *
- * <p>Commands on different keys overlap. Each coordinator lets the writes take effect in their
- * order ({@link dev.rondo.cluster.keyspace.WriteOrder}). Between coordinators there is no order, so
- * a command that hands work to other clients waits for all earlier writes. Scripts with the same
- * first key overlap as a <i>line</i>, whose order the routing keeps. Used only on the connection's
- * event loop.
+ * <ul>
+ *   <li>Single-key commands on different slots overlap, and have no order. But a command that hands
+ *       work to other clients, such as a push, waits for all earlier writes.
+ *   <li>Single-key writes to different keys of one slot overlap. Their coordinator keeps their
+ *       order ({@link dev.rondo.cluster.keyspace.WriteOrder}).
+ *   <li>Consecutive scripts that write start together. The routing queues them, and runs them in
+ *       order.
+ * </ul>
+ *
+ * <p>{@code pipeline-overlap no} removes the first two. Used only on the connection's event loop.
  */
 public final class PipelineOrder {
-  /**
-   * A command without a reply.
-   *
-   * @param isBarrier whether no later command may start before its reply
-   */
-  public record Open(
-      List<Key> keys, boolean isBarrier, boolean writes, boolean isScript, boolean isInLine) {}
+  /** Which commands a command may overlap with. */
+  public enum Kind {
+    READ,
+    WRITE,
+    SCRIPT,
+    BARRIER
+  }
 
-  private static final Open BARRIER = new Open(List.of(), true, false, false, false);
+  /**
+   * A command in flight.
+   *
+   * @param key null unless it is a single-key command
+   */
+  public record Open(Kind kind, @Nullable Key key) {}
+
+  private static final Open BARRIER = new Open(Kind.BARRIER, null);
+  private static final Open SCRIPT = new Open(Kind.SCRIPT, null);
+
+  /** In {@link #slots}, a slot with a read in flight. */
+  private static final int BEING_READ = -1;
 
   private final Session session;
   private final boolean inCluster;
-  private final Set<Key> keys = new HashSet<>();
+  private final BooleanSupplier singleKeysOverlap;
+  private final Set<Key> writtenKeys = new HashSet<>();
 
-  /** The open scripts of the line, the oldest first. */
-  private final Deque<Open> line = new ArrayDeque<>(0);
+  /** The number of writes in flight for each slot in use, or {@link #BEING_READ}. */
+  private final IntObjectMap<Integer> slots = new IntObjectHashMap<>();
 
   private int barriers;
-  private int writes;
-  private int writingScripts;
-
-  public PipelineOrder(Session session, boolean inCluster) {
-    this.session = session;
-    this.inCluster = inCluster;
-  }
-
-  /** Whether a command may start while some are open. */
-  public boolean mayOverlap(Command command) {
-    return barriers == 0
-        && !isBarrier(command.spec())
-        && session.multi().transaction() == null
-        && command.hasArity()
-        && writesBefore(command.spec()) == 0
-        && mayUse(command.spec(), command.keys(session.database()));
-  }
+  private int scripts;
 
   /**
-   * Only the first script of a line has its turn among the client's writes, so others wait for the
-   * rest.
+   * @param singleKeysOverlap the setting {@code pipeline-overlap}
    */
-  private boolean mayUse(CommandSpec spec, List<Key> named) {
-    return !isAnyOpen(named)
-        && (line.isEmpty()
-            || joinsLine(spec, named)
-            || (line.size() == 1 && Collections.disjoint(line.element().keys(), named)));
+  public PipelineOrder(Session session, boolean inCluster, BooleanSupplier singleKeysOverlap) {
+    this.session = session;
+    this.inCluster = inCluster;
+    this.singleKeysOverlap = singleKeysOverlap;
   }
 
-  private boolean joinsLine(CommandSpec spec, List<Key> named) {
-    return spec.isWritingScript()
-        && !named.isEmpty()
-        && writes == line.size()
-        && (line.isEmpty() || line.element().keys().get(0).equals(named.get(0)));
-  }
-
-  private boolean isAnyOpen(List<Key> named) {
-    for (int i = 0; i < named.size(); i++) {
-      if (keys.contains(named.get(i))) {
-        return true;
-      }
+  /** Whether a command may start while others are in flight. */
+  public boolean mayOverlap(Command command) {
+    if (barriers > 0 || session.multi().transaction() != null) {
+      return false;
     }
-    return false;
+    return switch (kindOf(command)) {
+      case BARRIER -> false;
+      case SCRIPT -> slots.isEmpty();
+      case READ -> allowsSingleKey() && !slots.containsKey(keyOf(command).slot());
+      case WRITE -> allowsSingleKey() && mayWrite(command.spec(), keyOf(command));
+    };
   }
 
-  /** Whether a command overlaps with no other. */
+  private boolean allowsSingleKey() {
+    return scripts == 0 && singleKeysOverlap.getAsBoolean();
+  }
+
+  private boolean mayWrite(CommandSpec spec, Key key) {
+    Integer writes = slots.get(key.slot());
+    return (writes == null || (writes != BEING_READ && !writtenKeys.contains(key)))
+        && (writtenKeys.isEmpty() || !handsOver(spec));
+  }
+
+  /** Whether another client may take what a command adds, and then look for earlier writes. */
+  private boolean handsOver(CommandSpec spec) {
+    return switch (spec.group()) {
+      case LIST, SORTED_SET, STREAM -> inCluster && spec.is(CommandFlag.DENYOOM);
+      default -> false;
+    };
+  }
+
+  /** Whether every call of a command runs alone, whatever its arguments. */
   static boolean isBarrier(CommandSpec spec) {
     return spec.keys().isEmpty()
         || spec.is(CommandFlag.WHOLE_KEYSPACE)
@@ -93,62 +110,70 @@ public final class PipelineOrder {
         || spec.is(CommandFlag.CONTROLS_TRANSACTION);
   }
 
-  /** The open writes that a command waits for. Scripts may push, but overlap with each other. */
-  private int writesBefore(CommandSpec spec) {
-    if (spec.transactionRunner() != null) {
-      return inCluster && spec.changesData() ? writes - writingScripts : 0;
+  private Kind kindOf(Command command) {
+    CommandSpec spec = command.spec();
+    if (isBarrier(spec) || !command.hasArity()) {
+      return Kind.BARRIER;
     }
-    boolean handsOver =
-        switch (spec.group()) {
-          case LIST, SORTED_SET, STREAM -> inCluster && spec.is(CommandFlag.DENYOOM);
-          case PUBSUB -> true;
-          default -> false;
-        };
-    return handsOver ? writes : 0;
+    List<Key> keys = command.usedKeys(session.database());
+    if (spec.transactionRunner() != null) {
+      return spec.isWritingScript() && !keys.isEmpty() ? Kind.SCRIPT : Kind.BARRIER;
+    }
+    if (keys.size() != 1) {
+      return Kind.BARRIER;
+    }
+    return spec.changesData() ? Kind.WRITE : Kind.READ;
+  }
+
+  private Key keyOf(Command command) {
+    return command.keys(session.database()).get(0);
   }
 
   /** A command has started, and is not answered yet. */
   public Open begin(Command command) {
-    CommandSpec spec = command.spec();
-    if (isBarrier(spec) || !command.hasArity()) {
-      count(BARRIER, 1);
-      return BARRIER;
-    }
-    List<Key> named = command.keys(session.database());
+    Kind kind = kindOf(command);
     Open open =
-        new Open(
-            named,
-            false,
-            spec.changesData(),
-            spec.transactionRunner() != null,
-            joinsLine(spec, named));
-    if (open.isInLine()) {
-      line.add(open);
-    } else {
-      for (int i = 0; i < named.size(); i++) {
-        keys.add(named.get(i));
+        switch (kind) {
+          case BARRIER -> BARRIER;
+          case SCRIPT -> SCRIPT;
+          case READ, WRITE -> new Open(kind, keyOf(command));
+        };
+    switch (kind) {
+      case BARRIER -> barriers++;
+      case SCRIPT -> scripts++;
+      case READ -> slots.put(keyOf(open).slot(), Integer.valueOf(BEING_READ));
+      case WRITE -> {
+        writtenKeys.add(keyOf(open));
+        countWrites(keyOf(open).slot(), 1);
       }
     }
-    count(open, 1);
     return open;
   }
 
   /** A command is answered. */
-  public void end(Open command) {
-    count(command, -1);
-    if (command.isInLine()) {
-      line.remove(command);
-    } else {
-      for (int i = 0; i < command.keys().size(); i++) {
-        keys.remove(command.keys().get(i));
+  public void end(Open open) {
+    switch (open.kind()) {
+      case BARRIER -> barriers--;
+      case SCRIPT -> scripts--;
+      case READ -> slots.remove(keyOf(open).slot());
+      case WRITE -> {
+        writtenKeys.remove(keyOf(open));
+        countWrites(keyOf(open).slot(), -1);
       }
     }
   }
 
-  private void count(Open command, int more) {
-    barriers += command.isBarrier() ? more : 0;
+  private static Key keyOf(Open open) {
+    return Objects.requireNonNull(open.key());
+  }
 
-    writes += command.writes() ? more : 0;
-    writingScripts += command.writes() && command.isScript() ? more : 0;
+  private void countWrites(int slot, int more) {
+    Integer before = slots.get(slot);
+    Integer writes = before == null ? more : before + more;
+    if (writes == 0) {
+      slots.remove(slot);
+    } else {
+      slots.put(slot, writes);
+    }
   }
 }

@@ -12,7 +12,7 @@
  *
  * <p>A request that waits for the disk or for other nodes keeps its position: {@link
  * dev.rondo.server.edge.net.ReplyQueue} holds back the replies after it. Meanwhile, later requests
- * of the same client run if they use other keys.
+ * of the same client run if {@link dev.rondo.server.edge.net.PipelineOrder} allows it.
  *
  * <p>Of the server's packages only this one, {@code tls} and {@code client} may use Netty.
  *

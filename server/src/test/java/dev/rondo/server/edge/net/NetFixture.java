@@ -74,6 +74,8 @@ final class NetFixture implements AutoCloseable {
   final Sessions sessions = new Sessions();
   final OpenRequests openRequests = new OpenRequests(1);
 
+  boolean pipelineOverlap = true;
+
   /** The calls that wait for their answer, in the order they came. */
   final Deque<Invocation> unanswered = new ArrayDeque<>();
 
@@ -111,7 +113,17 @@ final class NetFixture implements AutoCloseable {
                     row("later", 2, unanswered::add).keys(KeySpec.one("RO", "access")),
                     row("fast", 2, call -> call.reply(out -> out.bulk(call.argument(1))))
                         .keys(KeySpec.one("RO", "access")),
+                    row("write", 2, unanswered::add)
+                        .flags(CommandFlag.WRITE)
+                        .keys(KeySpec.one("RW", "update")),
+                    row("several", -2, unanswered::add)
+                        .flags(CommandFlag.WRITE)
+                        .keys(KeySpec.allFrom(1, 1, "RW", "update")),
+                    row("script_ro", 2, unanswered::add)
+                        .keys(KeySpec.one("RO", "access"))
+                        .transactionsRunBy(Keyspace::transact),
                     row("script", 2, unanswered::add)
+                        .flags(CommandFlag.MAY_REPLICATE)
                         .keys(KeySpec.one("RO", "access"))
                         .transactionsRunBy(Keyspace::transact),
                     row("exec", 2, unanswered::add).flags(CommandFlag.ENDS_TRANSACTION),
@@ -139,6 +151,7 @@ final class NetFixture implements AutoCloseable {
             memory,
             waitingMemory,
             openRequests,
+            () -> pipelineOverlap,
             () -> RequestLimits.DEFAULT,
             session -> new PushLimit(1 << 20, SOFT_PUSH_BYTES, SOFT_PUSH_SECONDS),
             Account.unrestricted(),
