@@ -17,6 +17,9 @@ public enum Feature {
 
   /** The receiver of a forwarded write asks its sender for more time with a ForwardRenewal. */
   FORWARD_FENCE(10),
+
+  /** A forwarded transaction may contain PUBLISH and SPUBLISH. */
+  PUBLISH_AT_EXECUTOR(10),
   ;
 
   private final int version;

@@ -116,6 +116,14 @@ public interface Keyspace {
     transact(keys, consistency, work, done);
   }
 
+  /**
+   * Whether the keys are this node's alone. The work of a transaction then runs under their locks,
+   * and no conflict follows it.
+   */
+  default boolean isLocal() {
+    return false;
+  }
+
   /** Whether {@link #transactExclusively} can be used for work that reads or changes keys. */
   default boolean canLockAll() {
     return true;

@@ -201,6 +201,11 @@ final class LocalKeyspace implements Keyspace {
   }
 
   @Override
+  public boolean isLocal() {
+    return true;
+  }
+
+  @Override
   public int replicas() {
     return 1;
   }

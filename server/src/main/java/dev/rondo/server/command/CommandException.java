@@ -10,8 +10,25 @@ import java.util.Locale;
 public final class CommandException extends RefusedException {
   private static final long serialVersionUID = 1L;
 
+  private final boolean isLimit;
+
   public CommandException(String reply) {
+    this(reply, false);
+  }
+
+  private CommandException(String reply, boolean isLimit) {
     super(reply);
+    this.isLimit = isLimit;
+  }
+
+  /** An error for a limit that Redis does not have. It aborts a MULTI or script as a whole. */
+  public static CommandException limit(String reply) {
+    return new CommandException(reply, true);
+  }
+
+  /** Whether it was made by {@link #limit}. */
+  public boolean isLimit() {
+    return isLimit;
   }
 
   /** The reply, its code first, without the leading dash. */

@@ -197,7 +197,7 @@ public final class Invocation {
   /** Replies with the error for a failure. */
   public void fail(Throwable failure) {
     endTurn();
-    target.deliverFailure(failure, out -> writeError(ErrorReplies.textOf(failure), out));
+    target.deliverFailure(failure, out -> writeError(failure, out));
   }
 
   private void write(Reply reply, ReplyWriter out) {
@@ -213,7 +213,7 @@ public final class Invocation {
       if (out.buffer().readableBytes() != before) {
         throw e;
       }
-      writeError(ErrorReplies.textOf(e), out);
+      writeError(e, out);
       return;
     }
     replyBytes += out.buffer().readableBytes() - before;
@@ -228,7 +228,11 @@ public final class Invocation {
     }
   }
 
-  private void writeError(String error, ReplyWriter out) {
+  private void writeError(Throwable cause, ReplyWriter out) {
+    if (keyspace instanceof EnclosingTransaction transaction) {
+      transaction.commandFailed(cause);
+    }
+    String error = ErrorReplies.textOf(cause);
     out.error(Bytes.of(error));
     dispatcher.completed(this, elapsedNanos(), error);
   }

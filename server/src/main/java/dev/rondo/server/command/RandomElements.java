@@ -37,7 +37,7 @@ public final class RandomElements {
     }
     if (count < 0) {
       if (-count > MAX_REPEATED_BYTES / Math.max(1, weightBytes / size)) {
-        throw CommandException.outOfRange("value");
+        throw CommandException.limit(CommandException.outOfRange("value").reply());
       }
       return random.ints(-count, 0, size).toArray();
     }

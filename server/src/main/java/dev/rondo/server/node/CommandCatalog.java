@@ -190,7 +190,6 @@ final class CommandCatalog {
         new ScriptCache(parts.metrics().server()::scriptEvicted),
         base.data().libraries(),
         others.libraries(),
-        clients.subscriptions(),
         ClusterSettings.isCluster(config),
         others::needsOneSlot);
   }

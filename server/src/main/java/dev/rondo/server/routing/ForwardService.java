@@ -305,7 +305,7 @@ public final class ForwardService implements ForwardHandler {
       reply.writeTo(out);
       if (buffer.readableBytes() > settings.maxReplyBytes()) {
         buffer.release();
-        out.error(TOO_LONG);
+        out.error(ErrorReplies.TOO_LONG);
       }
       return buffer.takeReply();
     } catch (RuntimeException | Error e) {
@@ -313,8 +313,6 @@ public final class ForwardService implements ForwardHandler {
       throw e;
     }
   }
-
-  private static final String TOO_LONG = "ERR the reply is too long to be carried between nodes";
 
   // A transaction.
 
@@ -346,7 +344,7 @@ public final class ForwardService implements ForwardHandler {
         && !spec.is(CommandFlag.NO_MULTI)
         && !spec.is(CommandFlag.CONTROLS_TRANSACTION)
         && !spec.is(CommandFlag.ONE_NODE_ONLY)
-        && (queued.usesData() || queued.isProgram());
+        && queued.isTransactional();
   }
 
   private void run(
@@ -366,8 +364,7 @@ public final class ForwardService implements ForwardHandler {
     }
     if (transaction.has(CommandFlag.DENYOOM) && coordinating.refusesData(session)) {
       done.success(
-          ForwardReplyCodec.failed(
-              "EXECABORT Transaction discarded because of: " + DataLimit.REFUSAL));
+          ForwardReplyCodec.failed(ErrorReplies.execAbort(DataLimit.REFUSAL)));
       return;
     }
     Keyspace keyspace = coordinating.keyspace();
@@ -376,10 +373,11 @@ public final class ForwardService implements ForwardHandler {
         session,
         keyspace,
         caller.consistency(),
+        settings.maxReplyBytes(),
         Completions.of(
             replies ->
                 done.success(
-                    replies.map(ForwardService.this::encode).orElseGet(ForwardReplyCodec::touched)),
+                    replies.map(ForwardService::encode).orElseGet(ForwardReplyCodec::touched)),
             cause -> {
               if (isWorthRepeating(cause, caller)) {
                 done.failure(cause);
@@ -389,11 +387,7 @@ public final class ForwardService implements ForwardHandler {
             }));
   }
 
-  private byte[] encode(Replies replies) {
-    if (replies.buffer().readableBytes() > settings.maxReplyBytes()) {
-      replies.buffer().release();
-      return ForwardReplyCodec.failed(TOO_LONG);
-    }
+  private static byte[] encode(Replies replies) {
     return ForwardReplyCodec.done(replies.buffer().takeBytes(), replies.lengths());
   }
 

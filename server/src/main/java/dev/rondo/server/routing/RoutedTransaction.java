@@ -1,5 +1,7 @@
 package dev.rondo.server.routing;
 
+import java.util.ArrayList;
+import dev.rondo.server.command.Bytes;
 import dev.rondo.cluster.Completions;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
@@ -21,9 +23,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * An EXEC in a cluster. If it is forwarded, the commands with keys run on their coordinator. Those
+ * An EXEC in a cluster. If it is forwarded, the commands with keys run on their coordinator, and so
+ * does PUBLISH, so that messages have the order of the commits. Those
  * about the connection or this node (PING, CLIENT, TIME) run here afterwards. If it is not, only
- * those run afterwards that must not run twice, such as PUBLISH. The replies are combined in the
+ * those run afterwards that describe connections, such as CLIENT LIST. The replies are combined in the
  * order of the queue.
  */
 final class RoutedTransaction extends RoutedCall {
@@ -95,7 +98,7 @@ final class RoutedTransaction extends RoutedCall {
 
   @Override
   void runHere(ReplyTarget target) {
-    if (!transaction.commands().stream().allMatch(RoutedTransaction::mayRunTwice)) {
+    if (!transaction.commands().stream().allMatch(RoutedTransaction::runsInTransaction)) {
       runInParts(target);
     } else if (session.multi().transaction() != null
         || session.multi().resume(queue, transaction.watched())) {
@@ -105,13 +108,13 @@ final class RoutedTransaction extends RoutedCall {
     }
   }
 
-  private static boolean mayRunTwice(Queued queued) {
-    return !queued.spec().publishes() && !queued.spec().is(CommandFlag.ABOUT_CONNECTIONS);
+  private static boolean runsInTransaction(Queued queued) {
+    return !queued.spec().is(CommandFlag.ABOUT_CONNECTIONS);
   }
 
   private void runInParts(ReplyTarget target) {
     QueuedTransaction.end(session);
-    Predicate<Queued> isFirst = RoutedTransaction::mayRunTwice;
+    Predicate<Queued> isFirst = RoutedTransaction::runsInTransaction;
     transaction
         .only(isFirst)
         .run(
@@ -145,10 +148,18 @@ final class RoutedTransaction extends RoutedCall {
       refuse(new CommandException("TIMEOUT another node answered for other commands"), target);
       return;
     }
+    List<byte[]> own = new ArrayList<>(replies.size());
     for (int i = 0; i < commands.size(); i++) {
-      dispatcher.ranElsewhere(commands.get(i), session, replies.get(i));
+      Command each = commands.get(i);
+      dispatcher.ranElsewhere(each, session, replies.get(i));
+      own.add(each.spec().publishes() ? receiversHere(each) : replies.get(i));
     }
-    runOthers(isForwarded, replies, target);
+    runOthers(isForwarded, own, target);
+  }
+
+  /** PUBLISH counts the subscribers on its client's node, wherever it ran. */
+  private static byte[] receiversHere(Command publish) {
+    return Bytes.of(":" + publish.spec().receivers(publish.arguments()) + "\r\n");
   }
 
   /**

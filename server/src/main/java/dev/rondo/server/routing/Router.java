@@ -1,5 +1,6 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
@@ -24,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 final class Router {
   static final String NO_REPLICA = "CLUSTERDOWN no replica of the key can be reached";
 
-  private static final String DISCARDED = "EXECABORT Transaction discarded because of: ";
   private static final int NO_SLOT = -1;
   private static final int SEVERAL_SLOTS = -2;
 
@@ -138,11 +138,11 @@ final class Router {
       CommandSpec spec = queued.spec();
       mayUseAnyKey |= spec.is(CommandFlag.WHOLE_KEYSPACE) || queued.isProgram();
       if (spec.is(CommandFlag.ONE_NODE_ONLY)) {
-        return new Route.Refuse(DISCARDED + oneNodeOnly(spec));
+        return new Route.Refuse(ErrorReplies.execAbort(oneNodeOnly(spec)));
       } else if (spec.is(CommandFlag.WHOLE_KEYSPACE) && oneSlot) {
         return new Route.Refuse(ErrorReplies.crossSlot(spec));
       } else if (spec.flushes() && !state.keepsTogether()) {
-        return new Route.Refuse(DISCARDED + ErrorReplies.cannotFlush(spec));
+        return new Route.Refuse(ErrorReplies.execAbort(ErrorReplies.cannotFlush(spec)));
       }
     }
     if (oneSlot && slotOf(transaction.keys()) == SEVERAL_SLOTS) {
@@ -164,9 +164,10 @@ final class Router {
 
   /** Chooses the commands of a forwarded transaction that run on its coordinator. */
   Predicate<Queued> forwardedCommands() {
-    return needsOneSlot.getAsBoolean()
-        ? Queued::usesData
-        : queued -> queued.usesData() || queued.isProgram();
+    boolean programs = !needsOneSlot.getAsBoolean();
+    boolean messages = state.has(Feature.PUBLISH_AT_EXECUTOR);
+    return queued ->
+        queued.usesData() || (programs && queued.isProgram()) || (messages && queued.publishes());
   }
 
   private Route toCoordinator(int slot, Level level) {

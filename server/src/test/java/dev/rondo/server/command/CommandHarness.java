@@ -76,6 +76,7 @@ public final class CommandHarness implements AutoCloseable {
   private final Keyspace keyspace;
   private final Dispatcher dispatcher;
   private final Session session;
+  private volatile ConsistencyPolicy policy = ConsistencyPolicy.of(Consistency.ONE);
 
   private CommandHarness(Store store, SettableClock clock, List<CommandSpec> rows) {
     this.clock = clock;
@@ -91,7 +92,7 @@ public final class CommandHarness implements AutoCloseable {
             new ClientPause(clock),
             clock,
             () -> TimeUnit.MILLISECONDS.toNanos(clock.millis()),
-            () -> ConsistencyPolicy.of(Consistency.ONE));
+            () -> policy);
     this.session = newSession(1);
   }
 
@@ -131,6 +132,10 @@ public final class CommandHarness implements AutoCloseable {
   /** The session {@link #run} works with. */
   public Session session() {
     return session;
+  }
+
+  public void policy(ConsistencyPolicy levels) {
+    policy = levels;
   }
 
   public Replica replica() {

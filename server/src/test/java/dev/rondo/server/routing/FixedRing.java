@@ -1,5 +1,6 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.transport.NodeAddress;
@@ -23,6 +24,9 @@ final class FixedRing {
 
   /** Whether the further replicas of a slot are the nodes before its primary. */
   boolean walksBackwards;
+
+  /** The features that the cluster does not have yet. */
+  final Set<Feature> missingFeatures = new HashSet<>();
 
   private final List<NodeId> nodes = new ArrayList<>();
   private final int replicas;
@@ -61,6 +65,11 @@ final class FixedRing {
     @Override
     public NodeId self() {
       return id;
+    }
+
+    @Override
+    public boolean has(Feature feature) {
+      return !missingFeatures.contains(feature);
     }
 
     @Override

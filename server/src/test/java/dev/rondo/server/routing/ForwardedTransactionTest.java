@@ -1,5 +1,10 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.Feature;
+import java.util.List;
+import java.util.ArrayList;
+import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.edge.acl.Account;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.command.replies.ErrorReplies;
@@ -68,6 +73,24 @@ final class ForwardedTransactionTest {
         .isEqualTo("*4\r\n+OK\r\n:1\r\n$3\r\nbob\r\n:2\r\n");
     assertThat(here.session.name()).isEqualTo("bob");
     assertThat(there.observer.completed).containsExactly("incr", "incr");
+  }
+
+  /** Only the executor knows the order of the commits. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void executorPublishesOnceEveryNodeAcceptsThat(boolean hasFeature) {
+    if (!hasFeature) {
+      cluster.ring.missingFeatures.add(Feature.PUBLISH_AT_EXECUTOR);
+    }
+    List<String> pushed = new ArrayList<>();
+    Session subscriber = new Session(2, new RecordingConnection(pushed), 0, Account.unrestricted());
+    here.runAs(subscriber, "subscribe news");
+
+    assertThat(exec(here, "publish news hello", "incr " + theirs)).isEqualTo("*2\r\n:1\r\n:1\r\n");
+
+    assertThat(pushed).singleElement().asString().contains("hello");
+    assertThat((hasFeature ? there : here).observer.completed).contains("publish");
+    assertThat((hasFeature ? here : there).observer.completed).doesNotContain("publish");
   }
 
   @Test

@@ -371,8 +371,13 @@ public final class Dispatcher {
   private Consistency consistency(Session session, ConsistencyChoice chosen, Command command) {
     ConsistencyPolicy now = policy.get();
     ConsistencyChoice requested = chosen.orElse(now.ofUser(session.access().user()));
-    return now.decide(
-        requested, now.dependsOnKeys(requested) ? keys(session, command, any -> true) : List.of());
+    Consistency levels =
+        now.decide(
+            requested,
+            now.dependsOnKeys(requested) ? keys(session, command, any -> true) : List.of());
+    return command.is(ENDS_TRANSACTION)
+        ? now.withSerialKeys(levels, session.multi().watched().keys())
+        : levels;
   }
 
   /** The keys of some of the commands that a request runs. */
@@ -535,10 +540,6 @@ public final class Dispatcher {
     return Verdict.ACCEPTED;
   }
 
-  private static String withoutGenericCode(String error) {
-    return error.startsWith("ERR ") ? error.substring("ERR ".length()) : error;
-  }
-
   private Verdict refuse(
       Session session, @Nullable CommandSpec spec, String error, ReplyTarget target) {
     TransactionState transaction = session.multi().transaction();
@@ -549,7 +550,7 @@ public final class Dispatcher {
     if (spec != null && spec.is(ENDS_TRANSACTION)) {
       session.multi().transaction(null);
       session.multi().watched(WatchedKeys.NONE);
-      replyText = "EXECABORT Transaction discarded because of: " + withoutGenericCode(error);
+      replyText = ErrorReplies.execAbort(error);
     }
     byte[] reply = Bytes.of(replyText);
     observer.rejected(spec, replyText);

@@ -24,4 +24,14 @@ public interface TransactionRunner {
       Consistency consistency,
       Transaction<T> work,
       Completion<T> done);
+
+  /**
+   * Queues a task behind those of the scripts that the calling work has run, to follow its commit.
+   *
+   * @param bytes the memory that the task holds until then
+   * @return false if this runner has no such queue
+   */
+  default boolean afterCommit(Runnable task, long bytes) {
+    return false;
+  }
 }

@@ -117,7 +117,7 @@ public final class DumpCommands {
     ClientConnection connection = call.session().connection();
     if (isLarge(call.arguments(), call.largeValues())) {
       if (!connection.holdQueued(payload.length)) {
-        throw new CommandException("BUSY node-memory has no room for another large RESTORE");
+        throw CommandException.limit("BUSY node-memory has no room for another large RESTORE");
       }
       // not on the thread for large values: an earlier write of this client may need it
       call.inTurn(turn -> restoreLarge(call, options, reply));

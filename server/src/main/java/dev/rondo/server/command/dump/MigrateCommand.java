@@ -71,7 +71,7 @@ public final class MigrateCommand {
   private void migrate(Invocation call) {
     MigrateOptions options = MigrateOptions.parse(call.arguments());
     if (!call.mayWait()) {
-      throw new CommandException(
+      throw CommandException.limit(
           "ERR MIGRATE waits for another server, which a transaction cannot");
     }
     List<Key> keys = options.keys().stream().map(call::key).toList();

@@ -1,5 +1,8 @@
 package dev.rondo.server.command.pubsub;
 
+import dev.rondo.server.command.EnclosingTransaction;
+import dev.rondo.server.edge.session.ClientConnection;
+import org.jspecify.annotations.Nullable;
 import static dev.rondo.server.command.table.CommandFlag.FAST;
 import static dev.rondo.server.command.table.CommandFlag.FOR_SUBSCRIBERS;
 import static dev.rondo.server.command.table.CommandFlag.LOADING;
@@ -47,6 +50,9 @@ public final class PubSubCommands {
           "    Return the currently active shard level channels matching a <pattern> (default: '*').",
           "SHARDNUMSUB [<shardchannel> ...]",
           "    Return the number of subscribers for the specified shard level channel(s)");
+
+  /** The memory of a message that waits for a commit, without its arguments. */
+  private static final int MESSAGE_BYTES = 256;
 
   private final Subscriptions subscriptions;
   private final Broadcast broadcast;
@@ -120,6 +126,7 @@ public final class PubSubCommands {
         CommandSpec.named("publish", 3, PUBSUB, call -> publish(SubscriptionKind.CHANNEL, call))
             .flags(CommandFlag.PUBSUB, LOADING, STALE, FAST, MAY_REPLICATE)
             .channels(new ChannelSpec(false, false))
+            .countsReceivers(args -> subscriptions.receivers(SubscriptionKind.CHANNEL, args[1]))
             .complexity("O(N+M) with N subscribers and M patterns")
             .since("2.0.0")
             .summary("Sends a message to all subscribers of a channel."),
@@ -128,6 +135,8 @@ public final class PubSubCommands {
             .flags(CommandFlag.PUBSUB, LOADING, STALE, FAST, MAY_REPLICATE)
             .keys(KeySpec.one("not_key"))
             .channels(new ChannelSpec(false, false))
+            .countsReceivers(
+                args -> subscriptions.receivers(SubscriptionKind.SHARD_CHANNEL, args[1]))
             .complexity("O(N) with N subscribers")
             .since("7.0.0")
             .summary("Sends a message to all subscribers of a shard channel."));
@@ -229,14 +238,30 @@ public final class PubSubCommands {
     out.integer(count);
   }
 
+  /** A transaction publishes after its commit, because it may still abort or run again. */
   private void publish(SubscriptionKind kind, Invocation call) {
     byte[] channel = call.argument(1);
     byte[] message = call.argument(2);
-    boolean isPart = call.session().isScript() || !call.mayWait();
-    int receivers =
-        subscriptions.publish(kind, channel, message, isPart ? call.session().connection() : null);
-    broadcast.toOtherNodes(kind, channel, message);
+    int receivers;
+    if (call.keyspace() instanceof EnclosingTransaction transaction) {
+      ClientConnection sender = call.session().connection();
+      transaction.afterCommit(
+          () -> send(kind, channel, message, sender), MESSAGE_BYTES + call.requestBytes());
+      receivers = subscriptions.receivers(kind, channel);
+    } else {
+      receivers = send(kind, channel, message, null);
+    }
     call.reply(out -> out.integer(receivers));
+  }
+
+  /**
+   * @param sender gets its own message behind its pending replies; null for none
+   */
+  private int send(
+      SubscriptionKind kind, byte[] channel, byte[] message, @Nullable ClientConnection sender) {
+    int receivers = subscriptions.publish(kind, channel, message, sender);
+    broadcast.toOtherNodes(kind, channel, message);
+    return receivers;
   }
 
   // PUBSUB.

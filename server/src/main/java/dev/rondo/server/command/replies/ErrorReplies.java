@@ -21,6 +21,9 @@ public final class ErrorReplies {
   public static final String CROSS_SLOT =
       "CROSSSLOT Keys in request don't hash to the same slot; cluster-keep-together yes allows that";
 
+  /** The error for a reply that another node cannot send in one message. */
+  public static final String TOO_LONG = "ERR the reply is too long to be carried between nodes";
+
   /** The reply to a command that uses all keys, in a transaction or script of a cluster. */
   public static String crossSlot(CommandSpec spec) {
     return CROSS_SLOT + " (" + spec + " uses all keys)";
@@ -30,6 +33,11 @@ public final class ErrorReplies {
   public static String cannotFlush(CommandSpec spec) {
     return spec.name().toUpperCase(Locale.ROOT)
         + " in a transaction or script needs cluster-keep-together yes";
+  }
+
+  /** The reply to an EXEC that has changed nothing because of an error. */
+  public static String execAbort(String error) {
+    return "EXECABORT Transaction discarded because of: " + error.replaceFirst("^ERR ", "");
   }
 
   private ErrorReplies() {}

@@ -33,19 +33,16 @@ final class ProgramRunner {
 
   private final ScriptThreads scriptThreads;
   private final ScriptTransactions transactions;
-  private final Subscriptions subscriptions;
   private final boolean inCluster;
   private final BooleanSupplier needsOneSlot;
 
   ProgramRunner(
       ScriptThreads scriptThreads,
       ScriptTransactions transactions,
-      Subscriptions subscriptions,
       boolean inCluster,
       BooleanSupplier needsOneSlot) {
     this.scriptThreads = scriptThreads;
     this.transactions = transactions;
-    this.subscriptions = subscriptions;
     this.inCluster = inCluster;
     this.needsOneSlot = needsOneSlot;
   }
@@ -134,13 +131,14 @@ final class ProgramRunner {
       throw new IllegalStateException("a script outside of a script thread");
     }
     LuaState lua = scriptThread.lua();
+    TransactionKeyspace keyspace =
+        new TransactionKeyspace(view, call.keyspace().replicas(), execution::afterCommit);
     ScriptCommands commands =
         new ScriptCommands(
             call,
-            new TransactionKeyspace(view, call.keyspace().replicas()),
+            keyspace,
             session(call, view.nowMillis(), execution),
             execution,
-            subscriptions,
             rights);
     List<byte[]> arguments = List.of(call.arguments()).subList(FIRST_KEY, call.argumentCount());
     execution.begins(
@@ -153,6 +151,7 @@ final class ProgramRunner {
               arguments.subList(0, keyCount),
               arguments.subList(keyCount, arguments.size()),
               commands);
+      keyspace.throwIfAborted(); // the script may have caught the error
       return new Ended(program, outcome, commands.speaksResp3());
     } finally {
       execution.ended();

@@ -1,5 +1,7 @@
 package dev.rondo.server.command.scripting;
 
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.server.command.CommandException;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.access.AccessControl;
@@ -40,9 +42,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
       "ERR Write commands are not allowed from read-only scripts.";
   private static final String NOT_LOCAL =
       "ERR Script attempted to access a non local key in a cluster node";
-  private static final String NO_ROOM =
-      "ERR not enough memory: node-memory has no room for the messages of the script";
-  private static final int MESSAGE_BYTES = 256;
+  private static final String ABORTED = "the script is aborted";
   private static final int VERBOSE = 1;
   private static final int NOTICE = 2;
   private static final int WARNING = 3;
@@ -70,7 +70,6 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
   private final TransactionKeyspace keyspace;
   private final Session session;
   private final Execution execution;
-  private final Subscriptions subscriptions;
   private final Rights rights;
 
   private final ScriptReplies replies = new ScriptReplies();
@@ -81,20 +80,17 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
 
   /**
    * @param session the script's own session, so that SELECT does not affect the client
-   * @param subscriptions the subscribers that PUBLISH would reach
    */
   ScriptCommands(
       Invocation call,
       TransactionKeyspace keyspace,
       Session session,
       Execution execution,
-      Subscriptions subscriptions,
       Rights rights) {
     this.call = call;
     this.keyspace = keyspace;
     this.session = session;
     this.execution = execution;
-    this.subscriptions = subscriptions;
     this.rights = rights;
   }
 
@@ -105,6 +101,9 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
 
   @Override
   public LuaData call(byte[][] arguments, CopyBudget budget) {
+    if (keyspace.isAborted()) {
+      throw LuaFailure.of(ABORTED);
+    }
     Command command = call.dispatcher().table().ofScripts().command(arguments);
     CommandSpec spec = command.spec();
     if (!command.isKnown()) {
@@ -112,7 +111,17 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
     }
     check(command);
     hasWritten |= spec.is(CommandFlag.WRITE);
-    return spec.publishes() ? publishLater(command, budget) : run(command, budget);
+    if (spec.publishes()) {
+      messageBytes += command.sizeBytes();
+      budget.take(messageBytes);
+    }
+    return run(command, budget);
+  }
+
+  /** Refuses a command for a reason of Rondo's own, so that no earlier one takes effect. */
+  private LuaFailure aborted(CommandSpec spec, String error) {
+    keyspace.commandFailed(CommandException.limit(error));
+    return refused(spec, error);
   }
 
   private LuaFailure refused(@Nullable CommandSpec spec, String error) {
@@ -143,7 +152,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
       throw LuaFailure.reply(DataLimit.REFUSAL);
     }
     if (rights.inCluster() && spec.is(CommandFlag.ONE_NODE_ONLY)) {
-      throw refused(spec, "ERR %s is not allowed in cluster mode".formatted(spec));
+      throw aborted(spec, "ERR %s is not allowed in cluster mode".formatted(spec));
     }
     if (rights.oneSlot()) {
       if (spec.is(CommandFlag.WHOLE_KEYSPACE)) {
@@ -156,7 +165,23 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
       }
     }
     if (!rights.mayFlush() && spec.flushes()) {
-      throw refused(spec, "ERR " + ErrorReplies.cannotFlush(spec));
+      throw aborted(spec, "ERR " + ErrorReplies.cannotFlush(spec));
+    }
+    if (rights.inCluster()) {
+      checkLevels(command);
+    }
+  }
+
+  /** An undeclared key may need SERIAL. Then the transaction starts again at that level. */
+  private void checkLevels(Command command) {
+    Consistency needed =
+        call.dispatcher()
+            .consistencyPolicy()
+            .withSerialKeys(execution.consistency(), command.usedKeys(session.database()));
+    if (!needed.equals(execution.consistency())) {
+      execution.raiseTo(needed);
+      limitExceeded(ABORTED);
+      throw LuaFailure.of(ABORTED);
     }
   }
 
@@ -171,31 +196,6 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
   @Override
   public void close() {
     replies.close();
-  }
-
-  /** Nothing is published yet, because the script may still fail or run again. */
-  private LuaData publishLater(Command command, CopyBudget budget) {
-    long bytes =
-        MESSAGE_BYTES + Arrays.stream(command.arguments()).mapToLong(each -> each.length).sum();
-    budget.take(messageBytes + bytes);
-    messageBytes += bytes;
-    Runnable publish =
-        () ->
-            call.dispatcher()
-                .run(
-                    command,
-                    session,
-                    call.dispatcher().keyspace(),
-                    call.consistency(),
-                    reply -> {});
-    try {
-      execution.afterCommit(publish, bytes);
-    } catch (StoreException noRoom) {
-      throw refused(command.spec(), NO_ROOM);
-    }
-    SubscriptionKind kind =
-        command.spec().hasKeys() ? SubscriptionKind.SHARD_CHANNEL : SubscriptionKind.CHANNEL;
-    return LuaData.of(subscriptions.receivers(kind, command.arguments()[1]));
   }
 
   @Override
@@ -227,6 +227,18 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
 
   @Override
   public @Nullable String interruption(long usedBytes) {
-    return execution.interruption(usedBytes);
+    if (keyspace.isAborted()) {
+      return ABORTED;
+    }
+    String why = execution.interruption(usedBytes);
+    if (Execution.TOO_MUCH_MEMORY.equals(why)) {
+      limitExceeded(Execution.TOO_MUCH_MEMORY);
+    }
+    return why;
+  }
+
+  @Override
+  public void limitExceeded(String why) {
+    keyspace.commandFailed(CommandException.limit("ERR " + why));
   }
 }

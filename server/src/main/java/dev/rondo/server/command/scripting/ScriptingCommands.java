@@ -60,7 +60,6 @@ public final class ScriptingCommands {
   /**
    * @param libraries the functions that FCALL calls
    * @param exchange shares the libraries with other nodes
-   * @param subscriptions the subscribers that a script's PUBLISH reaches
    * @param inCluster whether this node is a member of a cluster
    * @param needsOneSlot whether a script must stay within one slot
    */
@@ -70,14 +69,13 @@ public final class ScriptingCommands {
       ScriptCache cache,
       Libraries libraries,
       Exchange exchange,
-      Subscriptions subscriptions,
       boolean inCluster,
       BooleanSupplier needsOneSlot) {
     this.scriptThreads = scriptThreads;
     this.transactions = transactions;
     this.cache = cache;
     ProgramRunner runner =
-        new ProgramRunner(scriptThreads, transactions, subscriptions, inCluster, needsOneSlot);
+        new ProgramRunner(scriptThreads, transactions, inCluster, needsOneSlot);
     LibraryLoader loader = new LibraryLoader(scriptThreads::nanoTime);
     this.eval = new EvalCommand(scriptThreads, cache, runner);
     SeenLibraries seen = new SeenLibraries(scriptThreads, libraries, exchange);

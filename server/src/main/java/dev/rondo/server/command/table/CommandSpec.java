@@ -82,6 +82,7 @@ public final class CommandSpec {
   private Function<byte[][], List<Integer>> secrets = args -> List.of();
   private @Nullable Waiting waiting;
   private @Nullable ChannelSpec channels;
+  private ToIntFunction<byte[][]> receivers = arguments -> 0;
   private @Nullable Function<byte[][], Optional<String>> unnamedKeys;
   private @Nullable CommandSpec container;
   private final Map<String, CommandSpec> subcommands = new LinkedHashMap<>();
@@ -289,6 +290,12 @@ public final class CommandSpec {
     return this;
   }
 
+  /** For a command that publishes: counts the clients of this node that a call reaches. */
+  public CommandSpec countsReceivers(ToIntFunction<byte[][]> count) {
+    receivers = count;
+    return this;
+  }
+
   /**
    * For a command that may read keys which its arguments do not name: finds the option that makes a
    * call do so. Only users who may read all keys may make such a call.
@@ -449,6 +456,11 @@ public final class CommandSpec {
   /** The channels of a call; null for a command that has nothing to do with channels. */
   public @Nullable ChannelSpec channels() {
     return channels;
+  }
+
+  /** See {@link #countsReceivers}. */
+  public int receivers(byte[][] args) {
+    return receivers.applyAsInt(args);
   }
 
   /** The option with which a call reads keys that its arguments do not name. */

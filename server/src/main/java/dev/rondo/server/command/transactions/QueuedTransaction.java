@@ -1,5 +1,7 @@
 package dev.rondo.server.command.transactions;
 
+import dev.rondo.storage.StoreException;
+import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
@@ -32,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What EXEC runs: the queued commands, and the keys that must not have changed. Immutable. A
- * command that fails does not undo the others, as in Redis.
+ * command that fails does not undo the others, as in Redis; but one of Rondo's own limits aborts
+ * them all ({@link TransactionKeyspace}). Messages are published only if it commits.
  *
  * <p>EXEC takes the locks of all keys that the queued commands and WATCH name, and runs the
  * handlers one after the other. A command without keys (FLUSHALL, KEYS) locks everything. The
@@ -61,6 +64,16 @@ public final class QueuedTransaction {
     /** Whether it runs a script or function, which may use keys that it does not name. */
     public boolean isProgram() {
       return denial == null && spec().hasKeys() && spec().transactionRunner() != null;
+    }
+
+    /** Whether it sends a message to subscribers. */
+    public boolean publishes() {
+      return denial == null && spec().publishes();
+    }
+
+    /** Whether its effect depends on the commit. Others may run afterwards, and cannot abort. */
+    public boolean isTransactional() {
+      return usesData() || isProgram() || publishes();
     }
 
     private List<Key> keys(int database) {
@@ -208,7 +221,23 @@ public final class QueuedTransaction {
       Keyspace keyspace,
       Consistency consistency,
       Completion<Optional<Replies>> done) {
-    Run run = new Run(dispatcher, session, keyspace.replicas(), consistency, done);
+    run(dispatcher, session, keyspace, consistency, Long.MAX_VALUE, done);
+  }
+
+  /** Runs the commands, and aborts if their replies have more than {@code maxReplyBytes}. */
+  public void run(
+      Dispatcher dispatcher,
+      Session session,
+      Keyspace keyspace,
+      Consistency consistency,
+      long maxReplyBytes,
+      Completion<Optional<Replies>> done) {
+    boolean usesAllKeys = has(CommandFlag.WHOLE_KEYSPACE);
+    TransactionRunner runner =
+        runsScripts() || (usesAllKeys && !keyspace.canLockAll())
+            ? dispatcher.table().transactionRunner()
+            : null;
+    Run run = new Run(dispatcher, session, keyspace, runner, consistency, maxReplyBytes, done);
     boolean mayWrite =
         commands.stream()
             .anyMatch(queued -> queued.command().mayWrite() && !queued.spec().publishes());
@@ -217,11 +246,6 @@ public final class QueuedTransaction {
                 mayWrite ? Transaction.Kind.ISOLATED : Transaction.Kind.READS_AS_WRITER, run::work)
             .by(session.caching().origin(), session.retryGuard(), null)
             .behind(session.fence());
-    boolean usesAllKeys = has(CommandFlag.WHOLE_KEYSPACE);
-    TransactionRunner runner =
-        runsScripts() || (usesAllKeys && !keyspace.canLockAll())
-            ? dispatcher.table().transactionRunner()
-            : null;
     if (runner != null) {
       runner.transact(keyspace, List.copyOf(keys()), consistency, work, run);
     } else if (usesAllKeys) {
@@ -235,21 +259,28 @@ public final class QueuedTransaction {
   private final class Run implements Completion<Optional<Replies>> {
     private final Dispatcher dispatcher;
     private final Session session;
-    private final int replicas;
+    private final Keyspace keyspace;
+    private final @Nullable TransactionRunner runner;
+    private final long maxReplyBytes;
     private final Consistency consistency;
     private final Completion<Optional<Replies>> done;
     private final int firstDatabase;
+    private final List<Runnable> afterCommit = new ArrayList<>(0);
     private @Nullable ReplyBuffer written;
 
     Run(
         Dispatcher dispatcher,
         Session session,
-        int replicas,
+        Keyspace keyspace,
+        @Nullable TransactionRunner runner,
         Consistency consistency,
+        long maxReplyBytes,
         Completion<Optional<Replies>> done) {
       this.dispatcher = dispatcher;
       this.session = session;
-      this.replicas = replicas;
+      this.keyspace = keyspace;
+      this.runner = runner;
+      this.maxReplyBytes = maxReplyBytes;
       this.consistency = consistency;
       this.done = done;
       this.firstDatabase = session.database();
@@ -257,6 +288,7 @@ public final class QueuedTransaction {
 
     Optional<Replies> work(Transaction.View view) {
       release();
+      afterCommit.clear();
       session.database(firstDatabase); // an earlier run may have selected another
       for (Key key : watched.keys()) {
         if (watched.isTouched(key, view.peek(key))) {
@@ -265,13 +297,29 @@ public final class QueuedTransaction {
       }
       session.multi().executing(commands.size(), bytes());
       try {
-        return Optional.of(runCommands(new TransactionKeyspace(view, replicas)));
+        Replies replies =
+            runCommands(view);
+        if (runner == null && keyspace.isLocal()) {
+          runDeferred(); // under the locks, so that messages have the order of the commits
+        }
+        return Optional.of(replies);
       } finally {
         session.multi().transactionChanged();
       }
     }
 
-    private Replies runCommands(TransactionKeyspace keyspace) {
+    private void defer(Runnable task, long bytes) {
+      if (runner == null || !runner.afterCommit(task, bytes)) {
+        afterCommit.add(task);
+      }
+    }
+
+    private void runDeferred() {
+      afterCommit.forEach(Runnable::run);
+      afterCommit.clear();
+    }
+
+    private Replies runCommands(Transaction.View view) {
       ReplyBuffer buffer = ReplyBuffer.pooled();
       written = buffer;
       ReplyWriter writer = new ReplyWriter(buffer, session.respVersion());
@@ -280,12 +328,19 @@ public final class QueuedTransaction {
         long before = buffer.readableBytes();
         writer.version(session.respVersion());
         ReplyTarget target = reply -> reply.writeTo(writer);
+        TransactionKeyspace inside = new TransactionKeyspace(view, keyspace.replicas(), this::defer);
         Denial denial = queued.denial();
         if (denial == null) {
-          dispatcher.run(queued.command(), session, keyspace, consistency, target);
+          dispatcher.run(queued.command(), session, inside, consistency, target);
         } else {
           dispatcher.access().refused(session, denial, Context.MULTI);
           dispatcher.refuse(queued.command(), new CommandException(denial.replyInExec()), target);
+        }
+        if (queued.isTransactional()) {
+          inside.throwIfAborted();
+        }
+        if (buffer.readableBytes() > maxReplyBytes) {
+          throw CommandException.limit(ErrorReplies.TOO_LONG);
         }
         lengths.add(buffer.readableBytes() - before);
       }
@@ -294,6 +349,7 @@ public final class QueuedTransaction {
 
     @Override
     public void success(Optional<Replies> replies) {
+      runDeferred();
       done.success(replies);
     }
 
@@ -301,7 +357,17 @@ public final class QueuedTransaction {
     public void failure(Throwable cause) {
       release();
       session.database(firstDatabase);
-      done.failure(cause);
+      done.failure(
+          isLimit(cause)
+              ? new CommandException(ErrorReplies.execAbort(ErrorReplies.textOf(cause)))
+              : cause);
+    }
+
+    /** Whether a failure is a limit whose code would not tell that nothing was done. */
+    private static boolean isLimit(Throwable cause) {
+      return cause instanceof CommandException error
+          ? error.isLimit() && error.code().equals("ERR")
+          : cause instanceof StoreException store && store.kind() == StoreException.Kind.TOO_LARGE;
     }
 
     private void release() {

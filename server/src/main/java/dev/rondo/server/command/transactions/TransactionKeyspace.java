@@ -1,5 +1,9 @@
 package dev.rondo.server.command.transactions;
 
+import dev.rondo.server.redis.syntax.InvalidValueException;
+import java.util.function.ObjLongConsumer;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.EnclosingTransaction;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Keyspace;
@@ -15,17 +19,50 @@ import org.jspecify.annotations.Nullable;
 /**
  * A transaction's view as a keyspace, so that a handler inside EXEC is the same as outside.
  * Everything completes at once, on the caller's thread.
+ *
+ * <p>As in Redis, an error such as WRONGTYPE concerns only its command. Any other failure is
+ * Rondo's own, and aborts the transaction: no application expects it between two commands.
  */
-public final class TransactionKeyspace implements Keyspace {
+public final class TransactionKeyspace implements Keyspace, EnclosingTransaction {
   private final Transaction.View view;
   private final int replicas;
+  private final ObjLongConsumer<Runnable> afterCommit;
+  private @Nullable RuntimeException abortCause;
 
   /**
    * @param replicas the number of replicas per key
+   * @param afterCommit see {@link #afterCommit}
    */
-  public TransactionKeyspace(Transaction.View view, int replicas) {
+  public TransactionKeyspace(Transaction.View view, int replicas, ObjLongConsumer<Runnable> afterCommit) {
     this.view = view;
     this.replicas = replicas;
+    this.afterCommit = afterCommit;
+  }
+
+  @Override
+  public void commandFailed(Throwable cause) {
+    boolean isAsInRedis =
+        cause instanceof InvalidValueException
+            || (cause instanceof CommandException error && !error.isLimit());
+    if (!isAsInRedis && abortCause == null) {
+      abortCause = cause instanceof RuntimeException e ? e : new IllegalStateException(cause);
+    }
+  }
+
+  public boolean isAborted() {
+    return abortCause != null;
+  }
+
+  /** Throws the failure that has aborted the transaction, so that the work changes nothing. */
+  public void throwIfAborted() {
+    if (abortCause != null) {
+      throw abortCause;
+    }
+  }
+
+  @Override
+  public void afterCommit(Runnable task, long bytes) {
+    afterCommit.accept(task, bytes);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package dev.rondo.server.edge.consistency;
 
+import java.util.Collection;
+import dev.rondo.storage.key.Key;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.server.redis.syntax.GlobPattern;
@@ -104,13 +106,32 @@ public final class ConsistencyPolicy {
     if (!dependsOnKeys(requested) || keys.isEmpty()) {
       return requested.orElse(server);
     }
-    Level read = read(keys).level();
-    Level write = write(keys).level();
-    Consistency chosen = requested.orElse(new Consistency(read, write));
-    return hasSerialKeys
-        ? new Consistency(
-            isSerial(read) ? read : chosen.read(), isSerial(write) ? write : chosen.write())
-        : chosen;
+    Consistency chosen = requested.orElse(new Consistency(read(keys).level(), write(keys).level()));
+    if (hasSerialKeys) {
+      for (byte[] key : keys) {
+        chosen = withSerialKey(chosen, key);
+      }
+    }
+    return chosen;
+  }
+
+  /** The levels of a request that also uses these keys: SERIAL where their patterns demand it. */
+  public Consistency withSerialKeys(Consistency levels, Collection<Key> keys) {
+    Consistency needed = levels;
+    if (hasSerialKeys) {
+      for (Key key : keys) {
+        needed = withSerialKey(needed, key.bytes());
+      }
+    }
+    return needed;
+  }
+
+  /** SERIAL also replaces ALL, which fallback nodes can satisfy on both sides of a partition. */
+  private Consistency withSerialKey(Consistency levels, byte[] key) {
+    Level read = ofKey(key, ConsistencyChoice::read, server.read()).level();
+    Level write = ofKey(key, ConsistencyChoice::write, server.write()).level();
+    return new Consistency(
+        isSerial(read) ? read : levels.read(), isSerial(write) ? write : levels.write());
   }
 
   private static boolean isSerial(@Nullable Level level) {

@@ -1,5 +1,7 @@
 package dev.rondo.server.feature.script;
 
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.storage.StoreException;
 import dev.rondo.server.command.CommandException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,7 +22,11 @@ public final class Execution {
 
   private static final String CLOSING = "the server is shutting down";
   private static final String STALE = "the keys of the script have changed";
-  private static final String TOO_MUCH_MEMORY = "not enough memory";
+  private static final String NO_ROOM =
+      "ERR not enough memory: node-memory has no room for the messages of the script";
+
+  /** The {@link #interruption} of a script that exceeds the memory of its interpreter. */
+  public static final String TOO_MUCH_MEMORY = "not enough memory";
 
   /** Why it was cancelled. */
   enum Stop {
@@ -55,6 +61,8 @@ public final class Execution {
   private final Runnable onPoll;
   private final BooleanSupplier isDoomed;
 
+  private volatile Consistency consistency;
+
   // State of the current attempt.
   private final AfterCommit afterCommit;
   private final List<Runnable> whenDone = new ArrayList<>();
@@ -75,7 +83,9 @@ public final class Execution {
    * @param isDoomed whether the attempt will be repeated in any case
    */
   Execution(
+      Consistency consistency,
       LongPredicate mayUse, Runnable onPoll, BooleanSupplier isDoomed, AfterCommit afterCommit) {
+    this.consistency = consistency;
     this.isDoomed = isDoomed;
     this.afterCommit = afterCommit;
     this.mayUse = mayUse;
@@ -99,6 +109,16 @@ public final class Execution {
     stopped = null;
     applying(false);
     afterCommit.discard();
+  }
+
+  /** The levels of the transaction. */
+  public Consistency consistency() {
+    return consistency;
+  }
+
+  /** Sets the levels of the next attempt. The caller must let the present one fail. */
+  public void raiseTo(Consistency stricter) {
+    consistency = stricter;
   }
 
   /** To be called when a script or a function begins. */
@@ -164,7 +184,11 @@ public final class Execution {
    * @throws CommandException when there is no room
    */
   public void afterCommit(Runnable task, long bytes) {
-    afterCommit.add(task, bytes);
+    try {
+      afterCommit.add(task, bytes);
+    } catch (StoreException noRoom) {
+      throw CommandException.limit(NO_ROOM);
+    }
   }
 
   /** Whether something waits for the commit. */

@@ -91,6 +91,7 @@ final class ScriptRun<T extends @Nullable Object>
         !request.isOneScript() || declared.isEmpty() || request.work().kind().onlyReads();
     this.execution =
         new Execution(
+            request.consistency(),
             used -> scriptThreads.mayUse(used, maxLuaBytes),
             () -> scriptThreads.checkIfSlow(leader),
             this::mustStop,
@@ -141,13 +142,14 @@ final class ScriptRun<T extends @Nullable Object>
     if (transaction == null) {
       transaction =
           transactions.open(
-              request.keyspace(), request.keys(), request.consistency(), request.work(), this);
+              request.keyspace(), request.keys(), execution.consistency(), request.work(), this);
       open = transaction;
     }
     return transaction;
   }
 
   private void attempt() {
+    Consistency levels = execution.consistency();
     OpenTransaction transaction = transaction();
     if (!isAlone) {
       convoy.choose(this);
@@ -159,7 +161,11 @@ final class ScriptRun<T extends @Nullable Object>
     try {
       result = view.run(request.work());
     } catch (RuntimeException failure) {
-      transaction.validate(unlessRepeated(() -> fail(failure)));
+      if (levels.equals(execution.consistency())) {
+        transaction.validate(unlessRepeated(() -> fail(failure)));
+      } else {
+        repeatAlone();
+      }
       return;
     }
     Execution.Stop stop = execution.stopped();
@@ -339,7 +345,7 @@ final class ScriptRun<T extends @Nullable Object>
     if (!isDoneInTime(future)) {
       throw Thread.currentThread().isInterrupted()
           ? Execution.Stop.CLOSING.failure()
-          : new CommandException("TIMEOUT a script waited too long for its keys");
+          : CommandException.limit("TIMEOUT a script waited too long for its keys");
     }
     try {
       return future.join();

@@ -1,5 +1,6 @@
 package dev.rondo.server.feature.script;
 
+import java.util.Objects;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
@@ -51,6 +52,13 @@ public final class ScriptTransactions implements TransactionRunner {
       Transaction<T> work,
       Completion<T> done) {
     start(keyspace, keys, consistency, work, false, done);
+  }
+
+  @Override
+  public boolean afterCommit(Runnable task, long bytes) {
+    ScriptThread thread = Objects.requireNonNull(scriptThreads.current());
+    Objects.requireNonNull(thread.execution()).afterCommit(task, bytes);
+    return true;
   }
 
   /** As {@link #transact}, for one script: if it is killed, its result says so. */

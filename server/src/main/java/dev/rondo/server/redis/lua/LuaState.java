@@ -324,6 +324,7 @@ public final class LuaState implements AutoCloseable {
     function("random", 0, arguments -> List.of(LuaData.of(random.next())));
     function("randomseed", 0, this::seed);
     function("tick", 0, this::tick);
+    function("exceeded", 0, this::exceeded);
     function("clock", 0, arguments -> List.of(LuaData.of(processorSeconds())));
     library("bit", 0, BitLibrary.functions());
     library("cjson", MAX_DEPTH, cjson.functions());
@@ -471,6 +472,11 @@ public final class LuaState implements AutoCloseable {
     String source = arguments.at(1) instanceof Str text ? text.toString() : null;
     stopped = new LuaOutcome.Failed("ERR " + why, source, (int) arguments.integer(2, 0), false);
     return List.of(LuaData.of(why));
+  }
+
+  private List<LuaData> exceeded(LuaArguments arguments) {
+    host().limitExceeded(String.valueOf(arguments.at(0)));
+    return List.of();
   }
 
   /** Copies are short-lived, so they may take twice the interpreter's limit. */

@@ -40,4 +40,7 @@ public interface ScriptHost {
    * @param usedBytes the memory that the interpreter uses
    */
   @Nullable String interruption(long usedBytes);
+
+  /** The script is about to get an error for a limit that Redis does not have. */
+  default void limitExceeded(String why) {}
 }

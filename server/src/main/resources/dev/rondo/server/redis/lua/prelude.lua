@@ -92,6 +92,14 @@ local function look(used_bytes)
   end
 end
 
+local exceeded = native.exceeded
+
+-- Raises the error for a limit that Redis does not have. The node discards the script's changes.
+local function limit_error(why)
+  exceeded(why)
+  error(why)
+end
+
 local function watch()
   look(gcinfo() * 1024)
 end
@@ -372,7 +380,7 @@ do
 
   local function check_pattern(pattern)
     if type(pattern) == 'string' and #pattern > MAX_PATTERN then
-      error('malformed pattern (too long)')
+      limit_error('malformed pattern (too long)')
     end
   end
 
@@ -381,7 +389,7 @@ do
     if not count or (type(text) ~= 'string' and type(text) ~= 'number') then return rep(text, n) end
     local length = #tostring(text)
     if length == 0 then return '' end
-    if length * tonumber(n) > MAX_STRING then error('resulting string too large') end
+    if length * tonumber(n) > MAX_STRING then limit_error('resulting string too large') end
     return rep(text, count)
   end
 
@@ -432,7 +440,7 @@ do
 
   local function check_list(t, from)
     if type(t) == 'table' and #t - (int(from) or 1) > MAX_LIST then
-      error('too many elements to move')
+      limit_error('too many elements to move')
     end
   end
 
@@ -497,7 +505,7 @@ do
 
   local function watched(f)
     coroutines = coroutines + 1
-    if coroutines > MAX_COROUTINES then error('too many coroutines') end
+    if coroutines > MAX_COROUTINES then limit_error('too many coroutines') end
     local co = create(f)
     sethook(co, watch, '', STEP)
     return co

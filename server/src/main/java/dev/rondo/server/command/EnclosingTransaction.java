@@ -1,0 +1,15 @@
+package dev.rondo.server.command;
+
+/** The MULTI or script in which a command runs. The keyspace of such a command implements this. */
+public interface EnclosingTransaction {
+  /** A command replies with an error. Unless Redis could reply so too, the transaction aborts. */
+  void commandFailed(Throwable cause);
+
+  /**
+   * Runs a task once, and only if the transaction commits.
+   *
+   * @param bytes the memory that the task holds until then
+   * @throws CommandException if there is no room
+   */
+  void afterCommit(Runnable task, long bytes);
+}
