@@ -70,7 +70,7 @@ public final class Invocation {
     this.keyspace = keyspace;
     this.consistency = consistency;
     this.target = target;
-    this.startedNanos = session.stopwatch().start(dispatcher.nanoClock());
+    this.startedNanos = session.stopwatch().start(dispatcher.reports().nanoClock());
     this.retryGuard = session.retryGuard();
     this.turn = mayWait() && spec().takesTurn() ? session.nextTurn() : null;
   }
@@ -164,7 +164,7 @@ public final class Invocation {
   public void errorInReply(String error, boolean isNew) {
     repliesError = true;
     if (isNew) {
-      dispatcher.observer().errorReplied(error);
+      dispatcher.reports().observer().errorReplied(error);
     }
   }
 
@@ -217,7 +217,7 @@ public final class Invocation {
       return;
     }
     replyBytes += out.buffer().readableBytes() - before;
-    dispatcher.completed(this, elapsedNanos(), null);
+    dispatcher.reports().completed(this, elapsedNanos(), null);
   }
 
   /** Writes an encoded part of a long reply. */
@@ -234,11 +234,11 @@ public final class Invocation {
     }
     String error = ErrorReplies.textOf(cause);
     out.error(Bytes.of(error));
-    dispatcher.completed(this, elapsedNanos(), error);
+    dispatcher.reports().completed(this, elapsedNanos(), error);
   }
 
   private long elapsedNanos() {
-    return session.stopwatch().end(dispatcher.nanoClock()) - startedNanos;
+    return session.stopwatch().end(dispatcher.reports().nanoClock()) - startedNanos;
   }
 
   /** Reads a key with its contents and replies; the entry is null if the key is missing. */
@@ -349,14 +349,14 @@ public final class Invocation {
 
   /** Records an access to a key, if the eviction policy needs it. */
   private void noteUse(Key key) {
-    if (dispatcher.dataLimit().countsUses() && !session.noTouch()) {
-      dispatcher.dataLimit().used(key);
+    if (dispatcher.checks().dataLimit().countsUses() && !session.noTouch()) {
+      dispatcher.checks().dataLimit().used(key);
     }
   }
 
   /** Counts a look-up of a key for the statistics; {@link #read} does it by itself. */
   public void noteLookup(boolean found) {
-    dispatcher.observer().lookedUp(found);
+    dispatcher.reports().observer().lookedUp(found);
   }
 
   /** Changes a key and answers with the result. */

@@ -57,7 +57,8 @@ final class ClientPorts {
             limits.requestLimits(),
             limits::pushLimit,
             users.defaultAccount(),
-            (session, name) -> dispatcher.access().certified(session, name, users.find(name)),
+            (session, name) ->
+                dispatcher.checks().access().certified(session, name, users.find(name)),
             base.clock());
     this.listener =
         new Listener(

@@ -15,6 +15,8 @@ import dev.rondo.server.admin.status.NodeCapacity;
 import dev.rondo.server.command.access.AccessControl;
 import dev.rondo.server.command.connection.ClientLine;
 import dev.rondo.server.command.dispatch.Audit;
+import dev.rondo.server.command.dispatch.CommandChecks;
+import dev.rondo.server.command.dispatch.CommandReports;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.dispatch.MinReplicas;
 import dev.rondo.server.command.table.CommandTable;
@@ -27,7 +29,6 @@ import dev.rondo.server.edge.session.ClientPause;
 import dev.rondo.server.feature.events.KeyspaceNotifications;
 import dev.rondo.server.feature.eviction.MaxMemory;
 import dev.rondo.server.feature.expiry.ExpiredFields;
-import dev.rondo.server.routing.ScriptLines;
 import dev.rondo.server.support.process.WholeFile;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.expiry.ExpiryRules.ExpiryListener;
@@ -164,25 +165,25 @@ record NodeParts(
   Dispatcher dispatcher(CommandTable table) {
     InstantSource clock = base.clock();
     ConsistencyConfig policy = new ConsistencyConfig(base.config(), others.keyspace().replicas());
-    Dispatcher dispatcher =
-        new Dispatcher(
-            table,
-            others.keyspace(),
-            metrics,
-            clients.monitors(),
-            clients.pause(),
-            clock,
-            System::nanoTime,
-            policy::now,
-            others.routing(),
-            clients.blocked(),
-            dataLimits.maxMemory(),
+    CommandChecks checks =
+        new CommandChecks(
             new AccessControl(
-                clients.users().log(), session -> ClientLine.of(session, clock.millis())));
-    dispatcher.minReplicas(new MinReplicas(minReplicas()::get, others::liveReplicas));
-    dispatcher.audit(new Audit(logbook.events()::addCommand));
-    dispatcher.scriptLines(ScriptLines.ofSingleNode());
-    return dispatcher;
+                clients.users().log(), session -> ClientLine.of(session, clock.millis())),
+            clients.pause(),
+            dataLimits.maxMemory(),
+            new MinReplicas(minReplicas()::get, others::liveReplicas),
+            clock);
+    CommandReports reports =
+        new CommandReports(
+            metrics, clients.monitors(), new Audit(logbook.events()::addCommand), System::nanoTime);
+    return new Dispatcher(
+        table,
+        others.keyspace(),
+        checks,
+        reports,
+        policy::now,
+        others.routing(),
+        clients.blocked());
   }
 
   /** Kept apart from the settings, because every command reads it. */

@@ -51,8 +51,8 @@ interface OtherNodes extends Drain.Successors, UsersConfig.Others, NodeLogbook.O
   /** All keys, wherever they are stored. */
   Keyspace keyspace();
 
-  /** Sends commands to the node that must run them; null if all run here. */
-  @Nullable CommandRouting routing();
+  /** Sends commands to the node that must run them. */
+  CommandRouting routing();
 
   /**
    * Whether this node coordinates a slot, and so does what must happen only once, such as eviction.

@@ -14,6 +14,7 @@ import dev.rondo.server.command.admin.SharedSettings;
 import dev.rondo.server.command.cluster.ClusterControl;
 import dev.rondo.server.command.dispatch.CommandRouting;
 import dev.rondo.server.command.dispatch.Dispatcher;
+import dev.rondo.server.command.dispatch.LocalRouting;
 import dev.rondo.server.command.pubsub.Broadcast;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.edge.acl.Sharing;
@@ -23,6 +24,7 @@ import dev.rondo.server.edge.sentinel.SoleCandidacy;
 import dev.rondo.server.feature.events.ExpiryPublisher;
 import dev.rondo.server.feature.events.KeyspaceNotifications;
 import dev.rondo.server.feature.events.RemoteSubscribers;
+import dev.rondo.server.routing.ScriptLines;
 import dev.rondo.server.support.catalog.Exchange;
 import dev.rondo.storage.key.Key;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -46,8 +48,8 @@ final class SingleNode implements OtherNodes {
   }
 
   @Override
-  public @Nullable CommandRouting routing() {
-    return null;
+  public CommandRouting routing() {
+    return new LocalRouting(ScriptLines.ofSingleNode());
   }
 
   @Override

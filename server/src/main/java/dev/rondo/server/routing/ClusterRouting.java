@@ -36,7 +36,10 @@ public final class ClusterRouting implements CommandRouting {
     this.router = new Router(peers.state(), needsOneSlot);
     this.local = local;
     this.timedOut = new TimedOutSlots(peers::nanoTime);
-    this.scripts = new ScriptLines(this::start, (first, next, nanos) -> !needsOneSlot.getAsBoolean() && mayShareCommit(first, next));
+    this.scripts =
+        new ScriptLines(
+            this::start,
+            (first, next, nanos) -> !needsOneSlot.getAsBoolean() && mayShareCommit(first, next));
   }
 
   @Override

@@ -362,9 +362,8 @@ public final class ForwardService implements ForwardHandler {
           done);
       return;
     }
-    if (transaction.has(CommandFlag.DENYOOM) && coordinating.refusesData(session)) {
-      done.success(
-          ForwardReplyCodec.failed(ErrorReplies.execAbort(DataLimit.REFUSAL)));
+    if (transaction.has(CommandFlag.DENYOOM) && coordinating.checks().refusesData(session)) {
+      done.success(ForwardReplyCodec.failed(ErrorReplies.execAbort(DataLimit.REFUSAL)));
       return;
     }
     Keyspace keyspace = coordinating.keyspace();

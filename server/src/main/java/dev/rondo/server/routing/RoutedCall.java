@@ -134,7 +134,7 @@ sealed class RoutedCall permits RoutedScripts, RoutedTransaction {
             } else {
               out.encoded(encoded);
             }
-            dispatcher.ranElsewhere(command, session, encoded);
+            dispatcher.reports().ranElsewhere(command, session, encoded);
           }
 
           @Override

@@ -64,7 +64,7 @@ final class RoutedScripts extends RoutedCall {
     TransactionReply reply = TransactionReply.decode(encoded);
     if (reply instanceof TransactionReply.Done done && done.replies().size() == scripts.size()) {
       for (int i = 0; i < scripts.size(); i++) {
-        dispatcher.ranElsewhere(scripts.get(i), session, done.replies().get(i));
+        dispatcher.reports().ranElsewhere(scripts.get(i), session, done.replies().get(i));
       }
       target.deliver(new Replies(done.replies()));
     } else {

@@ -1,9 +1,8 @@
 package dev.rondo.server.routing;
 
-import java.util.ArrayList;
-import dev.rondo.server.command.Bytes;
 import dev.rondo.cluster.Completions;
 import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.replies.Reply;
@@ -16,6 +15,7 @@ import dev.rondo.server.command.transactions.QueuedTransaction.Replies;
 import dev.rondo.server.edge.session.TransactionState;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -24,10 +24,9 @@ import java.util.stream.Stream;
 
 /**
  * An EXEC in a cluster. If it is forwarded, the commands with keys run on their coordinator, and so
- * does PUBLISH, so that messages have the order of the commits. Those
- * about the connection or this node (PING, CLIENT, TIME) run here afterwards. If it is not, only
- * those run afterwards that describe connections, such as CLIENT LIST. The replies are combined in the
- * order of the queue.
+ * does PUBLISH, so that messages have the order of the commits. Those about the connection or this
+ * node (PING, CLIENT, TIME) run here afterwards. If it is not, only those run afterwards that
+ * describe connections, such as CLIENT LIST. The replies are combined in the order of the queue.
  */
 final class RoutedTransaction extends RoutedCall {
 
@@ -151,7 +150,7 @@ final class RoutedTransaction extends RoutedCall {
     List<byte[]> own = new ArrayList<>(replies.size());
     for (int i = 0; i < commands.size(); i++) {
       Command each = commands.get(i);
-      dispatcher.ranElsewhere(each, session, replies.get(i));
+      dispatcher.reports().ranElsewhere(each, session, replies.get(i));
       own.add(each.spec().publishes() ? receiversHere(each) : replies.get(i));
     }
     runOthers(isForwarded, own, target);
@@ -198,7 +197,7 @@ final class RoutedTransaction extends RoutedCall {
   }
 
   private void deliver(Reply reply, ReplyTarget target) {
-    dispatcher.ranElsewhere(command, session, new byte[0]);
+    dispatcher.reports().ranElsewhere(command, session, new byte[0]);
     target.deliver(reply);
   }
 }

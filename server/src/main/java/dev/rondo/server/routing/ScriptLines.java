@@ -1,23 +1,20 @@
 package dev.rondo.server.routing;
 
-import java.util.Deque;
-import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.dispatch.CommandRouting;
+import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.edge.session.ClientPause;
 import dev.rondo.server.edge.session.Session;
-import dev.rondo.storage.key.Key;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
-import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
@@ -30,6 +27,8 @@ public final class ScriptLines {
   /** Decides whether a script may share the transaction of an earlier one. */
   interface JoinRule {
     /**
+     * Whether the next script may join.
+     *
      * @param nanosPerScript how long each script of the last transaction took
      */
     boolean mayJoin(RoutedCall first, RoutedCall next, long nanosPerScript);
@@ -95,7 +94,7 @@ public final class ScriptLines {
       lines.remove(session);
       return;
     }
-    ClientPause pause = line.element().call().dispatcher.pause();
+    ClientPause pause = line.element().call().dispatcher.checks().pause();
     if (pause.mode() != ClientPause.Mode.NONE) {
       pause.whenOver(() -> session.connection().execute(() -> startNext(session, nanosPerScript)));
       return;
@@ -137,7 +136,7 @@ public final class ScriptLines {
       RoutedCall first = scripts.get(0).call();
       this.scripts = scripts;
       this.session = first.session;
-      this.nanoClock = first.dispatcher.nanoClock();
+      this.nanoClock = first.dispatcher.reports().nanoClock();
       this.begunNanos = nanoClock.getAsLong();
     }
 
@@ -149,7 +148,8 @@ public final class ScriptLines {
     /** One script or one slot may be the cause. So if nothing was done, each is retried alone. */
     @Override
     public void deliverFailure(Throwable cause, Reply reply) {
-      if (scripts.size() > 1 && REFUSALS.stream().anyMatch(ErrorReplies.textOf(cause)::startsWith)) {
+      if (scripts.size() > 1
+          && REFUSALS.stream().anyMatch(ErrorReplies.textOf(cause)::startsWith)) {
         session.connection().execute(this::retrySeparately);
       } else {
         end(i -> target(i).deliverFailure(cause, reply));

@@ -11,9 +11,13 @@ import dev.rondo.server.command.CommandHarness.SettableClock;
 import dev.rondo.server.command.access.AccessControl;
 import dev.rondo.server.command.access.LostAccess;
 import dev.rondo.server.command.connection.ClientLine;
+import dev.rondo.server.command.dispatch.Audit;
+import dev.rondo.server.command.dispatch.CommandChecks;
 import dev.rondo.server.command.dispatch.CommandObserver;
+import dev.rondo.server.command.dispatch.CommandReports;
 import dev.rondo.server.command.dispatch.DataLimit;
 import dev.rondo.server.command.dispatch.Dispatcher;
+import dev.rondo.server.command.dispatch.MinReplicas;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.CommandTable;
@@ -63,19 +67,21 @@ public final class Clients {
   public Clients(Function<Clients, List<CommandSpec>> rows) {
     CommandTable table = new CommandTable(rows.apply(this));
     dispatcher =
-        new Dispatcher(
+        Dispatcher.local(
             table,
             new NoKeyspace(),
-            CommandObserver.NONE,
-            monitors,
-            pause,
-            clock,
-            () -> TimeUnit.MILLISECONDS.toNanos(clock.millis()),
-            () -> ConsistencyPolicy.of(Consistency.ONE),
-            null,
-            null,
-            DataLimit.NONE,
-            new AccessControl(accessLog, session -> ClientLine.of(session, clock.millis())));
+            new CommandChecks(
+                new AccessControl(accessLog, session -> ClientLine.of(session, clock.millis())),
+                pause,
+                DataLimit.NONE,
+                MinReplicas.NONE,
+                clock),
+            new CommandReports(
+                CommandObserver.NONE,
+                monitors,
+                Audit.NONE,
+                () -> TimeUnit.MILLISECONDS.toNanos(clock.millis())),
+            () -> ConsistencyPolicy.of(Consistency.ONE));
     users.listener(new LostAccess(sessions, table));
   }
 

@@ -10,7 +10,8 @@ import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.resp.InlineArguments;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.command.dispatch.CommandObserver;
+import dev.rondo.server.command.dispatch.CommandChecks;
+import dev.rondo.server.command.dispatch.CommandReports;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.table.CommandSpec;
@@ -19,7 +20,6 @@ import dev.rondo.server.edge.acl.Account;
 import dev.rondo.server.edge.consistency.ConsistencyPolicy;
 import dev.rondo.server.edge.session.ClientConnection;
 import dev.rondo.server.edge.session.ClientPause;
-import dev.rondo.server.edge.session.Monitors;
 import dev.rondo.server.edge.session.Session;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.engine.DiskStore;
@@ -84,14 +84,11 @@ public final class CommandHarness implements AutoCloseable {
     this.replica = new Replica(store, clock, new HybridClock(clock), Deletions.PURGE);
     this.keyspace = replica.keyspace();
     this.dispatcher =
-        new Dispatcher(
+        Dispatcher.local(
             new CommandTable(rows),
             keyspace,
-            CommandObserver.NONE,
-            new Monitors(clock),
-            new ClientPause(clock),
-            clock,
-            () -> TimeUnit.MILLISECONDS.toNanos(clock.millis()),
+            CommandChecks.withoutLimits(new ClientPause(clock), clock),
+            CommandReports.none(clock, () -> TimeUnit.MILLISECONDS.toNanos(clock.millis())),
             () -> policy);
     this.session = newSession(1);
   }

@@ -1,15 +1,15 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.Feature;
-import java.util.List;
-import java.util.ArrayList;
-import dev.rondo.server.edge.session.Session;
-import dev.rondo.server.edge.acl.Account;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.Feature;
 import dev.rondo.server.command.replies.ErrorReplies;
+import dev.rondo.server.edge.acl.Account;
+import dev.rondo.server.edge.session.Session;
 import dev.rondo.server.routing.DirectNetwork.Fault;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

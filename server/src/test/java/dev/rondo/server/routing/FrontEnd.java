@@ -21,14 +21,14 @@ import dev.rondo.server.admin.logbook.Logbook;
 import dev.rondo.server.admin.logbook.MemoryFile;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandHarness.SettableClock;
-import dev.rondo.server.command.access.AccessControl;
 import dev.rondo.server.command.consistency.ConsistencyCommands;
-import dev.rondo.server.command.dispatch.DataLimit;
+import dev.rondo.server.command.dispatch.Audit;
+import dev.rondo.server.command.dispatch.CommandChecks;
+import dev.rondo.server.command.dispatch.CommandReports;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.CommandTable;
-import dev.rondo.server.edge.acl.AccessLog;
 import dev.rondo.server.edge.acl.Account;
 import dev.rondo.server.edge.acl.SharedUsers;
 import dev.rondo.server.edge.acl.Users;
@@ -122,21 +122,20 @@ final class FrontEnd implements AutoCloseable {
     return new Dispatcher(
         new CommandTable(rows),
         keyspace,
-        observer,
-        monitors,
-        pause,
-        clock,
-        cluster.nanos::get,
+        CommandChecks.withoutLimits(pause, clock),
+        new CommandReports(observer, monitors, Audit.NONE, cluster.nanos::get),
         () -> cluster.policy,
         new ClusterRouting(peers, replica, () -> true),
-        null,
-        DataLimit.NONE,
-        new AccessControl(new AccessLog(clock, () -> 0), client -> ""));
+        null);
   }
 
   private Dispatcher localDispatcher(Keyspace keys) {
-    return new Dispatcher(
-        table(), keys, observer, monitors, pause, clock, cluster.nanos::get, () -> cluster.policy);
+    return Dispatcher.local(
+        table(),
+        keys,
+        CommandChecks.withoutLimits(pause, clock),
+        new CommandReports(observer, monitors, Audit.NONE, cluster.nanos::get),
+        () -> cluster.policy);
   }
 
   private ForwardService newForwardService(int number) {

@@ -14,10 +14,9 @@ import dev.rondo.cluster.simulation.SimNode;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.admin.logbook.Logbook;
 import dev.rondo.server.admin.logbook.MemoryFile;
-import dev.rondo.server.command.access.AccessControl;
 import dev.rondo.server.command.consistency.ConsistencyCommands;
-import dev.rondo.server.command.dispatch.CommandObserver;
-import dev.rondo.server.command.dispatch.DataLimit;
+import dev.rondo.server.command.dispatch.CommandChecks;
+import dev.rondo.server.command.dispatch.CommandReports;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.durability.LogSync;
 import dev.rondo.server.command.hashes.HashCommands;
@@ -30,14 +29,12 @@ import dev.rondo.server.command.strings.StringCommands;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.command.transactions.TransactionCommands;
-import dev.rondo.server.edge.acl.AccessLog;
 import dev.rondo.server.edge.acl.Account;
 import dev.rondo.server.edge.acl.SharedUsers;
 import dev.rondo.server.edge.acl.Users;
 import dev.rondo.server.edge.consistency.ConsistencyPolicy;
 import dev.rondo.server.edge.session.ClientConnection;
 import dev.rondo.server.edge.session.ClientPause;
-import dev.rondo.server.edge.session.Monitors;
 import dev.rondo.server.edge.session.Session;
 import dev.rondo.server.edge.session.Subscriptions;
 import dev.rondo.server.feature.blocking.AwaitedKeys;
@@ -104,16 +101,11 @@ final class SimFrontEnd implements ForwardHandler {
         new Dispatcher(
             new CommandTable(commands(machine.newRandom())),
             keyspace,
-            CommandObserver.NONE,
-            new Monitors(clock),
-            pause,
-            clock,
-            nanoClock,
+            CommandChecks.withoutLimits(pause, clock),
+            CommandReports.none(clock, nanoClock),
             () -> policy,
             new ClusterRouting(peers, replica, () -> false),
-            blocked,
-            DataLimit.NONE,
-            new AccessControl(new AccessLog(clock, () -> 0), session -> ""));
+            blocked);
     this.forwards = forwardService(pause, awaited);
   }
 

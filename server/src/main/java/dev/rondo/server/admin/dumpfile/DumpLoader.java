@@ -5,7 +5,8 @@ import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.dispatch.CommandObserver;
+import dev.rondo.server.command.dispatch.CommandChecks;
+import dev.rondo.server.command.dispatch.CommandReports;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.replies.Reply;
@@ -17,7 +18,6 @@ import dev.rondo.server.edge.acl.Account;
 import dev.rondo.server.edge.consistency.ConsistencyPolicy;
 import dev.rondo.server.edge.session.ClientConnection;
 import dev.rondo.server.edge.session.ClientPause;
-import dev.rondo.server.edge.session.Monitors;
 import dev.rondo.server.edge.session.Session;
 import dev.rondo.server.redis.rdb.DumpFile;
 import dev.rondo.storage.engine.DiskStore;
@@ -68,14 +68,11 @@ public final class DumpLoader implements DumpFile.Receiver {
     this.store = store;
     this.keyspace = keyspace;
     this.dispatcher =
-        new Dispatcher(
+        Dispatcher.local(
             table.withOwnNames(),
             keyspace,
-            CommandObserver.NONE,
-            new Monitors(clock),
-            new ClientPause(clock),
-            clock,
-            System::nanoTime,
+            CommandChecks.withoutLimits(new ClientPause(clock), clock),
+            CommandReports.none(clock, System::nanoTime),
             () -> ConsistencyPolicy.of(Consistency.ONE));
     this.reportedMillis = clock.millis();
   }

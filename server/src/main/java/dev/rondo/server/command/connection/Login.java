@@ -47,7 +47,7 @@ final class Login {
   void authenticate(Invocation call, byte[] user, byte[] password) {
     Account account = users.authenticate(user, password);
     if (account == null) {
-      call.dispatcher().access().loginRefused(call.session(), call.argument(0), user);
+      call.dispatcher().checks().access().loginRefused(call.session(), call.argument(0), user);
       throw new CommandException("WRONGPASS invalid username-password pair or user is disabled.");
     }
     call.session().access().logIn(account);

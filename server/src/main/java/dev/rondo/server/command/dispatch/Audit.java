@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 
 /** Reports the commands that change more than some keys, each with its user and without secrets. */
 public final class Audit {
-  static final Audit NONE = new Audit((command, user) -> {});
+  /** Records nothing. */
+  public static final Audit NONE = new Audit((command, user) -> {});
 
   private static final Set<String> REPORTED =
       Set.of(

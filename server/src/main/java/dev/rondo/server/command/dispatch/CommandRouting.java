@@ -20,6 +20,11 @@ public interface CommandRouting {
       Consistency consistency,
       ReplyTarget target);
 
+  /** Whether commands may run on other nodes. */
+  default boolean forwards() {
+    return true;
+  }
+
   /**
    * Whether, for one of some keys, most of the replicas that a level concerns are unreachable.
    *

@@ -1,9 +1,10 @@
 /**
  * The checks before a command runs.
  *
- * <p>The {@link dev.rondo.server.command.dispatch.Dispatcher} makes them in Redis's order, queues
- * commands inside MULTI, and runs the others. The interfaces here are what it needs from a node:
- * routing, the limit of the data, and statistics.
+ * <p>The {@link dev.rondo.server.command.dispatch.Dispatcher} applies the {@link
+ * dev.rondo.server.command.dispatch.CommandChecks}, queues commands inside MULTI, and runs the
+ * others. {@link dev.rondo.server.command.dispatch.CommandReports} records them. The interfaces
+ * here are what these need from a node: routing, the data limit, and statistics.
  */
 @NullMarked
 package dev.rondo.server.command.dispatch;

@@ -1,8 +1,5 @@
 package dev.rondo.server.command.pubsub;
 
-import dev.rondo.server.command.EnclosingTransaction;
-import dev.rondo.server.edge.session.ClientConnection;
-import org.jspecify.annotations.Nullable;
 import static dev.rondo.server.command.table.CommandFlag.FAST;
 import static dev.rondo.server.command.table.CommandFlag.FOR_SUBSCRIBERS;
 import static dev.rondo.server.command.table.CommandFlag.LOADING;
@@ -15,6 +12,7 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.EnclosingTransaction;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.replies.Reply;
@@ -23,6 +21,7 @@ import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.HelpReply;
 import dev.rondo.server.command.table.KeySpec;
+import dev.rondo.server.edge.session.ClientConnection;
 import dev.rondo.server.edge.session.OwnSubscriptions;
 import dev.rondo.server.edge.session.Session;
 import dev.rondo.server.edge.session.SubscriptionKind;
@@ -33,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Declares the commands on channels. */
 public final class PubSubCommands {

@@ -11,7 +11,6 @@ import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.scripting.ScriptCommands.Rights;
 import dev.rondo.server.command.transactions.TransactionKeyspace;
 import dev.rondo.server.edge.session.Session;
-import dev.rondo.server.edge.session.Subscriptions;
 import dev.rondo.server.feature.script.Execution;
 import dev.rondo.server.feature.script.Script;
 import dev.rondo.server.feature.script.ScriptThread;
@@ -83,15 +82,17 @@ final class ProgramRunner {
       if (oneSlot) {
         throw new CommandException(ErrorReplies.CROSS_SLOT);
       }
-      call.dispatcher().observer().spreadScript(program.name());
+      call.dispatcher().reports().observer().spreadScript(program.name());
     }
-    if (mayWrite && program.declaresFlags() && call.dispatcher().minReplicas().refuses(keys)) {
+    if (mayWrite
+        && program.declaresFlags()
+        && call.dispatcher().checks().minReplicas().refuses(keys)) {
       throw new CommandException(MinReplicas.REFUSAL);
     }
     boolean refusesData =
         mayWrite
             && !program.is(Script.Flag.ALLOW_OOM)
-            && call.dispatcher().refusesData(call.session());
+            && call.dispatcher().checks().refusesData(call.session());
     if (refusesData && program.declaresFlags()) {
       throw new CommandException(DataLimit.REFUSAL);
     }
@@ -135,11 +136,7 @@ final class ProgramRunner {
         new TransactionKeyspace(view, call.keyspace().replicas(), execution::afterCommit);
     ScriptCommands commands =
         new ScriptCommands(
-            call,
-            keyspace,
-            session(call, view.nowMillis(), execution),
-            execution,
-            rights);
+            call, keyspace, session(call, view.nowMillis(), execution), execution, rights);
     List<byte[]> arguments = List.of(call.arguments()).subList(FIRST_KEY, call.argumentCount());
     execution.begins(
         new Execution.Running(program.isFunction(), program.name(), List.of(call.arguments())));

@@ -1,8 +1,8 @@
 package dev.rondo.server.command.scripting;
 
 import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.server.command.CommandException;
 import dev.rondo.resp.RespVersion;
+import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.access.AccessControl;
 import dev.rondo.server.command.access.Denial;
@@ -15,16 +15,12 @@ import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.transactions.TransactionKeyspace;
 import dev.rondo.server.edge.acl.AccessLog.Context;
 import dev.rondo.server.edge.session.Session;
-import dev.rondo.server.edge.session.SubscriptionKind;
-import dev.rondo.server.edge.session.Subscriptions;
 import dev.rondo.server.feature.script.Execution;
 import dev.rondo.server.redis.lua.CopyBudget;
 import dev.rondo.server.redis.lua.LuaData;
 import dev.rondo.server.redis.lua.LuaFailure;
 import dev.rondo.server.redis.lua.ScriptHost;
-import dev.rondo.storage.StoreException;
 import dev.rondo.storage.key.Key;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -125,7 +121,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
   }
 
   private LuaFailure refused(@Nullable CommandSpec spec, String error) {
-    call.dispatcher().rejected(spec, error);
+    call.dispatcher().reports().rejected(spec, error);
     return LuaFailure.ofCommand(error);
   }
 
@@ -139,13 +135,14 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
     }
     Denial denial = AccessControl.denial(session.access().account(), command);
     if (denial != null) {
-      call.dispatcher().access().refused(call.session(), denial, Context.LUA);
+      call.dispatcher().checks().access().refused(call.session(), denial, Context.LUA);
       throw refused(spec, denial.replyToScript());
     }
     if (rights.readOnly() && command.mayWrite()) {
       throw refused(spec, READ_ONLY);
     }
-    if (!hasWritten && call.dispatcher().minReplicas().refuses(command, session.database())) {
+    if (!hasWritten
+        && call.dispatcher().checks().minReplicas().refuses(command, session.database())) {
       throw refused(spec, MinReplicas.REFUSAL);
     }
     if (rights.refusesData() && !hasWritten && spec.is(CommandFlag.DENYOOM)) {

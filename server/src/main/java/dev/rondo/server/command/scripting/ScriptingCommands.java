@@ -17,7 +17,6 @@ import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.HelpReply;
 import dev.rondo.server.command.table.KeySpec;
-import dev.rondo.server.edge.session.Subscriptions;
 import dev.rondo.server.feature.functions.Libraries;
 import dev.rondo.server.feature.script.ScriptCache;
 import dev.rondo.server.feature.script.ScriptThreads;
@@ -74,8 +73,7 @@ public final class ScriptingCommands {
     this.scriptThreads = scriptThreads;
     this.transactions = transactions;
     this.cache = cache;
-    ProgramRunner runner =
-        new ProgramRunner(scriptThreads, transactions, inCluster, needsOneSlot);
+    ProgramRunner runner = new ProgramRunner(scriptThreads, transactions, inCluster, needsOneSlot);
     LibraryLoader loader = new LibraryLoader(scriptThreads::nanoTime);
     this.eval = new EvalCommand(scriptThreads, cache, runner);
     SeenLibraries seen = new SeenLibraries(scriptThreads, libraries, exchange);
@@ -137,7 +135,7 @@ public final class ScriptingCommands {
   /** MONITOR shows a script before its commands, so it cannot wait until the script has run. */
   private static Handler shown(Handler handler) {
     return call -> {
-      call.dispatcher().show(call);
+      call.dispatcher().reports().show(call);
       handler.handle(call);
     };
   }

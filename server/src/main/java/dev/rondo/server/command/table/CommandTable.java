@@ -5,6 +5,8 @@ import dev.rondo.server.command.dispatch.TransactionRunner;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.edge.acl.CommandNames;
+import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.edge.session.TransactionState;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
@@ -12,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -175,6 +178,14 @@ public final class CommandTable {
   /** The command that a client means by some arguments; it may be unknown. */
   public Command command(byte[][] arguments) {
     return new Command(resolve(arguments), arguments);
+  }
+
+  /** The commands that a request runs: for EXEC the queued ones, otherwise its own. */
+  public Stream<Command> running(Session session, Command command) {
+    TransactionState transaction = session.multi().transaction();
+    return command.is(CommandFlag.ENDS_TRANSACTION) && transaction != null
+        ? transaction.queue().stream().map(this::command)
+        : Stream.of(command);
   }
 
   private static int hash(byte[] name) {

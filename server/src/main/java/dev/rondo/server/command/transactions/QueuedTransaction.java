@@ -1,7 +1,5 @@
 package dev.rondo.server.command.transactions;
 
-import dev.rondo.storage.StoreException;
-import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
@@ -12,6 +10,7 @@ import dev.rondo.server.command.access.AccessControl;
 import dev.rondo.server.command.access.Denial;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.dispatch.TransactionRunner;
+import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
@@ -21,6 +20,7 @@ import dev.rondo.server.edge.acl.AccessLog.Context;
 import dev.rondo.server.edge.session.Session;
 import dev.rondo.server.edge.session.WatchedKeys;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.key.Key;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -297,8 +297,7 @@ public final class QueuedTransaction {
       }
       session.multi().executing(commands.size(), bytes());
       try {
-        Replies replies =
-            runCommands(view);
+        Replies replies = runCommands(view);
         if (runner == null && keyspace.isLocal()) {
           runDeferred(); // under the locks, so that messages have the order of the commits
         }
@@ -328,12 +327,13 @@ public final class QueuedTransaction {
         long before = buffer.readableBytes();
         writer.version(session.respVersion());
         ReplyTarget target = reply -> reply.writeTo(writer);
-        TransactionKeyspace inside = new TransactionKeyspace(view, keyspace.replicas(), this::defer);
+        TransactionKeyspace inside =
+            new TransactionKeyspace(view, keyspace.replicas(), this::defer);
         Denial denial = queued.denial();
         if (denial == null) {
           dispatcher.run(queued.command(), session, inside, consistency, target);
         } else {
-          dispatcher.access().refused(session, denial, Context.MULTI);
+          dispatcher.checks().access().refused(session, denial, Context.MULTI);
           dispatcher.refuse(queued.command(), new CommandException(denial.replyInExec()), target);
         }
         if (queued.isTransactional()) {

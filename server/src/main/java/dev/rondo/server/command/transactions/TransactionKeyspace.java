@@ -1,18 +1,18 @@
 package dev.rondo.server.command.transactions;
 
-import dev.rondo.server.redis.syntax.InvalidValueException;
-import java.util.function.ObjLongConsumer;
-import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.EnclosingTransaction;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.EnclosingTransaction;
+import dev.rondo.server.redis.syntax.InvalidValueException;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,8 @@ public final class TransactionKeyspace implements Keyspace, EnclosingTransaction
    * @param replicas the number of replicas per key
    * @param afterCommit see {@link #afterCommit}
    */
-  public TransactionKeyspace(Transaction.View view, int replicas, ObjLongConsumer<Runnable> afterCommit) {
+  public TransactionKeyspace(
+      Transaction.View view, int replicas, ObjLongConsumer<Runnable> afterCommit) {
     this.view = view;
     this.replicas = replicas;
     this.afterCommit = afterCommit;

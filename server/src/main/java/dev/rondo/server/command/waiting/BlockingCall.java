@@ -99,7 +99,7 @@ public final class BlockingCall {
     if (denial == null) {
       attemptFrom(0, outcome);
     } else {
-      dispatcher.access().refused(session, denial, Context.TOPLEVEL);
+      dispatcher.checks().access().refused(session, denial, Context.TOPLEVEL);
       dispatcher.refuse(command, new CommandException(denial.reply()), outcome);
     }
   }

@@ -1,11 +1,11 @@
 package dev.rondo.server.edge.consistency;
 
-import java.util.Collection;
-import dev.rondo.storage.key.Key;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.server.redis.syntax.GlobPattern;
+import dev.rondo.storage.key.Key;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;

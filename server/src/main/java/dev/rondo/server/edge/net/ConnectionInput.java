@@ -81,7 +81,8 @@ final class ConnectionInput implements RequestSink {
     this.flow = flow;
     this.output = output;
     this.decoder = new RequestDecoder(context.requestLimits(), context.payloadBudget());
-    this.order = new PipelineOrder(session, context.dispatcher().routes(), context.pipelineOverlap());
+    this.order =
+        new PipelineOrder(session, context.dispatcher().routes(), context.pipelineOverlap());
   }
 
   /** Takes bytes from the socket, and runs the requests that they complete. */

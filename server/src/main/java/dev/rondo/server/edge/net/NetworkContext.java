@@ -1,6 +1,5 @@
 package dev.rondo.server.edge.net;
 
-import java.util.function.BooleanSupplier;
 import dev.rondo.resp.PayloadBudget;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.command.dispatch.Dispatcher;
@@ -13,6 +12,7 @@ import dev.rondo.server.edge.session.Sessions;
 import dev.rondo.server.edge.session.Subscriptions;
 import java.time.InstantSource;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;

@@ -1,8 +1,8 @@
 package dev.rondo.server.feature.script;
 
 import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.storage.StoreException;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.storage.StoreException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -84,7 +84,10 @@ public final class Execution {
    */
   Execution(
       Consistency consistency,
-      LongPredicate mayUse, Runnable onPoll, BooleanSupplier isDoomed, AfterCommit afterCommit) {
+      LongPredicate mayUse,
+      Runnable onPoll,
+      BooleanSupplier isDoomed,
+      AfterCommit afterCommit) {
     this.consistency = consistency;
     this.isDoomed = isDoomed;
     this.afterCommit = afterCommit;

@@ -1,6 +1,5 @@
 package dev.rondo.server.feature.script;
 
-import java.util.Objects;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
@@ -10,6 +9,7 @@ import dev.rondo.server.command.dispatch.TransactionRunner;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;

@@ -10,7 +10,10 @@ import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.dispatch.Audit;
+import dev.rondo.server.command.dispatch.CommandChecks;
 import dev.rondo.server.command.dispatch.CommandObserver;
+import dev.rondo.server.command.dispatch.CommandReports;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandGroup;
@@ -106,7 +109,7 @@ final class NetFixture implements AutoCloseable {
     Monitors monitors = new Monitors(clock);
     ClientPause pause = new ClientPause(clock);
     Dispatcher dispatcher =
-        new Dispatcher(
+        Dispatcher.local(
             new CommandTable(
                 List.of(
                     row("now", 2, call -> call.reply(out -> out.bulk(call.argument(1)))),
@@ -132,11 +135,8 @@ final class NetFixture implements AutoCloseable {
                     row("join", 1, call -> call.replyAlways(out -> out.simple("joined"))),
                     row("bye", 1, NetFixture::bye))),
             new Replica(store, clock, new HybridClock(clock), Deletions.PURGE).keyspace(),
-            CommandObserver.NONE,
-            monitors,
-            pause,
-            clock,
-            () -> 0,
+            CommandChecks.withoutLimits(pause, clock),
+            new CommandReports(CommandObserver.NONE, monitors, Audit.NONE, () -> 0),
             () -> ConsistencyPolicy.of(Consistency.ONE));
     context =
         new NetworkContext(

@@ -13,10 +13,9 @@ import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandHarness.SettableClock;
-import dev.rondo.server.command.access.AccessControl;
-import dev.rondo.server.command.dispatch.CommandObserver;
+import dev.rondo.server.command.dispatch.CommandChecks;
+import dev.rondo.server.command.dispatch.CommandReports;
 import dev.rondo.server.command.dispatch.CommandRouting;
-import dev.rondo.server.command.dispatch.DataLimit;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.durability.Timer;
 import dev.rondo.server.command.lists.ListCommands;
@@ -24,12 +23,10 @@ import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.sortedsets.SortedSetCommands;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.CommandTable;
-import dev.rondo.server.edge.acl.AccessLog;
 import dev.rondo.server.edge.acl.Account;
 import dev.rondo.server.edge.consistency.ConsistencyPolicy;
 import dev.rondo.server.edge.session.ClientConnection;
 import dev.rondo.server.edge.session.ClientPause;
-import dev.rondo.server.edge.session.Monitors;
 import dev.rondo.server.edge.session.Session;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.engine.DiskStore;
@@ -97,16 +94,11 @@ final class BlockedClientsTest {
         new Dispatcher(
             new CommandTable(rows),
             replica.keyspace(),
-            CommandObserver.NONE,
-            new Monitors(clock),
-            new ClientPause(clock),
-            clock,
-            this::nanoTime,
+            CommandChecks.withoutLimits(new ClientPause(clock), clock),
+            CommandReports.none(clock, this::nanoTime),
             () -> ConsistencyPolicy.of(Consistency.ONE),
             routing,
-            blocked,
-            DataLimit.NONE,
-            new AccessControl(new AccessLog(clock, () -> 0), session -> ""));
+            blocked);
   }
 
   private long nanoTime() {

@@ -1,0 +1,91 @@
+package dev.rondo.server.command.dispatch;
+
+import static dev.rondo.server.command.table.CommandFlag.ADMIN;
+import static dev.rondo.server.command.table.CommandFlag.SKIP_MONITOR;
+
+import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.table.Command;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.edge.session.Monitors;
+import dev.rondo.server.edge.session.Session;
+import java.time.InstantSource;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Reports commands to the statistics, to MONITOR clients and to the audit log. Thread-safe. */
+public final class CommandReports {
+  private final CommandObserver observer;
+  private final Monitors monitors;
+  private final Audit audit;
+  private final LongSupplier nanoClock;
+
+  public CommandReports(
+      CommandObserver observer, Monitors monitors, Audit audit, LongSupplier nanoClock) {
+    this.observer = observer;
+    this.monitors = monitors;
+    this.audit = audit;
+    this.nanoClock = nanoClock;
+  }
+
+  /** Reports to no one. */
+  public static CommandReports none(InstantSource clock, LongSupplier nanoClock) {
+    return new CommandReports(CommandObserver.NONE, new Monitors(clock), Audit.NONE, nanoClock);
+  }
+
+  /** For forwarded commands. The client's node audits them, because it knows the user. */
+  CommandReports withoutAudit() {
+    return new CommandReports(observer, monitors, Audit.NONE, nanoClock);
+  }
+
+  /** The observer of every command. */
+  public CommandObserver observer() {
+    return observer;
+  }
+
+  /** The clock that durations are measured with, in nanoseconds. */
+  public LongSupplier nanoClock() {
+    return nanoClock;
+  }
+
+  /** Sends a command to MONITOR clients early, so that it precedes the commands it runs. */
+  public void show(Invocation call) {
+    if (!monitors.isEmpty()) {
+      monitors.feed(call.session(), call.spec().shown(call.arguments()));
+    }
+  }
+
+  /**
+   * Shows to the monitors a client's command that another node ran. The statistics count it on that
+   * node only.
+   *
+   * @param reply as that node encoded it
+   */
+  public void ranElsewhere(Command command, Session session, byte[] reply) {
+    CommandSpec spec = command.spec();
+    byte[][] arguments = command.arguments();
+    spec.afterForwarding().ran(arguments, session, reply);
+    if (reply.length > 0 && reply[0] == '+') {
+      audit.ran(spec, arguments, session);
+    }
+    if (!monitors.isEmpty() && !spec.is(ADMIN)) {
+      monitors.feed(session, spec.shown(arguments));
+    }
+  }
+
+  /** Records in the statistics that a command was rejected. */
+  public void rejected(@Nullable CommandSpec spec, String error) {
+    observer.rejected(spec, error);
+  }
+
+  /** Records a finished command in the statistics, and shows it to the monitors. */
+  public void completed(Invocation call, long elapsedNanos, @Nullable String error) {
+    observer.completed(call, elapsedNanos, error);
+    CommandSpec spec = call.spec();
+    if (error == null) {
+      audit.ran(spec, call.arguments(), call.session());
+    }
+    if (!monitors.isEmpty() && !spec.is(ADMIN) && !spec.is(SKIP_MONITOR)) {
+      monitors.feed(call.session(), spec.shown(call.arguments()));
+    }
+  }
+}
