@@ -8,6 +8,7 @@ import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.transactions.QueuedTransaction;
 import dev.rondo.server.edge.session.WatchedKeys;
+import dev.rondo.storage.key.Key;
 import java.util.List;
 
 /**
@@ -35,6 +36,11 @@ final class RoutedScripts extends RoutedCall {
   RoutedScripts(RoutedCall first, List<Command> scripts) {
     super(first.dispatcher, first.command, first.session, first.consistency);
     this.scripts = scripts;
+  }
+
+  @Override
+  List<Key> keys() {
+    return scripts.stream().flatMap(each -> each.keys(session.database()).stream()).toList();
   }
 
   @Override
