@@ -20,6 +20,9 @@ public enum Feature {
 
   /** A forwarded transaction may contain PUBLISH and SPUBLISH. */
   PUBLISH_AT_EXECUTOR(10),
+
+  /** FLUSHDB holds requests on all members while it runs, and members finish an interrupted one. */
+  FLUSH_BARRIER(10),
   ;
 
   private final int version;

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.coordinator;
 
+import dev.rondo.cluster.replica.FlushBarrier;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.coordinator.WriteAdmission.Decision;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   obstacle                        found by                the write waits for
+ *   a flush                         FlushBarrier            its end
  *   slot, replicas or lease         WriteAdmission          a few milliseconds
  *   an earlier write of its client  its turn                the end of that write
  *   the end of the lease            the row's update        a few milliseconds
@@ -101,6 +103,19 @@ public final class WriteRetries {
     }
 
     void start() {
+      FlushBarrier barrier = local.flushBarrier();
+      if (barrier == null) {
+        admit();
+      } else {
+        barrier.pass(
+            request.keys(),
+            request.level(),
+            request.deadlineNanos(),
+            Completions.then(done, passed -> admit()));
+      }
+    }
+
+    private void admit() {
       inFlight = admission.begin();
       Decision decision = admission.decide(request);
       if (decision instanceof Decision.Run run) {

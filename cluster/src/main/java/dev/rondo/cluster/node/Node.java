@@ -1,5 +1,6 @@
 package dev.rondo.cluster.node;
 
+import dev.rondo.cluster.flush.FlushMember;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.QuickTimer;
 import dev.rondo.cluster.Scheduler;
@@ -130,6 +131,7 @@ public final class Node implements Inbox {
    * @param marksFile stores what exposes an old copy of the disk
    * @param mergeFile stores which rows are still to be handed over to another cluster
    * @param clockFile stores an upper bound of hybrid time
+   * @param flushFile stores whether a flush may be unfinished
    * @param warmUp comes before the first leases, if other nodes serve meanwhile
    */
   public record World(
@@ -147,6 +149,7 @@ public final class Node implements Inbox {
       StateFile marksFile,
       StateFile mergeFile,
       StateFile clockFile,
+StateFile flushFile,
       WarmUp warmUp) {}
 
   /**
@@ -539,6 +542,11 @@ public final class Node implements Inbox {
   /** The leases that this node holds and grants. */
   public Leases leases() {
     return data.leases;
+  }
+
+  /** Empties databases on all members. */
+  public FlushMember flushes() {
+    return data.flushes;
   }
 
   /** The clocks of all machines. */

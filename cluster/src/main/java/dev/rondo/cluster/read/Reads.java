@@ -1,5 +1,6 @@
 package dev.rondo.cluster.read;
 
+import dev.rondo.cluster.replica.FlushBarrier;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
@@ -142,6 +143,24 @@ public final class Reads {
 
   /** Reads this node's copy once it holds the slot's lease; fails if another node should. */
   public void readAsHolder(Request request, Completion<@Nullable Entry> done) {
+    FlushBarrier barrier = local.flushBarrier();
+    if (barrier == null) {
+      readHere(request, done);
+    } else {
+      afterFlush(barrier, request, done, () -> readHere(request, done));
+    }
+  }
+
+  private static void afterFlush(
+      FlushBarrier barrier, Request request, Completion<?> done, Runnable read) {
+    barrier.pass(
+        List.of(request.key()),
+        request.level(),
+        request.deadlineNanos(),
+        Completions.then(done, passed -> read.run()));
+  }
+
+  private void readHere(Request request, Completion<@Nullable Entry> done) {
     if (leases.held(request.slot()) != null) {
       holder.read(request, done);
     } else {
@@ -215,6 +234,15 @@ public final class Reads {
     }
 
     void attempt() {
+      FlushBarrier barrier = local.flushBarrier();
+      if (barrier == null) {
+        begin();
+      } else {
+        afterFlush(barrier, request, done, this::begin);
+      }
+    }
+
+    private void begin() {
       if (usesLeases
           && leases.term(request.slot()) != SlotLeases.NO_TERM
           && state.isAnsweredByHolder(request.level(), state.replicas(request.slot()))) {

@@ -1,5 +1,8 @@
 package dev.rondo.cluster.replica;
 
+import org.jspecify.annotations.Nullable;
+import java.util.function.IntPredicate;
+import dev.rondo.storage.Done;
 import dev.rondo.cluster.Completions;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
@@ -65,6 +68,53 @@ public final class Merges {
         };
     List<Key> keys = flushed.isEmpty() ? incoming.stream().map(IncomingRow::key).toList() : null;
     new RowTransaction<>(replica, keys, work, 0, done).start();
+  }
+
+  /**
+   * Applies flushes of the cluster. Older versions are refused from then on.
+   *
+   * @param times the flush time of each database
+   * @param mayEmpty is asked with the lock of all keys, for each database whose time is new. If not,
+   *     the rows stay until {@link #dropFlushed} is called for them
+   */
+  public void flush(Map<Integer, Long> times, IntPredicate mayEmpty, Completion<Done> done) {
+    times.values().forEach(replica::observe);
+    Function<RowTransaction.Attempt, Done> work =
+        attempt -> {
+          times.forEach(
+              (database, time) -> {
+                if (time <= store.flushedUpTo(database)) {
+                  return;
+                }
+                if (mayEmpty.test(database)) {
+                  attempt.flush(database, time);
+                } else {
+                  attempt.noteFlush(database, time);
+                }
+              });
+          return Done.DONE;
+        };
+    new RowTransaction<>(replica, null, work, 0, done).start();
+  }
+
+  /** Removes the row of a key unless it has changed after the last flush of its database. */
+  public void dropFlushed(Key key, Completion<Done> done) {
+    write(
+        key,
+        new Mutation<Done>() {
+          @Override
+          public boolean needsElements() {
+            return false;
+          }
+
+          @Override
+          public Outcome<Done> apply(@Nullable Entry stored) {
+            return stored != null && stored.version().isFlushedBy(store.flushedUpTo(key.database()))
+                ? Outcome.purge(Done.DONE)
+                : Outcome.keep(Done.DONE);
+          }
+        },
+        done);
   }
 
   private void merge(IncomingRow row, RowTransaction.Attempt attempt, long nowMillis) {

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.replica;
 
+import dev.rondo.cluster.keyspace.LeaseEndedException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.KeyEventListener;
@@ -48,6 +49,7 @@ public final class Replica {
   private volatile PutListener listener = PutListener.NONE;
   private volatile KeyEventListener events = KeyEventListener.NONE;
   private volatile ExpiryDoubt expiryDoubt = ExpiryDoubt.NONE;
+ private volatile @Nullable FlushBarrier flushBarrier;
 
   /**
    * @param store has the rows
@@ -171,6 +173,31 @@ public final class Replica {
 
   public ExpiryDoubt expiryDoubt() {
     return expiryDoubt;
+  }
+
+  /** What requests have to pass first; null unless a flush is unfinished. */
+  public @Nullable FlushBarrier flushBarrier() {
+    return flushBarrier;
+  }
+
+  public void flushBarrier(@Nullable FlushBarrier barrier) {
+    flushBarrier = barrier;
+  }
+
+  /** Throws if a client's change, which has its version already, has to wait for a flush. */
+  void requireNoFlush() {
+    FlushBarrier barrier = flushBarrier;
+    if (barrier != null && barrier.stopsWrites()) {
+      throw new LeaseEndedException("a flush is in progress");
+    }
+  }
+
+  /** To be called with the key's lock, for each version that is about to be stored. */
+  void stores(@Nullable Entry version) {
+    FlushBarrier barrier = flushBarrier;
+    if (barrier != null && version != null) {
+      barrier.stores(version);
+    }
   }
 
   /** All later writes of this node get a later hybrid time than this one. */

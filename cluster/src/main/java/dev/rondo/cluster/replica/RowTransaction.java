@@ -59,7 +59,7 @@ final class RowTransaction<T extends @Nullable Object>
 
   @Override
   public T run(Rows rows) {
-    last = new Attempt(rows, replica.listener().isListening(), replica.writes().recorder());
+    last = new Attempt(replica, rows);
     return work.apply(last);
   }
 
@@ -81,7 +81,8 @@ final class RowTransaction<T extends @Nullable Object>
 
   /** One run of the work: makes its changes, and records them for the listeners. */
   static final class Attempt {
-    private final Rows rows;
+    private final Replica replica;
+ private final Rows rows;
     private final boolean notifies;
     private final @Nullable RecordedEvents events;
 
@@ -92,10 +93,7 @@ final class RowTransaction<T extends @Nullable Object>
     private boolean swapped;
     private int expiredFields;
 
-    private Attempt(Rows rows, boolean notifies, @Nullable RecordedEvents events) {
-      this.rows = rows;
-      this.notifies = notifies;
-      this.events = events;
+    private Attempt(Replica replica, Rows rows) { this.replica = replica; this.rows = rows; this.notifies = replica.listener().isListening(); this.events = replica.writes().recorder();
     }
 
     /** The rows, to be read only. */
@@ -111,9 +109,7 @@ final class RowTransaction<T extends @Nullable Object>
     <R extends @Nullable Object> R write(Key key, RowWrite<R> write) {
       R result = rows.mutate(key, write);
       if (key.isHidden()) {
-        return result;
-      }
-      expiredFields += write.expiredFields();
+        return result; } replica.stores(write.written()); expiredFields += write.expiredFields();
       if (notifies && write.isVisible()) {
         written.put(key, Optional.ofNullable(write.written()));
       }
@@ -133,6 +129,11 @@ final class RowTransaction<T extends @Nullable Object>
       written.replaceAll((key, entry) -> key.database() == database ? Optional.empty() : entry);
       flushed = notifies;
       rows.flush(database, upTo);
+    }
+
+    void noteFlush(int database, long upTo) {
+      flushed = notifies;
+      rows.noteFlush(database, upTo);
     }
 
     void swap(int one, int other) {

@@ -103,7 +103,11 @@ class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion
     }
     if (write.changes() && !write.isWriteBack()) {
       requireUnclaimed(true);
+      if (kind == Kind.REPLICATED) {
+        replica.requireNoFlush();
+      }
     }
+    replica.stores(write.written());
 
     if (kind == Kind.REPLICATED || kind == Kind.WRITE_BACK) {
       write.computeDelta();

@@ -105,6 +105,9 @@ final class TransactionView implements Transaction.View {
         attempt.write(key, isRepetition ? writeBack.asRepetition() : writeBack);
         all.add(key, writeBack);
       }
+      if (all.hasEffect()) {
+        replica.requireNoFlush();
+      }
     } catch (RuntimeException e) {
       holds.forEach(StoreTransaction.Held::close);
       throw e;

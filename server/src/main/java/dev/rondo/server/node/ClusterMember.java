@@ -140,7 +140,7 @@ final class ClusterMember implements OtherNodes {
     ClusterState state = node.state();
     Forwarder forwarder = node.forwarder();
     this.peers = new Peers(state, forwarder, scheduler, System::nanoTime, routing);
-    this.keyspace = new FanOutKeyspace(peers, node.keyspace(), replica);
+    this.keyspace = new FanOutKeyspace(peers, node.keyspace(), replica, node.flushes()::flush);
     this.settings = new ClusterWideSettings(config, node, peers, replica, scheduler);
     this.libraries = CatalogExchange.ofLibraries(peers, base.background(), base.data().libraries());
     this.sharedUsers =
@@ -218,6 +218,7 @@ final class ClusterMember implements OtherNodes {
             WholeFile.marks(base.directory()),
             WholeFile.merge(base.directory()),
             WholeFile.clock(base.directory()),
+WholeFile.flush(base.directory()),
             warmUp));
   }
 

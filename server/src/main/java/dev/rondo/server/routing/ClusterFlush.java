@@ -1,5 +1,8 @@
 package dev.rondo.server.routing;
 
+import java.util.function.BiFunction;
+import dev.rondo.cluster.Feature;
+import dev.rondo.cluster.flush.FlushMember;
 import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.ClusterException.Kind;
@@ -16,18 +19,13 @@ import java.util.function.Function;
 /**
  * Empties databases on all nodes. Refused unless all can be reached.
  *
- * <p>First every node is asked for the time; the latest of the answers is after every write that
- * was acknowledged before. Then every node, this one first, deletes all rows and stores that time.
- * Older copies that arrive later, from a slow connection or a hint, are refused; later writes are
- * accepted.
+ * <p>First every node says when CLIENT PAUSE lets it write. A node that hangs fails this step,
+ * before the flush holds anyone's requests. {@link FlushMember} does the rest.
+ *
+ * <p>During a rolling upgrade there is no barrier. Every node is asked for the time, and then flushes
+ * at the latest of the answers. A concurrent write may remain on some replicas.
  */
 final class ClusterFlush {
-
-  private static final String NOT_ALL_LIVE =
-      "node %s cannot be reached, and the command has to run on all";
-  private static final String NOT_ALL_DONE =
-      "node %s may not have run the command, others have; send it again (%s)";
-
   private final Peers peers;
   private final Replica local;
   private final List<Integer> databases;
@@ -54,19 +52,22 @@ final class ClusterFlush {
             done);
   }
 
-  void start() {
+  void start(FanOutKeyspace.Flusher flusher) {
     for (NodeId node : others) {
       if (!peers.state().isLive(node)) {
-        done.failure(ClusterException.unavailable(NOT_ALL_LIVE.formatted(node)));
+        done.failure(FlushMember.unreachable(node));
         return;
       }
+    }
+    if (peers.state().has(Feature.FLUSH_BARRIER)) {
+      askAll(new ForwardRequest.AwaitUnpaused(), Peers.NOTHING, ClusterFlush::unreachable, all -> flusher.flush(databases, done));
+      return;
     }
     long now = local.nextHybridTime();
     askAll(
         new ForwardRequest.Time(),
         ForwardReplyCodec::decodeNumber,
-        Kind.UNAVAILABLE,
-        NOT_ALL_LIVE,
+        ClusterFlush::unreachable,
         times -> flush(times.stream().reduce(now, Math::max)));
   }
 
@@ -82,19 +83,21 @@ final class ClusterFlush {
                 askAll(
                     request,
                     Peers.NOTHING,
-                    Kind.TIMEOUT,
-                    NOT_ALL_DONE,
+                    (node, cause) -> FlushMember.unconfirmed(node, cause.getMessage()),
                     all -> done.success(Done.DONE))));
   }
 
+  private static ClusterException unreachable(NodeId node, Throwable cause) {
+    return FlushMember.unreachable(node);
+  }
+
   /**
-   * @param message of the failure if a node does not succeed, with the node and the reason
+   * @param failure makes the result if a node does not succeed
    */
   private <T> void askAll(
       ForwardRequest request,
       Function<byte[], T> decoder,
-      Kind failure,
-      String message,
+      BiFunction<NodeId, Throwable, ClusterException> failure,
       Consumer<Collection<T>> next) {
     Answers.<T>gather(
         others,
@@ -102,9 +105,9 @@ final class ClusterFlush {
         answers ->
             answers.failures().entrySet().stream()
                 .findFirst()
-                .map(first -> message.formatted(first.getKey(), first.getValue().getMessage()))
+                .map(first -> failure.apply(first.getKey(), first.getValue()))
                 .ifPresentOrElse(
-                    text -> done.failure(new ClusterException(failure, text)),
+                    done::failure,
                     () -> next.accept(answers.values().values())));
   }
 }

@@ -37,12 +37,19 @@ public final class FanOutKeyspace implements Keyspace {
   private final Peers peers;
   private final Keyspace coordinator;
   private final Replica local;
+ private final Flusher flusher;
+
+ /** Empties databases on all members, behind a barrier. */
+ public interface Flusher {
+ void flush(List<Integer> databases, Completion<Done> done);
+}
 
   /**
    * @param coordinator reads and writes keys
    * @param local this node's own copies
    */
-  public FanOutKeyspace(Peers peers, Keyspace coordinator, Replica local) {
+  public FanOutKeyspace(Peers peers, Keyspace coordinator, Replica local, Flusher flusher) {
+ this.flusher = flusher;
     this.state = peers.state();
     this.peers = peers;
     this.coordinator = coordinator;
@@ -113,7 +120,7 @@ public final class FanOutKeyspace implements Keyspace {
   /** Needs every node: fails with UNAVAILABLE, and does nothing, when one is unreachable. */
   @Override
   public void flush(List<Integer> databases, Completion<Done> done) {
-    new ClusterFlush(peers, local, databases, done).start();
+    new ClusterFlush(peers, local, databases, done).start(flusher);
   }
 
   /**

@@ -266,8 +266,14 @@ sealed interface ForwardRequest {
     static final Kind<Time, RequestReader> KIND = new Kind<>(6, (m, out) -> {}, in -> new Time());
   }
 
+  /** Answered with nothing, as soon as CLIENT PAUSE does not hold back writes. */
+  record AwaitUnpaused() implements ForwardRequest {
+    static final Kind<AwaitUnpaused, RequestReader> KIND =
+        new Kind<>(30, (m, out) -> {}, in -> new AwaitUnpaused());
+  }
+
   /**
-   * Deletes everything in some databases; answered with nothing.
+   * Deletes everything in some databases, during a rolling upgrade; answered with nothing.
    *
    * @param upTo a hybrid time; copies without a later write are refused from then on
    */

@@ -1,5 +1,6 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.server.routing.ForwardRequest.AwaitUnpaused;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.server.edge.session.ClientPause;
@@ -31,7 +32,8 @@ public final class KeyspaceService implements RequestHandlers.Feature {
         .on(Page.class, (at, page, done) -> page(page, done))
         .number(Count.class, m -> replica.keyspace().size(checks.checkDatabase(m.database())))
         .number(Time.class, m -> replica.nextHybridTime())
-        .on(Flush.class, this::flush)
+        .on(AwaitUnpaused.class, (at, m, done) -> whenUnpaused(at, done, () -> done.success(RequestHandlers.NOTHING)))
+.on(Flush.class, this::flush)
         .on(Await.class, (at, await, done) -> await(await, done));
   }
 
@@ -56,14 +58,14 @@ public final class KeyspaceService implements RequestHandlers.Feature {
 
   private void flush(Arrival at, Flush request, Completion<byte[]> done) {
     request.databases().forEach(checks::checkDatabase);
+    whenUnpaused(at, done, () -> ClusterFlush.here(replica, request.databases(), request.upTo(), Completions.map(done, flushed -> RequestHandlers.NOTHING)));
+  }
+
+  private void whenUnpaused(Arrival at, Completion<byte[]> done, Runnable task) {
     if (checks.pause().mode() == ClientPause.Mode.NONE) {
-      ClusterFlush.here(
-          replica,
-          request.databases(),
-          request.upTo(),
-          Completions.map(done, flushed -> RequestHandlers.NOTHING));
+      task.run();
     } else {
-      checks.afterPause(at.deadlineMillis(), () -> flush(at, request, done), done);
+      checks.afterPause(at.deadlineMillis(), () -> whenUnpaused(at, done, task), done);
     }
   }
 }

@@ -56,6 +56,8 @@ final class FixedRing {
   }
 
   private final class View implements ClusterState {
+    
+
     private final NodeId id;
 
     View(NodeId id) {
@@ -67,9 +69,10 @@ final class FixedRing {
       return id;
     }
 
+    /** The flush barrier needs whole nodes, so the simulator tests it. */
     @Override
     public boolean has(Feature feature) {
-      return !missingFeatures.contains(feature);
+      return feature != Feature.FLUSH_BARRIER && !missingFeatures.contains(feature);
     }
 
     @Override

@@ -113,7 +113,7 @@ final class FrontEnd implements AutoCloseable {
             (slot, epoch) -> {},
             SlotLeases.NONE);
 
-    keyspace = new FanOutKeyspace(peers, coordinator, replica);
+    keyspace = new FanOutKeyspace(peers, coordinator, replica, coordinator::flush);
     dispatcher = routingDispatcher(FrontEndCommands.rows(cluster, this));
     forwardService = newForwardService(number);
   }

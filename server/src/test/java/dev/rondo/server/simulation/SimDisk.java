@@ -83,7 +83,10 @@ final class SimDisk {
   /** What is to be handed over to another cluster. */
   StateFile merge = new KeptInMemory();
 
-  /** What is to be dropped yet. */
+  /** Whether a flush may be unfinished. */
+ StateFile flush = new KeptInMemory();
+
+ /** What is to be dropped yet. */
   StateFile leftovers = new KeptInMemory();
 
   /**
@@ -232,6 +235,7 @@ final class SimDisk {
     StateFile itsLeftovers = copyOf(leftovers);
     StateFile itsMarks = copyOf(marks);
     StateFile itsClock = copyOf(clock);
+ StateFile itsFlush = copyOf(flush);
     return () -> {
       wipe();
       table = itsTable.afterCrash(0, needsDisk);
@@ -243,6 +247,7 @@ final class SimDisk {
       leftovers = copyOf(itsLeftovers);
       marks = copyOf(itsMarks);
       clock = copyOf(itsClock);
+ flush = copyOf(itsFlush);
     };
   }
 
@@ -265,7 +270,8 @@ final class SimDisk {
     copy = null;
     ring = new KeptInMemory();
     taken = new KeptInMemory();
-    clock = new KeptInMemory();
+ flush = new KeptInMemory();
+ clock = new KeptInMemory();
     marks = new KeptInMemory();
     merge = new KeptInMemory();
     leftovers = new KeptInMemory();

@@ -106,11 +106,12 @@ final class Transcript {
   /**
    * Why no single node could have given these replies; null if one could.
    *
-   * <p>FLUSHDB is not atomic: a read beside it may see either state, and a write may remain.
+   * <p>A FLUSHDB that has failed is not atomic: a read beside it may see either state, and a write
+   * may remain.
    */
   @Nullable String unlikeOneNode() {
     List<Request> possible = requests.stream().filter(request -> !request.isRefused()).toList();
-    List<Request> flushes = possible.stream().filter(each -> each.line.equals("FLUSHDB")).toList();
+    List<Request> flushes = possible.stream().filter(each -> each.line.equals("FLUSHDB") && !each.answer.isDone()).toList();
     List<Call> calls = new ArrayList<>();
     for (Request request : possible) {
       if (flushes.stream().noneMatch(flush -> flush != request && flush.overlaps(request))) {

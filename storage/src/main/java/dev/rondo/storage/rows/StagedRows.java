@@ -155,8 +155,7 @@ final class StagedRows implements StoreTransaction.Rows {
       if (upTo <= map.flushedUpTo(database)) {
         return;
       }
-      map = map.withFlushedUpTo(database, upTo);
-      mapChanged = true;
+      noteFlush(database, upTo);
     }
     if (rows(map.physical(database)) == 0) {
       return;
@@ -175,6 +174,15 @@ final class StagedRows implements StoreTransaction.Rows {
     requireExclusive();
     if (map.flushedUpTo(database) != 0) {
       map = map.withFlushedUpTo(database, 0);
+mapChanged = true;
+}
+}
+
+@Override
+  public void noteFlush(int database, long upTo) {
+    requireExclusive();
+    if (upTo > map.flushedUpTo(database)) {
+      map = map.withFlushedUpTo(database, upTo);
       mapChanged = true;
     }
   }

@@ -101,6 +101,9 @@ public interface StoreTransaction<T extends @Nullable Object> {
     /** Sets a database's {@link Store#flushedUpTo} back to 0; only in an exclusive transaction. */
     void forgetFlush(int database);
 
+    /** As {@link #flush(int, long)}, but only stores the event: the caller deletes the rows. */
+    void noteFlush(int database, long upTo);
+
     /** Exchanges two databases; only in an exclusive transaction. */
     void swap(int one, int other);
 

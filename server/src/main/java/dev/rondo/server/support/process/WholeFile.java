@@ -57,6 +57,10 @@ public final class WholeFile implements StateFile, CatalogStore {
     return dispensable(dataDirectory, "CLOCK");
   }
 
+  public static WholeFile flush(Path dataDirectory) {
+    return dispensable(dataDirectory, "FLUSH");
+  }
+
   public static WholeFile maxmemory(Path dataDirectory) {
     return dispensable(dataDirectory, "MAXMEMORY");
   }

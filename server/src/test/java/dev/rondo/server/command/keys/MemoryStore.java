@@ -151,6 +151,11 @@ final class MemoryStore implements Store, StoreTransaction.Rows {
   }
 
   @Override
+  public void noteFlush(int database, long upTo) {
+    throw new UnsupportedOperationException("no test needs it");
+  }
+
+  @Override
   public BulkReads bulkReads() {
     throw new UnsupportedOperationException("no test needs it");
   }

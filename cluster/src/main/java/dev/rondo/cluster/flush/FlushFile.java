@@ -1,0 +1,116 @@
+package dev.rondo.cluster.flush;
+
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import dev.rondo.storage.store.Store;
+import dev.rondo.storage.Done;
+import dev.rondo.cluster.StateFile;
+import dev.rondo.cluster.Completions;
+/**
+ * The file {@code FLUSH}: the hybrid time from which on this node may lack a flush. It is cleared
+ * only after a quiet time, so a series of flushes waits for the disk once. Thread-safe.
+ */
+final class FlushFile {
+  private static final Logger LOG = LoggerFactory.getLogger(FlushFile.class);
+  private static final byte VERSION = 1;
+  private static final int BYTES = 1 + Long.BYTES;
+
+  private final StateFile file;
+  private final Store store;
+
+  // Guarded by this.
+  private long wanted;
+  private long saved;
+  private boolean isSaving;
+  private final List<Runnable> waiting = new ArrayList<>();
+
+  /**
+   * @param store has the threads that may wait for the disk
+   */
+  FlushFile(StateFile file, Store store) {
+    this.file = file;
+    this.store = store;
+    byte[] bytes = file.load();
+    this.saved = bytes == null ? 0 : decode(bytes);
+    this.wanted = saved;
+  }
+
+  static byte[] encode(long openSince) {
+    return ByteBuffer.allocate(BYTES).put(VERSION).putLong(openSince).array();
+  }
+
+  static long decode(byte[] bytes) {
+    if (bytes.length != BYTES || bytes[0] != VERSION) {
+      LOG.warn("the file FLUSH is corrupt, so this node cannot finish an interrupted flush");
+      return 0;
+    }
+    return ByteBuffer.wrap(bytes).getLong(1);
+  }
+
+  /** The time in the file; 0 for none. */
+  synchronized long openSince() {
+    return wanted;
+  }
+
+  /** Stores a time, unless the file has an earlier one, and then runs a task. */
+  void open(long since, Runnable next) {
+    synchronized (this) {
+      wanted = wanted == 0 ? since : wanted;
+      waiting.add(next);
+    }
+    save();
+  }
+
+  /** Notes that no flush is unfinished. */
+  void clear() {
+    synchronized (this) {
+      wanted = 0;
+    }
+    save();
+  }
+
+  private void save() {
+    nextSteps().forEach(Runnable::run);
+  }
+
+  /** The write of the file if it is outdated, and otherwise the tasks that have waited for it. */
+  private synchronized List<Runnable> nextSteps() {
+    if (isSaving) {
+      return List.of();
+    }
+    if (wanted != saved) {
+      isSaving = true;
+      long since = wanted;
+      return List.of(() -> write(since));
+    }
+    List<Runnable> ready = List.copyOf(waiting);
+    waiting.clear();
+    return ready;
+  }
+
+  private void write(long since) {
+    store.execute(
+        () -> {
+          file.save(encode(since));
+          return Done.DONE;
+        },
+        Completions.of(
+            done -> written(since),
+            cause -> {
+              // a flush must work on a full disk, because it makes room
+              LOG.warn("the file FLUSH cannot be saved", cause);
+              written(since);
+            }));
+  }
+
+  private void written(long since) {
+    synchronized (this) {
+      saved = since;
+      isSaving = false;
+    }
+    save();
+  }
+}

@@ -1,0 +1,40 @@
+package dev.rondo.cluster.flush;
+
+import dev.rondo.cluster.transport.FlushMessages.FlushState;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import java.util.List;
+import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.peer.ReplyCallback;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.storage.Completion;
+import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.NodeId;
+/**
+ * The members that take part in a flush: all nodes of the ring, and those that are joining it.
+ *
+ * @param members empty before this node has a ring
+ */
+record FlushPeers(
+    ClusterState state, Requests requests, Timers timers, Supplier<List<NodeId>> members) {
+  List<NodeId> others() {
+    return members.get().stream().filter(node -> !node.equals(state.self())).toList();
+  }
+
+  /** Sends a request to another member. */
+  void ask(
+      NodeId node,
+      long timeoutMillis,
+      LongFunction<Message.Request> request,
+      Completion<FlushState> done) {
+    requests.send(
+        node,
+        state.addressOf(node),
+        ConnectionClass.DATA,
+        timers.deadlineIn(timeoutMillis),
+        request,
+        new ReplyCallback<>(FlushState.class, done, () -> state.isLive(node), () -> {}));
+  }
+}
