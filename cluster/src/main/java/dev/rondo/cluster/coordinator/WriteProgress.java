@@ -1,5 +1,6 @@
 package dev.rondo.cluster.coordinator;
 
+import dev.rondo.cluster.Invariants;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.StateMachine;
 import dev.rondo.cluster.peer.ClusterState;
@@ -361,6 +362,11 @@ final class WriteProgress extends StateMachine<WriteProgress.Actions> {
       // Rule 2: fallback nodes do not count for a leased write. It becomes a weak one, unless a
       // replica that has refused the lease knows of another holder, which has a majority.
       phase = List.of(copies).contains(Copy.REFUSED) ? Phase.FAILED : Phase.RESTATED;
+    } else if (facts.isLeased() && 2 * written <= placement.replicas().size()) {
+      Invariants.violated(
+          "a leased write of slot %d has reached its level with %d of %d replicas",
+          facts.slot(), written, placement.replicas().size());
+      phase = Phase.FAILED;
     } else {
       phase = Phase.ACKNOWLEDGED;
       for (int write = 0; write < facts.writes(); write++) {

@@ -1,6 +1,5 @@
 package dev.rondo.cluster.coordinator;
 
-import dev.rondo.cluster.replica.FlushBarrier;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.coordinator.WriteAdmission.Decision;
@@ -10,6 +9,7 @@ import dev.rondo.cluster.keyspace.MarkedException;
 import dev.rondo.cluster.keyspace.WriteOrder;
 import dev.rondo.cluster.peer.SlotLeases.Lease;
 import dev.rondo.cluster.quorum.WaitPolicy;
+import dev.rondo.cluster.replica.FlushBarrier;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.Completion;
 import java.util.Objects;

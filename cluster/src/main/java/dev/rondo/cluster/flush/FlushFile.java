@@ -1,14 +1,15 @@
 package dev.rondo.cluster.flush;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.StateFile;
+import dev.rondo.storage.Done;
+import dev.rondo.storage.store.Store;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import dev.rondo.storage.store.Store;
-import dev.rondo.storage.Done;
-import dev.rondo.cluster.StateFile;
-import dev.rondo.cluster.Completions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * The file {@code FLUSH}: the hybrid time from which on this node may lack a flush. It is cleared
  * only after a quiet time, so a series of flushes waits for the disk once. Thread-safe.

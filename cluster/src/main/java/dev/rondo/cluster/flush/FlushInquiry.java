@@ -1,15 +1,15 @@
 package dev.rondo.cluster.flush;
 
-import dev.rondo.cluster.transport.FlushMessages.FlushState;
-import dev.rondo.cluster.transport.FlushMessages.AskFlushState;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Set;
-import java.util.Map;
-import java.util.List;
-import dev.rondo.cluster.Answers;
-import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.transport.FlushMessages.AskFlushState;
+import dev.rondo.cluster.transport.FlushMessages.FlushState;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Asks the other members for their flush times while this node is in doubt, and remembers which of
  * them agree with it. Thread-safe.

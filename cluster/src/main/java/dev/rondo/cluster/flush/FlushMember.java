@@ -1,38 +1,39 @@
 package dev.rondo.cluster.flush;
 
-import dev.rondo.cluster.transport.FlushMessages.FlushState;
-import dev.rondo.cluster.transport.FlushMessages.AskFlushState;
-import dev.rondo.cluster.transport.FlushMessages.EndFlush;
-import dev.rondo.cluster.transport.FlushMessages.ApplyFlush;
-import dev.rondo.cluster.transport.FlushMessages.HoldForFlush;
-import dev.rondo.cluster.transport.Inbox.ReplyTo;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.IntStream;
-import java.util.function.Supplier;
-import java.util.TreeMap;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.List;
-import dev.rondo.cluster.transport.WriteMessages;
-import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.transport.Handlers;
-import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.peer.Requests;
-import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.replica.FlushBarrier;
-import dev.rondo.cluster.replica.Replica;
-import dev.rondo.storage.key.Key;
-import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.Completion;
-import dev.rondo.storage.Done;
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.StateFile;
 import dev.rondo.cluster.Timers;
-import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.replica.FlushBarrier;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.transport.FlushMessages.ApplyFlush;
+import dev.rondo.cluster.transport.FlushMessages.AskFlushState;
+import dev.rondo.cluster.transport.FlushMessages.EndFlush;
+import dev.rondo.cluster.transport.FlushMessages.FlushState;
+import dev.rondo.cluster.transport.FlushMessages.HoldForFlush;
+import dev.rondo.cluster.transport.Handlers;
+import dev.rondo.cluster.transport.Inbox.ReplyTo;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.WriteMessages;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * This node's part in flushes. From the first step of one until its end, the node <i>holds</i> its
  * clients' requests. If the end does not come, the node is <i>in doubt</i>: it asks the others, and
@@ -270,11 +271,11 @@ public final class FlushMember {
         isInDoubt = true;
       } else if (isInDoubt && !isHolding && inquiry.isFinal()) {
         isInDoubt = false;
- }
- if (applying == 0) {
- sweep.dropUnapplied();
-}
- changed();
+      }
+      if (applying == 0) {
+        sweep.dropUnapplied();
+      }
+      changed();
       if (openSince == 0 && now - quietNanos >= 0 && file.openSince() != 0) {
         file.clear();
       }

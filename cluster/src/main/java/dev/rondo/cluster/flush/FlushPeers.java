@@ -1,17 +1,18 @@
 package dev.rondo.cluster.flush;
 
-import dev.rondo.cluster.transport.FlushMessages.FlushState;
-import java.util.function.LongFunction;
-import java.util.function.Supplier;
-import java.util.List;
-import dev.rondo.cluster.transport.ConnectionClass;
-import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
-import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.FlushMessages.FlushState;
+import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
-import dev.rondo.cluster.Timers;
-import dev.rondo.cluster.NodeId;
+import java.util.List;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+
 /**
  * The members that take part in a flush: all nodes of the ring, and those that are joining it.
  *

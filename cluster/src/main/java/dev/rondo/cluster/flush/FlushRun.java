@@ -1,20 +1,21 @@
 package dev.rondo.cluster.flush;
 
-import dev.rondo.cluster.transport.FlushMessages.FlushState;
-import dev.rondo.cluster.transport.FlushMessages.EndFlush;
-import dev.rondo.cluster.transport.FlushMessages.ApplyFlush;
-import dev.rondo.cluster.transport.FlushMessages.HoldForFlush;
-import org.jspecify.annotations.Nullable;
-import java.util.function.LongFunction;
-import java.util.function.Consumer;
-import java.util.Collection;
-import java.util.List;
-import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.replica.Replica;
-import dev.rondo.storage.Completion;
-import dev.rondo.storage.Done;
 import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.transport.FlushMessages.ApplyFlush;
+import dev.rondo.cluster.transport.FlushMessages.EndFlush;
+import dev.rondo.cluster.transport.FlushMessages.FlushState;
+import dev.rondo.cluster.transport.FlushMessages.HoldForFlush;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
 /** One flush at its coordinator. It needs every member, and has one flush time for all of them. */
 final class FlushRun {
   /** How often the first step is tried while all members are live, but some are slow. */
@@ -56,7 +57,8 @@ final class FlushRun {
     attempts++;
     number = local.nextHybridTime();
     long deadlineNanos = peers.timers().deadlineIn(FlushMember.FIRST_STEP_MILLIS);
-    ask(members,
+    ask(
+        members,
         FlushMember.FIRST_STEP_MILLIS,
         id -> new HoldForFlush(id, number),
         answers -> {
@@ -78,8 +80,9 @@ final class FlushRun {
   }
 
   /**
-   * This node comes last. If it alone had the flush and died, the flush would take effect whenever it
-   * returned. After a failure no end is sent: the holds run out, and the members finish the flush.
+   * This node comes last. If it alone had the flush and died, the flush would take effect whenever
+   * it returned. After a failure no end is sent: the holds run out, and the members finish the
+   * flush.
    */
   private void apply(long time) {
     List<NodeId> others = members.stream().filter(node -> !isSelf(node)).toList();
@@ -111,14 +114,20 @@ final class FlushRun {
 
   /** A member that misses this asks the others when its hold has run out. */
   private void end(Runnable next) {
-    ask(members,FlushMember.FIRST_STEP_MILLIS, id -> new EndFlush(id, number), answers -> next.run());
+    ask(
+        members,
+        FlushMember.FIRST_STEP_MILLIS,
+        id -> new EndFlush(id, number),
+        answers -> next.run());
   }
 
-  private void ask(List<NodeId> nodes,
+  private void ask(
+      List<NodeId> nodes,
       long timeoutMillis,
       LongFunction<Message.Request> request,
       Consumer<Answers<FlushState>> next) {
-    Answers.<FlushState>gather(nodes,
+    Answers.<FlushState>gather(
+        nodes,
         (node, answer) -> {
           if (isSelf(node)) {
             self.answer(node, request.apply(0), answer);

@@ -1,17 +1,18 @@
 package dev.rondo.cluster.flush;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
-import java.util.List;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.storage.store.ScanPage;
-import dev.rondo.storage.key.Key;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
-import dev.rondo.cluster.Loop;
-import dev.rondo.cluster.Completions;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.ScanPage;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * Deletes the flushed rows of databases that cannot simply be emptied, because they have later rows
  * as well. That happens only on a node that applies a flush late. Thread-safe.

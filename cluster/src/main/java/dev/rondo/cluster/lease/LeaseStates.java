@@ -211,6 +211,13 @@ final class LeaseStates {
     return terms.without(held.missing(wanted, isValid));
   }
 
+  /** Those of some slots whose lease this node holds. */
+  BitSet validAmong(BitSet slots, Predicate<HeldLeases.@Nullable Round> isValid) {
+    BitSet valid = (BitSet) slots.clone();
+    valid.andNot(held.missing(slots, isValid));
+    return valid;
+  }
+
   /** Whether a replica has granted a slot in its present term. */
   boolean hasGranted(NodeId replica, int slot) {
     return held.lastGranted(replica, slot) >= terms.of(slot);

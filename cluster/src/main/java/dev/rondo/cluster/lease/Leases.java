@@ -1,5 +1,6 @@
 package dev.rondo.cluster.lease;
 
+import dev.rondo.cluster.Invariants;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
@@ -69,6 +70,8 @@ public final class Leases implements SlotLeases {
 
   // Guarded by this.
 
+  private final TermLog log;
+
   /** The slots that this node gave to itself in the last round, and those with open writes. */
   private BitSet requested = new BitSet(Slots.COUNT);
 
@@ -128,6 +131,7 @@ public final class Leases implements SlotLeases {
     this.incarnation = incarnation;
     this.slotsBeingWritten = slotsBeingWritten;
     this.shouldHold = new WantedSlots(state);
+    this.log = new TermLog(state.self());
     this.states = new LeaseStates(state::replicas);
     this.granted = new GrantedLeases(nanoClock.getAsLong());
     this.lastRoundNanos = nanoClock.getAsLong();
@@ -339,6 +343,7 @@ public final class Leases implements SlotLeases {
             now,
             clock.machineOffsetNanos(now));
     states.roundBegan(state.self(), round, mine, own.changed(), isValid);
+    log.update(states.terms());
     return requestsTo(mine, terms.encode(), round);
   }
 
@@ -425,6 +430,7 @@ public final class Leases implements SlotLeases {
     synchronized (this) {
       long now = nanoClock.getAsLong();
       states.answered(node, round, slots, reply.changed(), last -> isValid(last, now));
+      log.update(states.terms());
     }
     if (reply.after() != 0) {
       local.observe(reply.after());
@@ -446,13 +452,20 @@ public final class Leases implements SlotLeases {
     }
     GrantedLeases.Answer answer;
     synchronized (this) {
+      long now = nanoClock.getAsLong();
       answer =
           granted.request(
               from,
               new GrantedLeases.Request(
                   request.incarnation(), request.number(), request.heard(), slots, terms),
-              nanoClock.getAsLong(),
+              now,
               switching());
+      BitSet doubled = states.validAmong(answer.slots(), last -> isValid(last, now));
+      if (!doubled.isEmpty()) {
+        Invariants.violated(
+            "this node holds and grants to node %s %s", from, TermLog.describe(doubled));
+        return;
+      }
     }
     byte[] runs = answer.slots().equals(slots) ? request.slots() : SlotRuns.encode(answer.slots());
     replyTo.send(

@@ -7,6 +7,7 @@ import dev.rondo.storage.bytes.Varint;
 import java.nio.BufferUnderflowException;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.function.BiConsumer;
 
 /**
  * The term in which a node holds each of its slots. Slots that it got together share one, so there
@@ -67,6 +68,21 @@ final class Terms {
       rest = left.isEmpty() ? rest : rest.with(numbers[i], left);
     }
     return rest;
+  }
+
+  /** Passes on each term with those of its slots that have another term, or none, elsewhere. */
+  void forEachNotIn(Terms other, BiConsumer<Long, BitSet> action) {
+    for (int i = 0; i < numbers.length; i++) {
+      BitSet differing = (BitSet) slots[i].clone();
+      for (int j = 0; j < other.numbers.length; j++) {
+        if (other.numbers[j] == numbers[i]) {
+          differing.andNot(other.slots[j]);
+        }
+      }
+      if (!differing.isEmpty()) {
+        action.accept(numbers[i], differing);
+      }
+    }
   }
 
   byte[] encode() {

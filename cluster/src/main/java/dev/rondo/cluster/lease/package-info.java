@@ -10,6 +10,7 @@
  *     +- WantedSlots     which slots this node should coordinate
  *     +- LeaseStates     the state of each slot on this node
  *     +- Terms           since when this node has held each slot without a break
+ *     +- TermLog         logs and checks each change of these
  *     +- HeldLeases       which slots a majority granted, and until when
  *     +- CopyComparison  whether this node's copy of such a slot has every acknowledged write
  * </pre>

@@ -1,8 +1,8 @@
 package dev.rondo.cluster.node;
 
-import dev.rondo.cluster.flush.FlushMember;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.flush.FlushMember;
 import dev.rondo.cluster.forward.Fences;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.forward.ForwardReceiver;
@@ -39,7 +39,7 @@ final class DataPath {
   final Leases leases;
   final ReplicatedKeyspace keyspace;
   final HintDelivery hintDelivery;
- final FlushMember flushes;
+  final FlushMember flushes;
   private final UnconfirmedKeys unconfirmed;
 
   private final Fences fences;
@@ -96,8 +96,16 @@ final class DataPath {
     local.others(new PeerCopies(state, local, requests, timers, timeoutMillis));
     this.hintDelivery =
         new HintDelivery(state, local, world.hints(), requests, timers, timeoutMillis);
-    this.flushes = new FlushMember(state, local, requests, timers, node.rings()::members, world.flushFile(), node.settings().databases());
- this.reads = new ReadService(state, local, leases);
+    this.flushes =
+        new FlushMember(
+            state,
+            local,
+            requests,
+            timers,
+            node.rings()::members,
+            world.flushFile(),
+            node.settings().databases());
+    this.reads = new ReadService(state, local, leases);
     this.writes =
         new WriteService(
             state, local, requests, timers, hints, node.receiver()::writtenEarly, leases);
@@ -136,7 +144,7 @@ final class DataPath {
     reads.addHandlers(table);
     writes.addHandlers(table);
     leases.addHandlers(table);
- flushes.addHandlers(table);
+    flushes.addHandlers(table);
     table
         .on(
             ReadMessages.ReadConfirmed.class,
@@ -163,7 +171,7 @@ final class DataPath {
   void tick(long nowNanos) {
     leases.tick();
     copies.tick();
- flushes.tick();
+    flushes.tick();
     unconfirmed.tick(nowNanos);
     writes.tick(nowNanos);
     keyspace.tick(nowNanos);

@@ -1,6 +1,5 @@
 package dev.rondo.cluster.node;
 
-import dev.rondo.cluster.flush.FlushMember;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.QuickTimer;
 import dev.rondo.cluster.Scheduler;
@@ -8,6 +7,7 @@ import dev.rondo.cluster.StateFile;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.antientropy.AntiEntropy;
 import dev.rondo.cluster.antientropy.SlotSync;
+import dev.rondo.cluster.flush.FlushMember;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.gossip.Member;
@@ -149,7 +149,7 @@ public final class Node implements Inbox {
       StateFile marksFile,
       StateFile mergeFile,
       StateFile clockFile,
-StateFile flushFile,
+      StateFile flushFile,
       WarmUp warmUp) {}
 
   /**

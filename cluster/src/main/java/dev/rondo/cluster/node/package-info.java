@@ -8,9 +8,9 @@
  *                     -> AntiEntropy, Recovery, ClockComparison, Detours around dead links
  * </pre>
  *
- * <p>In this module it may use {@code antientropy}, {@code clone}, {@code flush}, {@code forward}, {@code gossip},
- * {@code hintedhandoff}, {@code keyspace}, {@code lease}, {@code lifecycle}, {@code movement},
- * {@code peer}, {@code quorum}, {@code recovery}, {@code relay}, {@code replica}, {@code
+ * <p>In this module it may use {@code antientropy}, {@code clone}, {@code flush}, {@code forward},
+ * {@code gossip}, {@code hintedhandoff}, {@code keyspace}, {@code lease}, {@code lifecycle}, {@code
+ * movement}, {@code peer}, {@code quorum}, {@code recovery}, {@code relay}, {@code replica}, {@code
  * replication}, {@code request}, {@code ring}, {@code ringchange}, {@code time}, {@code
  * transaction} and {@code transport}.
  */

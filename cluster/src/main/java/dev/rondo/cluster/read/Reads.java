@@ -1,6 +1,5 @@
 package dev.rondo.cluster.read;
 
-import dev.rondo.cluster.replica.FlushBarrier;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
@@ -15,6 +14,7 @@ import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.quorum.Requirement;
 import dev.rondo.cluster.quorum.WaitPolicy;
 import dev.rondo.cluster.replica.ExpiryDoubt;
+import dev.rondo.cluster.replica.FlushBarrier;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.cluster.transport.Message.ReadKind;

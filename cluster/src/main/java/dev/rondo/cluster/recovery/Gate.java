@@ -1,7 +1,7 @@
 package dev.rondo.cluster.recovery;
 
-import dev.rondo.cluster.transport.FlushMessages;
 import dev.rondo.cluster.transport.ClockMessages;
+import dev.rondo.cluster.transport.FlushMessages;
 import dev.rondo.cluster.transport.ForwardMessages;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.ReadMessages;
@@ -25,10 +25,10 @@ public final class Gate {
         || request instanceof ForwardMessages.ForwardRenewal
         || request instanceof RelayMessages.Relay // its message meets the gate of its last node
         || request instanceof ClockMessages.Clock
-|| request instanceof FlushMessages.HoldForFlush
-|| request instanceof FlushMessages.ApplyFlush
-|| request instanceof FlushMessages.EndFlush
-|| request instanceof FlushMessages.AskFlushState
+        || request instanceof FlushMessages.HoldForFlush
+        || request instanceof FlushMessages.ApplyFlush
+        || request instanceof FlushMessages.EndFlush
+        || request instanceof FlushMessages.AskFlushState
         || request instanceof RingMessages.TopologyUpdate);
   }
 }

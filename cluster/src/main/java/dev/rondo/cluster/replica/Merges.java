@@ -1,10 +1,8 @@
 package dev.rondo.cluster.replica;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.IntPredicate;
-import dev.rondo.storage.Done;
 import dev.rondo.cluster.Completions;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.key.Key;
@@ -15,7 +13,9 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Merges what other replicas have written into this node's copies. Thread-safe. */
 public final class Merges {
@@ -74,8 +74,8 @@ public final class Merges {
    * Applies flushes of the cluster. Older versions are refused from then on.
    *
    * @param times the flush time of each database
-   * @param mayEmpty is asked with the lock of all keys, for each database whose time is new. If not,
-   *     the rows stay until {@link #dropFlushed} is called for them
+   * @param mayEmpty is asked with the lock of all keys, for each database whose time is new. If
+   *     not, the rows stay until {@link #dropFlushed} is called for them
    */
   public void flush(Map<Integer, Long> times, IntPredicate mayEmpty, Completion<Done> done) {
     times.values().forEach(replica::observe);

@@ -1,10 +1,10 @@
 package dev.rondo.cluster.replica;
 
-import dev.rondo.cluster.keyspace.LeaseEndedException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.KeyEventListener;
 import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.keyspace.LeaseEndedException;
 import dev.rondo.cluster.vectorclock.ClockPruning;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.cluster.vectorclock.Versioning;
@@ -49,7 +49,7 @@ public final class Replica {
   private volatile PutListener listener = PutListener.NONE;
   private volatile KeyEventListener events = KeyEventListener.NONE;
   private volatile ExpiryDoubt expiryDoubt = ExpiryDoubt.NONE;
- private volatile @Nullable FlushBarrier flushBarrier;
+  private volatile @Nullable FlushBarrier flushBarrier;
 
   /**
    * @param store has the rows

@@ -82,7 +82,7 @@ final class RowTransaction<T extends @Nullable Object>
   /** One run of the work: makes its changes, and records them for the listeners. */
   static final class Attempt {
     private final Replica replica;
- private final Rows rows;
+    private final Rows rows;
     private final boolean notifies;
     private final @Nullable RecordedEvents events;
 
@@ -93,7 +93,11 @@ final class RowTransaction<T extends @Nullable Object>
     private boolean swapped;
     private int expiredFields;
 
-    private Attempt(Replica replica, Rows rows) { this.replica = replica; this.rows = rows; this.notifies = replica.listener().isListening(); this.events = replica.writes().recorder();
+    private Attempt(Replica replica, Rows rows) {
+      this.replica = replica;
+      this.rows = rows;
+      this.notifies = replica.listener().isListening();
+      this.events = replica.writes().recorder();
     }
 
     /** The rows, to be read only. */
@@ -109,7 +113,10 @@ final class RowTransaction<T extends @Nullable Object>
     <R extends @Nullable Object> R write(Key key, RowWrite<R> write) {
       R result = rows.mutate(key, write);
       if (key.isHidden()) {
-        return result; } replica.stores(write.written()); expiredFields += write.expiredFields();
+        return result;
+      }
+      replica.stores(write.written());
+      expiredFields += write.expiredFields();
       if (notifies && write.isVisible()) {
         written.put(key, Optional.ofNullable(write.written()));
       }

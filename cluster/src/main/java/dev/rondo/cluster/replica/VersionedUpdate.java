@@ -1,5 +1,7 @@
 package dev.rondo.cluster.replica;
 
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Invariants;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.LeaseEndedException;
@@ -102,6 +104,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     Change<T> change = change(current);
     doubt.check(update, current, change, nowMillis);
     Outcome<T> outcome = outcome(stored, current, change);
+    checkBallot(stored, outcome.entry());
     boolean removesExpired = current == null ? effective : change.effect() instanceof Change.Edit;
     expiredFields = stored != null && removesExpired ? stored.expiredFields(nowMillis) : 0;
     if (observed) {
@@ -186,7 +189,23 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     }
     effective = true;
     expiredFields = 0;
-    return Outcome.put(change.result(), withContents(head, next, edited));
+    Entry written = withContents(head, next, edited);
+    checkBallot(head, written);
+    return Outcome.put(change.result(), written);
+  }
+
+  /** Rule 1: a leased write replaces the row only if its ballot is the latest event of both. */
+  private void checkBallot(@Nullable Entry stored, @Nullable Entry written) {
+    if (written == null || !permit.isLeased()) {
+      return;
+    }
+    long ballot = written.version().ballot(versioning.actor());
+    if (ballot <= Entry.clockOf(stored).latest() || ballot < permit.since()) {
+      Invariants.violated(
+          "the ballot of %s does not exceed the row's %s and the term %d",
+          written.clock(), Entry.clockOf(stored), permit.since());
+      throw ClusterException.unavailable("the write got no valid ballot");
+    }
   }
 
   private Outcome<T> outcome(@Nullable Entry stored, @Nullable Entry current, Change<T> change) {

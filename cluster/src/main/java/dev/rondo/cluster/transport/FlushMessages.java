@@ -28,7 +28,10 @@ public interface FlushMessages {
         new Kind<>(
             71,
             (m, out) ->
-                out.varint(m.id).varint(m.flush).varint(m.time).list(m.databases, each -> out.varint(each)),
+                out.varint(m.id)
+                    .varint(m.flush)
+                    .varint(m.time)
+                    .list(m.databases, each -> out.varint(each)),
             in ->
                 new ApplyFlush(
                     in.varint(), in.varint(), in.hybridTime(), in.list(() -> in.below(256))));
@@ -82,7 +85,9 @@ public interface FlushMessages {
       return database < flushTimes.size() ? flushTimes.get(database) : 0;
     }
 
-    /** Whether this node took part in a flush of a database at some time, and has not applied it. */
+    /**
+     * Whether this node took part in a flush of a database at some time, and has not applied it.
+     */
     public boolean lacks(int database, long time) {
       return openSince != 0
           && database < flushTimes.size()

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.simulation;
 
+import dev.rondo.cluster.Invariants;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -65,6 +66,7 @@ public final class Simulation {
   private final PriorityQueue<Event> queue = new PriorityQueue<>(ORDER);
   private final List<Invariant> invariants = new ArrayList<>();
   private final ArrayDeque<Traced> lastEvents = new ArrayDeque<>();
+  private final List<String> violations = new ArrayList<>();
   private long nowNanos;
   private long scheduled;
   private long happened;
@@ -74,6 +76,7 @@ public final class Simulation {
     this.seed = seed;
     this.random = new SplittableRandom(seed);
     this.ties = random.split();
+    Invariants.observe(violations::add);
   }
 
   public long seed() {
@@ -138,6 +141,8 @@ public final class Simulation {
   /** Lets time pass. */
   public void runFor(Duration duration) {
     long endNanos = nowNanos + duration.toNanos();
+    Invariants.observe(violations::add); // another simulation may have used this thread
+    checkViolations();
     while (step(endNanos)) {
       checkInvariants();
     }
@@ -183,7 +188,14 @@ public final class Simulation {
     return true;
   }
 
+  private void checkViolations() {
+    if (!violations.isEmpty()) {
+      throw new AssertionError("a protocol invariant is violated: " + violations);
+    }
+  }
+
   private void checkInvariants() {
+    checkViolations();
     for (Invariant invariant : invariants) {
       if (!invariant.holds().getAsBoolean()) {
         throw new AssertionError("does not hold: " + invariant.name());

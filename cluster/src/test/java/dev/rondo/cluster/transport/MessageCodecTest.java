@@ -162,11 +162,13 @@ final class MessageCodecTest {
         new Golden(new Versions(1, 9, 300, 63, 130), "01160109ac023f8201/"),
         new Golden(new VersionsReply(1, Status.OK, 130, 7, ascii("r")), "01170100820107/72"),
         new Golden(new Promise(1, 130), "0118018201/"),
-new Golden(new FlushMessages.HoldForFlush(1, 300), "014601ac02/"),
-new Golden(new FlushMessages.ApplyFlush(1, 300, 7, List.of(0, 5)), "014701ac0207020005/"),
-new Golden(new FlushMessages.EndFlush(1, 300), "014801ac02/"),
-new Golden(new FlushMessages.AskFlushState(1), "014901/"),
-new Golden(new FlushMessages.FlushState(1, true, 6, 7, List.of(0L, 300L)), "014a010106070200ac02/"),
+        new Golden(new FlushMessages.HoldForFlush(1, 300), "014601ac02/"),
+        new Golden(new FlushMessages.ApplyFlush(1, 300, 7, List.of(0, 5)), "014701ac0207020005/"),
+        new Golden(new FlushMessages.EndFlush(1, 300), "014801ac02/"),
+        new Golden(new FlushMessages.AskFlushState(1), "014901/"),
+        new Golden(
+            new FlushMessages.FlushState(1, true, 6, 7, List.of(0L, 300L)),
+            "014a010106070200ac02/"),
         new Golden(new Settle(1, 9, 130, ascii("ab")), "011901098201/6162"),
         new Golden(new RepairRow(1, 9, 130, key, ascii("r")), "011a01098201026b31/72"),
         new Golden(new PurgeRow(1, 9, 130, key), "011b01098201026b31/"));

@@ -218,7 +218,7 @@ final class ClusterMember implements OtherNodes {
             WholeFile.marks(base.directory()),
             WholeFile.merge(base.directory()),
             WholeFile.clock(base.directory()),
-WholeFile.flush(base.directory()),
+            WholeFile.flush(base.directory()),
             warmUp));
   }
 

@@ -1,18 +1,17 @@
 package dev.rondo.server.routing;
 
-import java.util.function.BiFunction;
-import dev.rondo.cluster.Feature;
-import dev.rondo.cluster.flush.FlushMember;
 import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.ClusterException.Kind;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.flush.FlushMember;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -22,8 +21,8 @@ import java.util.function.Function;
  * <p>First every node says when CLIENT PAUSE lets it write. A node that hangs fails this step,
  * before the flush holds anyone's requests. {@link FlushMember} does the rest.
  *
- * <p>During a rolling upgrade there is no barrier. Every node is asked for the time, and then flushes
- * at the latest of the answers. A concurrent write may remain on some replicas.
+ * <p>During a rolling upgrade there is no barrier. Every node is asked for the time, and then
+ * flushes at the latest of the answers. A concurrent write may remain on some replicas.
  */
 final class ClusterFlush {
   private final Peers peers;
@@ -60,7 +59,11 @@ final class ClusterFlush {
       }
     }
     if (peers.state().has(Feature.FLUSH_BARRIER)) {
-      askAll(new ForwardRequest.AwaitUnpaused(), Peers.NOTHING, ClusterFlush::unreachable, all -> flusher.flush(databases, done));
+      askAll(
+          new ForwardRequest.AwaitUnpaused(),
+          Peers.NOTHING,
+          ClusterFlush::unreachable,
+          all -> flusher.flush(databases, done));
       return;
     }
     long now = local.nextHybridTime();
@@ -106,8 +109,6 @@ final class ClusterFlush {
             answers.failures().entrySet().stream()
                 .findFirst()
                 .map(first -> failure.apply(first.getKey(), first.getValue()))
-                .ifPresentOrElse(
-                    done::failure,
-                    () -> next.accept(answers.values().values())));
+                .ifPresentOrElse(done::failure, () -> next.accept(answers.values().values())));
   }
 }

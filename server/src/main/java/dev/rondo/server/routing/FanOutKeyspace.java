@@ -37,19 +37,19 @@ public final class FanOutKeyspace implements Keyspace {
   private final Peers peers;
   private final Keyspace coordinator;
   private final Replica local;
- private final Flusher flusher;
+  private final Flusher flusher;
 
- /** Empties databases on all members, behind a barrier. */
- public interface Flusher {
- void flush(List<Integer> databases, Completion<Done> done);
-}
+  /** Empties databases on all members, behind a barrier. */
+  public interface Flusher {
+    void flush(List<Integer> databases, Completion<Done> done);
+  }
 
   /**
    * @param coordinator reads and writes keys
    * @param local this node's own copies
    */
   public FanOutKeyspace(Peers peers, Keyspace coordinator, Replica local, Flusher flusher) {
- this.flusher = flusher;
+    this.flusher = flusher;
     this.state = peers.state();
     this.peers = peers;
     this.coordinator = coordinator;

@@ -1,11 +1,11 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.server.routing.ForwardRequest.AwaitUnpaused;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.server.edge.session.ClientPause;
 import dev.rondo.server.feature.blocking.AwaitedKeys;
 import dev.rondo.server.routing.ForwardRequest.Await;
+import dev.rondo.server.routing.ForwardRequest.AwaitUnpaused;
 import dev.rondo.server.routing.ForwardRequest.Count;
 import dev.rondo.server.routing.ForwardRequest.Flush;
 import dev.rondo.server.routing.ForwardRequest.Page;
@@ -32,8 +32,10 @@ public final class KeyspaceService implements RequestHandlers.Feature {
         .on(Page.class, (at, page, done) -> page(page, done))
         .number(Count.class, m -> replica.keyspace().size(checks.checkDatabase(m.database())))
         .number(Time.class, m -> replica.nextHybridTime())
-        .on(AwaitUnpaused.class, (at, m, done) -> whenUnpaused(at, done, () -> done.success(RequestHandlers.NOTHING)))
-.on(Flush.class, this::flush)
+        .on(
+            AwaitUnpaused.class,
+            (at, m, done) -> whenUnpaused(at, done, () -> done.success(RequestHandlers.NOTHING)))
+        .on(Flush.class, this::flush)
         .on(Await.class, (at, await, done) -> await(await, done));
   }
 
@@ -58,7 +60,15 @@ public final class KeyspaceService implements RequestHandlers.Feature {
 
   private void flush(Arrival at, Flush request, Completion<byte[]> done) {
     request.databases().forEach(checks::checkDatabase);
-    whenUnpaused(at, done, () -> ClusterFlush.here(replica, request.databases(), request.upTo(), Completions.map(done, flushed -> RequestHandlers.NOTHING)));
+    whenUnpaused(
+        at,
+        done,
+        () ->
+            ClusterFlush.here(
+                replica,
+                request.databases(),
+                request.upTo(),
+                Completions.map(done, flushed -> RequestHandlers.NOTHING)));
   }
 
   private void whenUnpaused(Arrival at, Completion<byte[]> done, Runnable task) {

@@ -56,7 +56,6 @@ final class FixedRing {
   }
 
   private final class View implements ClusterState {
-    
 
     private final NodeId id;
 

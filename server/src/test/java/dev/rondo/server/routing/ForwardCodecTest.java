@@ -170,7 +170,7 @@ final class ForwardCodecTest {
         .isEqualTo("01" + "016b" + "0000000000000007" + "0172");
     assertThat(hex(ForwardCodec.encode(PUBLISH))).isEqualTo("010501" + "026368" + "00");
     assertThat(hex(ForwardCodec.encode(new ForwardRequest.Time()))).isEqualTo("0106");
- assertThat(hex(ForwardCodec.encode(new ForwardRequest.AwaitUnpaused()))).isEqualTo("011e");
+    assertThat(hex(ForwardCodec.encode(new ForwardRequest.AwaitUnpaused()))).isEqualTo("011e");
     assertThat(hex(ForwardCodec.encode(FLUSH))).isEqualTo("0107" + "020005" + "0000000000000102");
     assertThat(hex(ForwardCodec.encode(AWAIT)))
         .isEqualTo("0108" + "0504" + "016b" + "0000000000000007" + "e807");
@@ -228,7 +228,8 @@ final class ForwardCodecTest {
             new ForwardRequest.MissedLogbook("df"),
             MISSED_USERS,
             FOR_USER,
-            new ForwardRequest.Time(), new ForwardRequest.AwaitUnpaused(),
+            new ForwardRequest.Time(),
+            new ForwardRequest.AwaitUnpaused(),
             new ForwardRequest.Count(3))) {
       byte[] bytes = ForwardCodec.encode(request);
       assertThat(ForwardCodec.encode(decode(bytes))).isEqualTo(bytes);

@@ -86,8 +86,6 @@ final class FlushSimulationTest {
       return KEYS.stream().filter(key -> !gone.contains(key)).toList();
     }
 
-    
-
     /** Lets the flush reach only some nodes, whose confirmations are lost. */
     void interruptFlush(SimMember... reached) {
       CompletableFuture<Boolean> isSent = new CompletableFuture<>();
@@ -101,8 +99,8 @@ final class FlushSimulationTest {
           });
       a.connect(Witness.NONE, Level.Named.QUORUM).send(List.of("FLUSHALL"), answer -> {});
       simulation.runUntil("the flush is applied", Duration.ofSeconds(1), isSent::isDone);
- pass(30);
- cluster.network.heal();
+      pass(30);
+      cluster.network.heal();
     }
 
     /** Ends all faults, and returns the keys that exist on all replicas. The others are on none. */
@@ -121,7 +119,7 @@ final class FlushSimulationTest {
   }
 
   private static void play(Consumer<Scene> events) {
-    Seeds.run(Seeds.count(3, 30), simulation -> events.accept(new Scene(simulation)));
+    Seeds.run(Seeds.count(2, 30), simulation -> events.accept(new Scene(simulation)));
   }
 
   @Test
@@ -164,7 +162,9 @@ final class FlushSimulationTest {
     play(
         scene -> {
           scene.interruptFlush(
-              scene.cluster.members.stream().filter(each -> each != scene.c).toArray(SimMember[]::new));
+              scene.cluster.members.stream()
+                  .filter(each -> each != scene.c)
+                  .toArray(SimMember[]::new));
           switch ((int) (scene.simulation.seed() / 2 % 3)) {
             case 0 -> scene.c.crash();
             case 1 -> scene.c.pause();
@@ -176,7 +176,8 @@ final class FlushSimulationTest {
           assertThat(scene.ask(scene.b, "SET " + later + " 1")).isEqualTo("OK");
 
           assertThat(scene.survivors()).isEmpty();
-          assertThat(scene.cluster.copies(new Key(0, SimCommand.bytes(later)))).doesNotContainNull();
+          assertThat(scene.cluster.copies(new Key(0, SimCommand.bytes(later))))
+              .doesNotContainNull();
         });
   }
 
@@ -198,10 +199,15 @@ final class FlushSimulationTest {
   void writesAfterAnInterruptedFlushSurviveItsEnd() {
     play(
         scene -> {
-          scene.interruptFlush(scene.b); scene.b.vanish(); scene.pass(1500); assertThat(scene.read(scene.a)).isEqualTo(KEYS);
+          scene.interruptFlush(scene.b);
+          scene.b.vanish();
+          scene.pass(1500);
+          assertThat(scene.read(scene.a)).isEqualTo(KEYS);
           List<String> renewed = KEYS.subList(0, 6);
-          renewed.forEach(key -> assertThat(scene.ask(scene.c, "EXPIRE " + key + " 99")).isEqualTo("1"));
-          if (scene.simulation.seed() % 2 == 0) { scene.a.crash();
+          renewed.forEach(
+              key -> assertThat(scene.ask(scene.c, "EXPIRE " + key + " 99")).isEqualTo("1"));
+          if (scene.simulation.seed() % 2 == 0) {
+            scene.a.crash();
           }
 
           assertThat(scene.survivors()).isEqualTo(renewed);

@@ -84,9 +84,9 @@ final class SimDisk {
   StateFile merge = new KeptInMemory();
 
   /** Whether a flush may be unfinished. */
- StateFile flush = new KeptInMemory();
+  StateFile flush = new KeptInMemory();
 
- /** What is to be dropped yet. */
+  /** What is to be dropped yet. */
   StateFile leftovers = new KeptInMemory();
 
   /**
@@ -235,7 +235,7 @@ final class SimDisk {
     StateFile itsLeftovers = copyOf(leftovers);
     StateFile itsMarks = copyOf(marks);
     StateFile itsClock = copyOf(clock);
- StateFile itsFlush = copyOf(flush);
+    StateFile itsFlush = copyOf(flush);
     return () -> {
       wipe();
       table = itsTable.afterCrash(0, needsDisk);
@@ -247,7 +247,7 @@ final class SimDisk {
       leftovers = copyOf(itsLeftovers);
       marks = copyOf(itsMarks);
       clock = copyOf(itsClock);
- flush = copyOf(itsFlush);
+      flush = copyOf(itsFlush);
     };
   }
 
@@ -270,8 +270,8 @@ final class SimDisk {
     copy = null;
     ring = new KeptInMemory();
     taken = new KeptInMemory();
- flush = new KeptInMemory();
- clock = new KeptInMemory();
+    flush = new KeptInMemory();
+    clock = new KeptInMemory();
     marks = new KeptInMemory();
     merge = new KeptInMemory();
     leftovers = new KeptInMemory();

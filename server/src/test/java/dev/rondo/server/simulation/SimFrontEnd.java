@@ -90,7 +90,10 @@ final class SimFrontEnd implements ForwardHandler {
     this.peers = new Peers(state, node.forwarder(), scheduler, nanoClock, RoutingSettings.DEFAULT);
     Keyspace keyspace =
         new FanOutKeyspace(
-            peers, new WitnessedKeyspace(node.keyspace(), state.self(), witnesses), replica, node.flushes()::flush);
+            peers,
+            new WitnessedKeyspace(node.keyspace(), state.self(), witnesses),
+            replica,
+            node.flushes()::flush);
     BlockedClients blocked = new BlockedClients(scheduler, nanoClock, RECHECK_MILLIS);
     blocked.whenAwaited(new RemoteKeys(peers, blocked::isAwaited, blocked::wake)::awaited);
     AwaitedKeys awaited = new AwaitedKeys(scheduler, replica);

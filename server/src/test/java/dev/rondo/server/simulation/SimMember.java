@@ -280,7 +280,7 @@ final class SimMember implements Inbox {
                       disk.marks,
                       disk.merge,
                       disk.clock,
-disk.flush,
+                      disk.flush,
                       () -> isWarm));
           frontEnd = new SimFrontEnd(node, replica, self, time, witnesses);
           node.start();

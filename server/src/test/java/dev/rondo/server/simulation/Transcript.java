@@ -111,7 +111,10 @@ final class Transcript {
    */
   @Nullable String unlikeOneNode() {
     List<Request> possible = requests.stream().filter(request -> !request.isRefused()).toList();
-    List<Request> flushes = possible.stream().filter(each -> each.line.equals("FLUSHDB") && !each.answer.isDone()).toList();
+    List<Request> flushes =
+        possible.stream()
+            .filter(each -> each.line.equals("FLUSHDB") && !each.answer.isDone())
+            .toList();
     List<Call> calls = new ArrayList<>();
     for (Request request : possible) {
       if (flushes.stream().noneMatch(flush -> flush != request && flush.overlaps(request))) {

@@ -174,11 +174,11 @@ final class StagedRows implements StoreTransaction.Rows {
     requireExclusive();
     if (map.flushedUpTo(database) != 0) {
       map = map.withFlushedUpTo(database, 0);
-mapChanged = true;
-}
-}
+      mapChanged = true;
+    }
+  }
 
-@Override
+  @Override
   public void noteFlush(int database, long upTo) {
     requireExclusive();
     if (upTo > map.flushedUpTo(database)) {

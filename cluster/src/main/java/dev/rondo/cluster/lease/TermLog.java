@@ -1,0 +1,63 @@
+package dev.rondo.cluster.lease;
+
+import dev.rondo.cluster.Invariants;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.storage.key.Slots;
+import java.util.BitSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs the changes of this node's terms, one line for each batch of slots, and checks that no term
+ * of a slot is lower than the one before. Not thread-safe.
+ */
+final class TermLog {
+  private static final Logger LOG = LoggerFactory.getLogger(TermLog.class);
+
+  /** A node with many tokens has hundreds of ranges. */
+  private static final int MAX_RANGES = 8;
+
+  private final NodeId self;
+  private final long[] lastTerms = new long[Slots.COUNT];
+  private Terms logged = Terms.NONE;
+
+  TermLog(NodeId self) {
+    this.self = self;
+  }
+
+  /** The terms may have changed. */
+  @SuppressWarnings("ReferenceEquality") // terms are replaced only when they change
+  void update(Terms terms) {
+    if (terms == logged) {
+      return;
+    }
+    logged.forEachNotIn(
+        terms,
+        (term, slots) -> LOG.info("node {} ends term {} for {}", self, term, describe(slots)));
+    terms.forEachNotIn(logged, this::begun);
+    logged = terms;
+  }
+
+  private void begun(long term, BitSet slots) {
+    LOG.info("node {} is the leaseholder in term {} for {}", self, term, describe(slots));
+    slots.stream()
+        .filter(slot -> lastTerms[slot] > term)
+        .findFirst()
+        .ifPresent(
+            slot ->
+                Invariants.violated(
+                    "the term of slot %d falls from %d to %d", slot, lastTerms[slot], term));
+    slots.stream().forEach(slot -> lastTerms[slot] = term);
+  }
+
+  static String describe(BitSet slots) {
+    StringBuilder text = new StringBuilder().append(slots.cardinality()).append(" slots:");
+    int first = slots.nextSetBit(0);
+    for (int ranges = 0; first >= 0 && ranges < MAX_RANGES; ranges++) {
+      int end = slots.nextClearBit(first);
+      text.append(' ').append(first).append('-').append(end - 1);
+      first = slots.nextSetBit(end);
+    }
+    return first < 0 ? text.toString() : text + " ...";
+  }
+}
