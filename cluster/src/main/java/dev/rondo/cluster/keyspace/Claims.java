@@ -7,6 +7,7 @@ import dev.rondo.storage.key.Key;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,9 +25,10 @@ import org.jspecify.annotations.Nullable;
  * The keys of this node that a command or a script has claimed. Other writes to them wait, without
  * blocking a thread. Merges from other nodes and the removal of expired keys do not wait.
  *
- * <p>A key is never taken from its claim; it passes to the claims that wait, in their order. There
- * is no deadlock, because a claim that has keys waits only for younger claims, and gives way to
- * older ones (<i>wait-die</i>: Rosenkrantz, Stearns and Lewis 1978). Thread-safe.
+ * <p>A key is never taken from its claim; it passes to the claims that wait, in their order, but an
+ * older one goes before the first. There is no deadlock, because a claim that has keys waits only
+ * for younger claims, and gives way to older ones (<i>wait-die</i>: Rosenkrantz, Stearns and Lewis
+ * 1978). Thread-safe.
  *
  * <p>Without claims, a script on many busy keys would never end. The store's locks cannot serve:
  * event loops take them, a script may take seconds, and it does not know all its keys when it
@@ -99,7 +101,7 @@ public final class Claims {
   private static final class Line {
     final Key key;
     final Queue<Waiter> requests = new ArrayDeque<>(0);
-    final Queue<Waiter> claimants = new ArrayDeque<>(0);
+    final Deque<Waiter> claimants = new ArrayDeque<>(0);
     volatile @Nullable Claim owner;
 
     /** The requests that were let through, and for which the next claim waits some ticks. */
@@ -319,7 +321,14 @@ public final class Claims {
     if (line.requests.size() + line.claimants.size() >= MAX_WAITING) {
       return () -> waiter.done().failure(busy());
     }
-    (claim == null ? line.requests : line.claimants).add(waiter);
+    Waiter head = line.claimants.peek();
+    if (claim != null
+        && head != null
+        && claim.age.isOlderThan(Objects.requireNonNull(head.claim()).age)) {
+      line.claimants.addFirst(waiter); // it may keep other keys while it waits
+    } else {
+      (claim == null ? line.requests : line.claimants).add(waiter);
+    }
     line.mayGiveWay |= waiter.hasOtherKeys();
     awaited.add(line);
     return () -> {};

@@ -142,6 +142,14 @@ public interface Transaction<T extends @Nullable Object> {
       return false;
     }
 
+    /**
+     * Runs one command of a MULTI. A view that lacks data may abandon the command and continue with
+     * the next, to find out what else it lacks. The whole work then runs again.
+     */
+    default void runPart(Runnable command) {
+      command.run();
+    }
+
     /** Publishes an event of a key that does not come from a change. */
     void happened(Key key, KeyEvent event);
 

@@ -35,6 +35,11 @@ public record UsedKey(
     return new UsedKey(key, version, validUntilMillis, List.of());
   }
 
+  /** The same for a transaction that relies only on the version. */
+  public UsedKey withoutExpiry() {
+    return new UsedKey(key, version, Entry.NO_EXPIRY, effects);
+  }
+
   /** Whether the transaction would see the same in a stored row. */
   public boolean isCurrent(@Nullable Entry stored, long nowMillis) {
     return nowMillis <= validUntilMillis

@@ -46,6 +46,16 @@ public interface OpenTransaction extends AutoCloseable {
     /** Runs an operation for the work, and returns its result or throws its failure. */
     <A> A await(Consumer<Completion<A>> operation);
 
+    /** As {@link #await}, for pages of a collection. Several of these may be in flight at once. */
+    default void awaitPages(Consumer<Completion<Done>> operation) {
+      var unused = await(operation);
+    }
+
+    /** See {@link Transaction.View#runPart}. */
+    default void runPart(Runnable command) {
+      command.run();
+    }
+
     /**
      * Reserves memory for the work's changes, or releases it if the amount is negative.
      *

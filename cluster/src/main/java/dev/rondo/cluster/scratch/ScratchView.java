@@ -333,6 +333,11 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
   }
 
   @Override
+  public void runPart(Runnable command) {
+    host.runPart(command);
+  }
+
+  @Override
   public void happened(Key key, KeyEvent event) {
     if (events != null) {
       events.happened(key, event);

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** An open transaction at its executor. It begins attempts until one has a result. */
 final class ClusterTransaction implements OpenTransaction {
-
   /** Work that takes longer is checked for a stale view, and again after each further read. */
   private static final long CHECK_MILLIS = 20;
 
@@ -47,7 +46,7 @@ final class ClusterTransaction implements OpenTransaction {
   private static final class Current {
     final Attempt attempt;
     final Inputs inputs;
-    long nowMillis;
+    @Nullable AttemptTime time;
     @Nullable ScratchView view;
     long checkNanos;
     int checkedMoments = 1;
@@ -78,7 +77,7 @@ final class ClusterTransaction implements OpenTransaction {
     this.plan = plan;
     this.host = host;
     this.client = new Client(plan.work().origin(), plan.work().turn(), Fence.NONE);
-    this.age = attempts.newAge();
+    this.age = attempts.newAge(plan);
   }
 
   @Override
@@ -100,11 +99,11 @@ final class ClusterTransaction implements OpenTransaction {
   }
 
   private void hasRead(Current attempt, Completion<Done> done) {
-    if (!plan.isScript() && retries.claims() && !retries.hasTime()) {
+    if (plan.asWriter() && !plan.isScript() && !retries.hasTime()) {
       done.failure(new ConflictException(null)); // its client may have got TIMEOUT
       return;
     }
-    attempt.nowMillis = local.nowMillis();
+    attempt.time = new AttemptTime(timers, local::nowMillis, retries.leadMillis());
     attempt.checkNanos = timers.deadlineIn(CHECK_MILLIS);
     done.success(Done.DONE);
   }
@@ -121,7 +120,6 @@ final class ClusterTransaction implements OpenTransaction {
   @Override
   public ScratchView newView() {
     Current attempt = current();
-
     if (attempt.view != null) {
       attempt.view.close();
     }
@@ -135,7 +133,7 @@ final class ClusterTransaction implements OpenTransaction {
             attempt.inputs,
             keyspace,
             host,
-            attempt.nowMillis);
+            Objects.requireNonNull(attempt.time).millis());
     attempt.view = view;
     RetryGuard other = local.writes().toCheck(plan.work().retryGuard(), heldSince());
     if (other != null) {
@@ -203,10 +201,12 @@ final class ClusterTransaction implements OpenTransaction {
       done.failure(refused);
       return;
     }
+    AttemptTime time = Objects.requireNonNull(attempt.time);
     var result =
-        new Committer.Result(plan, attempt.attempt, attempt.inputs, view, keyspace.replicas());
+        new Committer.Result(
+            plan, attempt.attempt, attempt.inputs, view, time, keyspace.replicas());
     if (commits && view.isExclusive()) {
-      writeExclusively(attempt, view, ended);
+      time.whenDue(() -> writeExclusively(attempt, view, ended));
     } else if (commits && view.isChanged()) {
       committer.commit(result, fence(), ended);
     } else {
@@ -243,6 +243,9 @@ final class ClusterTransaction implements OpenTransaction {
     if (failed == null) {
       done.failure(cause);
       return;
+    }
+    if (cause instanceof ConflictException && failed.time != null && failed.view != null) {
+      retries.lead(failed.time.nextLeadMillis(failed.view.usedKeys()));
     }
     List<Key> read = UsedKey.keysOf(failed.inputs.versions());
     endAttempt();

@@ -22,6 +22,7 @@ final class Commit {
   private final Resolver resolver;
   private final Attempt attempt;
   private final Inputs inputs;
+  private final AttemptTime time;
   private final Claimant claimant;
   private final LedgerEntry entry;
   private final List<UsedKey> onlyRead;
@@ -44,6 +45,7 @@ final class Commit {
     this.resolver = resolver;
     this.attempt = result.attempt();
     this.inputs = result.inputs();
+    this.time = result.time();
     this.claimant = attempt.claimant.at(level);
     this.entry =
         new LedgerEntry(
@@ -95,7 +97,7 @@ final class Commit {
     if (entry.keys().stream().anyMatch(used -> nowMillis > used.validUntilMillis())) {
       done.failure(new ConflictException(null));
     } else {
-      inputs.validate(onlyRead, true, done);
+      time.whenDue(onlyRead, read -> inputs.validate(read, true, done));
     }
   }
 

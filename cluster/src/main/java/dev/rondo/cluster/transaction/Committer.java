@@ -29,7 +29,13 @@ final class Committer {
    *
    * @param replicas the replication factor
    */
-  record Result(Plan plan, Attempt attempt, Inputs inputs, ScratchView view, int replicas) {}
+  record Result(
+      Plan plan,
+      Attempt attempt,
+      Inputs inputs,
+      ScratchView view,
+      AttemptTime time,
+      int replicas) {}
 
   private final ClusterState state;
   private final Replica local;
@@ -58,8 +64,12 @@ final class Committer {
 
   /** Checks that the keys are as they were read, and changes nothing. */
   void validate(Result result, Completion<Done> done) {
+    List<UsedKey> read = result.view().usedKeys().stream().map(UsedKey::asRead).toList();
+    result.time().whenDue(read, used -> validate(result, used, done));
+  }
+
+  private void validate(Result result, List<UsedKey> used, Completion<Done> done) {
     Plan plan = result.plan();
-    List<UsedKey> used = result.view().usedKeys().stream().map(UsedKey::asRead).toList();
     if (used.isEmpty()
         || result.inputs().isSnapshotAt(result.view().nowMillis())
         || !plan.validatesReads()) {
@@ -95,16 +105,27 @@ final class Committer {
         && !state.self().equals(holders.holderOf(used.get(0).key().slot(), level))) {
       spread = CommitMode.Spread.ONE_KEY_BEYOND_FENCE;
     }
-    switch (CommitMode.choose(result.plan().needs(), spread, leases, fitsLedger)) {
+    CommitMode mode = CommitMode.choose(result.plan().needs(), spread, leases, fitsLedger);
+    Fence ofSingleKey = spread == CommitMode.Spread.ONE_KEY ? fence : Fence.NONE;
+
+    switch (mode) {
       case SINGLE_KEY ->
-          directWrites(result, level)
-              .together(
-                  used, false, spread == CommitMode.Spread.ONE_KEY ? fence : Fence.NONE, done);
+          result
+              .time()
+              .whenDue(() -> directWrites(result, level).together(used, false, ofSingleKey, done));
       case TWO_PHASE -> commitInTwoPhases(result, used, level, fence, done);
       case ONE_BATCH ->
-          directWrites(result, level)
-              .together(used, leases == CommitMode.Leases.MISSING && fitsLedger, Fence.NONE, done);
-      case NON_ATOMIC -> writeOneByOne(result, used, level, done);
+          result
+              .time()
+              .whenDue(
+                  () ->
+                      directWrites(result, level)
+                          .together(
+                              used,
+                              leases == CommitMode.Leases.MISSING && fitsLedger,
+                              Fence.NONE,
+                              done));
+      case NON_ATOMIC -> result.time().whenDue(() -> writeOneByOne(result, used, level, done));
       case TOO_LARGE ->
           done.failure(
               StoreException.tooLarge(

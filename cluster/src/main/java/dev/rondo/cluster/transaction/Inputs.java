@@ -198,13 +198,14 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
     return new PageImport(
         (id, more, into) -> {
           MapElements.requireFitsMemory(into.bytes());
-          await(
-              done ->
-                  holders.ask(
-                      holder,
-                      new HolderRequest.Pages(attempt.claimant, key, id, more),
-                      Client.NONE,
-                      Completions.attempt(done, reply -> addPages(reply, into))));
+          host.awaitPages(
+              stopping(
+                  done ->
+                      holders.ask(
+                          holder,
+                          new HolderRequest.Pages(attempt.claimant, key, id, more),
+                          Client.NONE,
+                          Completions.attempt(done, reply -> addPages(reply, into)))));
         });
   }
 
@@ -251,7 +252,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
     Held row = take(key, needsElements);
     while (row == null) {
       List<Key> wanted = toFetch(key);
-      await(done -> fetch(wanted, needsElements, done));
+      var unused = host.await(stopping(done -> fetch(wanted, needsElements, done)));
       row = take(key, needsElements);
     }
     return row;
@@ -285,21 +286,20 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
     return entry != null && !entry.isLoaded();
   }
 
-  private void await(Consumer<Completion<Done>> operation) {
+  /** An operation whose failure ends the attempt. Throws if that has happened before. */
+  private Consumer<Completion<Done>> stopping(Consumer<Completion<Done>> operation) {
     RuntimeException earlier = obstacle;
     if (earlier != null) {
       throw earlier;
     }
-    var unused =
-        host.<Done>await(
-            done ->
-                operation.accept(
-                    Completions.of(
-                        done::success,
-                        cause -> {
-                          stop(cause);
-                          done.failure(cause);
-                        })));
+    return done ->
+        operation.accept(
+            Completions.of(
+                done::success,
+                cause -> {
+                  stop(cause);
+                  done.failure(cause);
+                }));
   }
 
   /** The attempt cannot succeed. */

@@ -25,6 +25,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -73,9 +74,7 @@ final class KeyService {
   private void claim(Claimant claimant, List<Key> keys, Claiming claiming, Completion<Done> done) {
     Claims.Claim claim = holdings.open(claimant, keys).claim;
     long deadlineNanos = deadlines.of(keys.size(), 0);
-    Loop.forEach(
-        keys,
-        1,
+    BiConsumer<Key, Completion<Done>> acquire =
         (key, next) ->
             claim.acquire(
                 key,
@@ -89,8 +88,19 @@ final class KeyService {
                       } else {
                         next.failure(new ConflictException(key));
                       }
-                    })),
-        done);
+                    }));
+    // Only an attempt without keys may wait for an older one. It then joins the other queues at
+    // once: one by one, it would wait for the present owner of each key in turn.
+    int alone = Math.min(1, keys.size());
+    Loop.forEach(
+        keys.subList(0, alone),
+        1,
+        acquire,
+        Completions.then(
+            done,
+            first ->
+                Loop.forEach(
+                    keys.subList(alone, keys.size()), KeyGroups.KEYS_AT_ONCE, acquire, done)));
   }
 
   /** The reads of one request. */

@@ -6,11 +6,15 @@ import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.scratch.OpenTransaction;
+import dev.rondo.storage.version.HybridClock;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The attempts that this node executes. Thread-safe. */
 final class OpenAttempts {
+  /** More than the time limit of most writers. */
+  private static final long READER_SENIORITY_MILLIS = 5000;
+
   private final ClusterState state;
   private final Replica local;
   private final Timers timers;
@@ -29,9 +33,15 @@ final class OpenAttempts {
     this.holders = holders;
   }
 
-  /** The age of a transaction that begins now. */
-  Claims.Age newAge() {
-    return new Claims.Age(local.nextHybridTime(), state.self().actor());
+  /**
+   * The age of a transaction that begins now. A reader starts older than the writers, or it would
+   * give way to one after the other. It cannot starve them, because it claims keys only after
+   * writes have succeeded.
+   */
+  Claims.Age newAge(Plan plan) {
+    long seniorityMillis = plan.asWriter() ? 0 : READER_SENIORITY_MILLIS;
+    return new Claims.Age(
+        HybridClock.plusMillis(local.nextHybridTime(), -seniorityMillis), state.self().actor());
   }
 
   Attempt begin(Plan plan, Claims.Age age, Client client) {

@@ -30,6 +30,7 @@ final class Retries {
 
   private boolean claims;
   private int conflicts;
+  private long leadMillis;
 
   /**
    * The key that ended the last attempt. It is claimed first: only an attempt without keys can wait
@@ -58,6 +59,19 @@ final class Retries {
   /** The keys that the next attempt reads before the {@link #known} ones. */
   List<Key> first() {
     return awaited == null ? List.of() : List.of(awaited);
+  }
+
+  /** How far the {@link AttemptTime} of the next attempt is ahead. */
+  long leadMillis() {
+    return leadMillis;
+  }
+
+  /** A transaction that has lost a whole attempt to expiry gets its time limit anew, once. */
+  void lead(long millis) {
+    if (leadMillis == 0 && millis > 0) {
+      deadlineNanos = deadlines.of(known.size(), 0);
+    }
+    leadMillis = millis;
   }
 
   Set<Key> known() {
@@ -91,6 +105,7 @@ final class Retries {
   }
 
   private void afterConflict(ConflictException conflict, Runnable again, Completion<?> done) {
+
     counts.conflicts.increment();
     awaited = conflict.awaited();
     conflicts += awaited == null ? 1 : 0;

@@ -5,7 +5,9 @@ import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.storage.Completion;
-import java.util.Objects;
+import dev.rondo.storage.Done;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -13,25 +15,32 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs work that must not wait, such as a command on an event loop. If it needs a key or a page
- * that is not there, it is stopped, and runs again when that has come.
+ * that is not there, it is stopped, and runs again when that has come. A MULTI first continues with
+ * its other commands, so that one run finds many missing pages.
  */
 final class TransactionRun<T extends @Nullable Object> implements OpenTransaction.Host {
   /** Stops the work. It is no exception, because EXEC would make that a reply and continue. */
   private static final class Suspended extends Error {
     private static final long serialVersionUID = 1L;
 
-    Suspended() {
+    final boolean mayContinue;
+
+    Suspended(boolean mayContinue) {
       super("the work waits for another node", null, false, false);
+      this.mayContinue = mayContinue;
     }
   }
+
+  /** A reply to each may have 4 MB. */
+  private static final int MAX_PAGE_REQUESTS = 32;
 
   private final Replica local;
   private final Transaction<T> work;
   private final ClusterTransaction open;
   private final Completion<T> done;
 
-  /** What the work waits for; null for nothing. */
-  private @Nullable CompletableFuture<?> missing;
+  /** What the present run of the work waits for. */
+  private final List<CompletableFuture<?>> missing = new ArrayList<>(0);
 
   /**
    * @param opening opens the transaction for a host
@@ -56,17 +65,23 @@ final class TransactionRun<T extends @Nullable Object> implements OpenTransactio
   }
 
   private void run() {
-    T result;
+    missing.clear();
+    Runnable end;
     try {
-      result = open.newView().run(work);
+      T result = open.newView().run(work);
+      end = () -> open.commit(unlessRepeated(() -> done.success(result)));
     } catch (Suspended suspended) {
-      var unused = Objects.requireNonNull(missing).whenComplete((value, cause) -> runSoon());
-      return;
+      end = this::runSoon;
     } catch (RuntimeException failure) {
-      open.validate(unlessRepeated(() -> done.failure(failure)));
-      return;
+      end = () -> open.validate(unlessRepeated(() -> done.failure(failure)));
     }
-    open.commit(unlessRepeated(() -> done.success(result)));
+    if (missing.isEmpty()) {
+      end.run();
+    } else {
+      var unused =
+          CompletableFuture.allOf(missing.toArray(CompletableFuture<?>[]::new))
+              .whenComplete((none, cause) -> runSoon());
+    }
   }
 
   private Completion<OpenTransaction.Outcome> unlessRepeated(Runnable reply) {
@@ -78,13 +93,33 @@ final class TransactionRun<T extends @Nullable Object> implements OpenTransactio
 
   @Override
   public <A> A await(Consumer<Completion<A>> operation) {
+    return await(operation, false);
+  }
+
+  @Override
+  public void awaitPages(Consumer<Completion<Done>> operation) {
+    var unused = await(operation, missing.size() + 1 < MAX_PAGE_REQUESTS);
+  }
+
+  @Override
+  public void runPart(Runnable command) {
+    try {
+      command.run();
+    } catch (Suspended suspended) {
+      if (!suspended.mayContinue) {
+        throw suspended;
+      }
+    }
+  }
+
+  private <A> A await(Consumer<Completion<A>> operation, boolean mayContinue) {
     CompletableFuture<A> result = new CompletableFuture<>();
     operation.accept(Completions.of(result::complete, result::completeExceptionally));
     if (result.isDone() && !result.isCompletedExceptionally()) {
       return result.join();
     }
-    missing = result;
-    throw new Suspended();
+    missing.add(result);
+    throw new Suspended(mayContinue);
   }
 
   /** Its changes are about as large as its request, which is counted. */

@@ -61,7 +61,7 @@ final class CommitScene {
           }
         });
     cluster.awaitTime();
-    evenLinks();
+    evenLinks(HOP_MILLIS);
   }
 
   static Key key(String name) {
@@ -168,8 +168,8 @@ final class CommitScene {
     cluster.network.setQuality(from.machine, to.machine, taking(millis));
   }
 
-  private void evenLinks() {
-    cluster.members.forEach(from -> cluster.members.forEach(to -> delay(from, to, HOP_MILLIS)));
+  void evenLinks(int millis) {
+    cluster.members.forEach(from -> cluster.members.forEach(to -> delay(from, to, millis)));
   }
 
   void cutOff(SimMember member) {
@@ -184,7 +184,7 @@ final class CommitScene {
 
   void endFaults() {
     cluster.endFaults();
-    evenLinks();
+    evenLinks(HOP_MILLIS);
     cluster.awaitService(Duration.ofMinutes(1));
   }
 

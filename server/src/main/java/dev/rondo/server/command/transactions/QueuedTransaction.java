@@ -331,7 +331,8 @@ public final class QueuedTransaction {
             new TransactionKeyspace(view, keyspace.replicas(), this::defer);
         Denial denial = queued.denial();
         if (denial == null) {
-          dispatcher.run(queued.command(), session, inside, consistency, target);
+          view.runPart(
+              () -> dispatcher.run(queued.command(), session, inside, consistency, target));
         } else {
           dispatcher.checks().access().refused(session, denial, Context.MULTI);
           dispatcher.refuse(queued.command(), new CommandException(denial.replyInExec()), target);
