@@ -15,6 +15,9 @@ public enum Feature {
    */
   FORGET_BY_PLAN(10),
 
+  /** The message FetchUnloggedRows. */
+  FETCH_UNLOGGED_ROWS(10),
+
   /** The receiver of a forwarded write asks its sender for more time with a ForwardRenewal. */
   FORWARD_FENCE(10),
 

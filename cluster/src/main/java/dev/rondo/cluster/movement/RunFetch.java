@@ -1,10 +1,12 @@
 package dev.rondo.cluster.movement;
 
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.ring.SlotRun;
+import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.RingMessages;
@@ -18,11 +20,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fills one run of slots. A copy that is still empty first gets all rows of one sender, page by
- * page, which is cheaper than comparing them. Then the run is synced with every sender. A step that
- * fails is retried until the plan ends.
+ * Fills one run of slots. A new copy first gets the rows of one sender, page by page, which is
+ * cheaper than comparing them. Then the run is synced with every sender. A step that fails is
+ * retried until the plan ends.
  *
  * @param senders the old replicas that are not lost, the preferred one first
+ * @param hasBodies whether a {@link BodyFetch} has brought the rows of the body log
  * @param done runs when the rows are committed
  */
 record RunFetch(
@@ -30,15 +33,16 @@ record RunFetch(
     RowIntake intake,
     SlotRun run,
     List<NodeId> senders,
+    boolean hasBodies,
     BooleanSupplier isStopped,
     Runnable done) {
   private static final Logger LOG = LoggerFactory.getLogger(RunFetch.class);
   private static final long RETRY_MILLIS = 500;
 
-  /** Copies all rows, and then syncs. */
+  /** Copies the rows, and then syncs. */
   void copy() {
-    if (senders.isEmpty()) {
-      commit();
+    if (senders.isEmpty() || (hasBodies && !node.state().has(Feature.FETCH_UNLOGGED_ROWS))) {
+      sync();
     } else {
       copy(0, ScanPage.END);
     }
@@ -57,15 +61,7 @@ record RunFetch(
     }
     intake.ask(
         from,
-        id ->
-            new RingMessages.FetchRows(
-                id,
-                node.state().epoch(),
-                ReadKind.FULL_OR_OFFER,
-                run.first(),
-                run.last(),
-                cursor,
-                RowPage.BYTES),
+        id -> request(id, cursor),
         new ReplyCallback<>(
             RingMessages.FetchRowsReply.class,
             page -> {
@@ -76,6 +72,19 @@ record RunFetch(
               }
             },
             again));
+  }
+
+  private Message.Request request(long id, long cursor) {
+    RingMessages.FetchRows rows =
+        new RingMessages.FetchRows(
+            id,
+            node.state().epoch(),
+            ReadKind.FULL_OR_OFFER,
+            run.first(),
+            run.last(),
+            cursor,
+            RowPage.BYTES);
+    return hasBodies ? new RingMessages.FetchUnloggedRows(rows) : rows;
   }
 
   private void merge(int sender, RingMessages.FetchRowsReply page, Runnable again) {

@@ -160,15 +160,17 @@ final class SlotFetch {
   }
 
   private void fetch(Movement run, Completion<Done> fetched) {
+    boolean hasBodies = bodies.shareOf(run.firstSlot()) >= 1;
     RunFetch fetch =
         new RunFetch(
             dependencies,
             intake,
             run(run),
             senders(run),
+            hasBodies,
             this::isStopped,
             () -> done(run, fetched));
-    if (isNew(run) && bodies.shareOf(run.firstSlot()) < 1) {
+    if (isNew(run)) {
       fetch.copy();
     } else {
       fetch.sync();

@@ -21,6 +21,7 @@ import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.Store;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -85,8 +86,9 @@ public final class SlotSender {
         pull.id(), Status.FAILED, ScanPage.END, 0, 0, new byte[0]);
   }
 
-  /** Answers a request for a page. */
-  public void pull(RingMessages.FetchRows pull, ReplyTo replyTo) {
+  /** Answers a request for a page with the rows that are wanted. */
+  private void pull(
+      RingMessages.FetchRows pull, Predicate<ScanPage.Row> isWanted, ReplyTo replyTo) {
     store.scanSlots(
         pull.firstSlot(),
         pull.lastSlot(),
@@ -95,7 +97,8 @@ public final class SlotSender {
         Completions.of(
             page -> {
               if (store.isWhole(pull.firstSlot(), pull.lastSlot())) {
-                new Loop(new Filling(pull, page, replyTo)::turn).next();
+                List<ScanPage.Row> rows = page.rows().stream().filter(isWanted).toList();
+                new Loop(new Filling(pull, rows, page.nextCursor(), replyTo)::turn).next();
               } else {
                 refuse(pull, replyTo);
               }
@@ -127,11 +130,11 @@ public final class SlotSender {
     private final RowPage filled;
     private int at;
 
-    Filling(RingMessages.FetchRows pull, ScanPage page, ReplyTo replyTo) {
+    Filling(RingMessages.FetchRows pull, List<ScanPage.Row> rows, long endCursor, ReplyTo replyTo) {
       this.pull = pull;
       this.replyTo = replyTo;
-      this.rows = page.rows();
-      this.endCursor = page.nextCursor();
+      this.rows = rows;
+      this.endCursor = endCursor;
       this.filled = new RowPage(entry -> ReadService.encode(entry, pull.kind(), local));
     }
 
@@ -199,7 +202,10 @@ public final class SlotSender {
   /** Registers the messages that this class handles. */
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
     table
-        .on(RingMessages.FetchRows.class, (from, pull, replyTo) -> pull(pull, replyTo))
+        .on(RingMessages.FetchRows.class, (from, pull, replyTo) -> pull(pull, row -> true, replyTo))
+        .on(
+            RingMessages.FetchUnloggedRows.class,
+            (from, pull, replyTo) -> pull(pull.rows(), row -> !row.isLogged(), replyTo))
         .on(RingMessages.FetchBodies.class, (from, pull, replyTo) -> pullBodies(pull, replyTo));
   }
 }

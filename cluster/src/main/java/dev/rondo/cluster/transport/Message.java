@@ -29,6 +29,7 @@ public sealed interface Message
           FlushMessages.AskFlushState,
           RingMessages.TopologyUpdate,
           RingMessages.FetchRows,
+          RingMessages.FetchUnloggedRows,
           RingMessages.FetchBodies,
           RepairMessages.Hashes,
           RepairMessages.Versions,

@@ -75,6 +75,20 @@ public interface RingMessages {
     }
   }
 
+  /** As {@link FetchRows}, without the rows that {@link FetchBodies} brings. */
+  record FetchUnloggedRows(FetchRows rows) implements Request {
+    static final Kind<FetchUnloggedRows, MessageReader> KIND =
+        new Kind<>(
+            36,
+            (m, out) -> FetchRows.KIND.writer().accept(m.rows, out),
+            in -> new FetchUnloggedRows(FetchRows.KIND.reader().apply(in)));
+
+    @Override
+    public long id() {
+      return rows.id();
+    }
+  }
+
   /**
    * The reply to {@link FetchRows}.
    *

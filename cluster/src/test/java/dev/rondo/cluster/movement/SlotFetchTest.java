@@ -11,6 +11,7 @@ import dev.rondo.cluster.antientropy.SlotSync;
 import dev.rondo.cluster.coordinator.TestPeers;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.ring.Movement;
+import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.RepairMessages;
 import dev.rondo.cluster.transport.RingMessages;
@@ -83,10 +84,12 @@ class SlotFetchTest {
       peers.requests.replied(asked, new RepairMessages.HashesReply(roots.id(), status, empty));
       return asked.actor() + " ROOTS";
     }
-    RingMessages.FetchRows request = (RingMessages.FetchRows) sent.get(0).message();
+    Message.Request request = (Message.Request) sent.get(0).message();
     peers.requests.replied(
         asked, new RingMessages.FetchRowsReply(request.id(), status, ScanPage.END, new byte[0]));
-    return asked.actor() + " " + request.kind();
+    return asked.actor()
+        + " "
+        + (request instanceof RingMessages.FetchRows rows ? rows.kind() : "UNLOGGED");
   }
 
   private void assertCompletes() {
@@ -119,14 +122,16 @@ class SlotFetchTest {
   }
 
   @Test
-  void afterTheBodiesOnlyTheSyncFollows() {
+  void afterTheBodiesOnlyTheOtherRowsAreCopied() {
     assertThat(answer(Status.OK)).isEqualTo("1 BODIES");
+    assertThat(answer(Status.OK)).isEqualTo("2 UNLOGGED");
     assertSyncsWithAll();
   }
 
   @Test
   void failedSyncIsRetried() {
     assertThat(answer(Status.OK)).isEqualTo("1 BODIES");
+    assertThat(answer(Status.OK)).isEqualTo("2 UNLOGGED");
     assertThat(answer(Status.NOT_READY)).isEqualTo("2 ROOTS");
     assertSyncsWithAll();
   }

@@ -151,6 +151,10 @@ final class MessageCodecTest {
         new Golden(new TopologyReply(5, 7, false), "011f050700/"),
         new Golden(
             new FetchRows(1, 9, ReadKind.VERSION, 0, 16383, 4, 1024), "012001090100ff7f048008/"),
+        new Golden(
+            new RingMessages.FetchUnloggedRows(
+                new FetchRows(1, 9, ReadKind.FULL_OR_OFFER, 0, 3, 4, 5)),
+            "012401090200030405/"),
         new Golden(new FetchRowsReply(1, Status.OK, 300, ascii("r")), "01210100ac02/72"),
         new Golden(new RingMessages.FetchBodies(1, 300, new byte[] {5}), "012201ac02/05"),
         new Golden(

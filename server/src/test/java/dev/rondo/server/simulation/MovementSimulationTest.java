@@ -11,6 +11,7 @@ import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ringchange.PlanRefusedException;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.cluster.transport.RepairMessages;
 import dev.rondo.cluster.transport.RingMessages;
 import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
@@ -345,7 +346,7 @@ final class MovementSimulationTest {
         });
   }
 
-  /** Sessions come in the order of the body log, and short rows by the comparison afterwards. */
+  /** Sessions come in the order of the body log, and short rows afterwards. */
   @Test
   void newNodeGetsAllRowsBesideTheBodyLog() {
     Seeds.run(
@@ -385,6 +386,32 @@ final class MovementSimulationTest {
           }
           cluster.heal();
           cluster.history.checkNothingIsLost(cluster);
+        });
+  }
+
+  /** Each row crosses the network once, and in a page: single reads would slow a large join. */
+  @Test
+  void idleJoinCopiesRowsOnlyInPages() {
+    Seeds.run(
+        Seeds.count(1),
+        simulation -> {
+          SimCluster cluster = formed(new SimCluster(simulation, 1, 1, false, 0));
+          for (int i = 0; i < 60; i++) {
+            cluster.ask(cluster.member(0), "SET s" + i + " " + "v".repeat(i % 4 == 0 ? 5 : 2000));
+          }
+          simulation.runFor(Duration.ofSeconds(3));
+          Set<Class<?>> sent = new HashSet<>();
+          cluster.network.addTap(
+              (from, to, connectionClass, message) -> sent.add(message.getClass()));
+
+          SimMember fresh = cluster.add();
+          fresh.start();
+          cluster.awaitService(MOVED_WITHIN);
+
+          assertThat(fresh.node().moveProgress().rowsTaken()).isEqualTo(60);
+          assertThat(sent)
+              .contains(RingMessages.FetchUnloggedRows.class)
+              .doesNotContain(RepairMessages.Versions.class);
         });
   }
 

@@ -2,6 +2,7 @@ package dev.rondo.storage.rows;
 
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.counts.SlotCounts;
+import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
@@ -233,7 +234,9 @@ public final class PageScanner {
       lastPosition = position;
       hasPassedLast = false;
       int database = range.databaseOf().applyAsInt(key.database());
-      rows.add(new ScanPage.Row(key.inDatabase(database), row.entry().unloaded()));
+      Body body = row.body();
+      boolean isLogged = body != null && body.isLogged();
+      rows.add(new ScanPage.Row(key.inDatabase(database), row.entry().unloaded(), isLogged));
     }
   }
 }

@@ -14,8 +14,16 @@ public record ScanPage(long nextCursor, List<Row> rows) {
   /** The cursor for the beginning, and the next cursor at the end. */
   public static final long END = 0;
 
-  /** A key and the version it holds. */
-  public record Row(Key key, Entry entry) {}
+  /**
+   * A key and the version it holds.
+   *
+   * @param isLogged whether its body is in the body log, see {@link BulkReads#scanBodies}
+   */
+  public record Row(Key key, Entry entry, boolean isLogged) {
+    public Row(Key key, Entry entry) {
+      this(key, entry, false);
+    }
+  }
 
   /**
    * The cursor of the first possible row at or after a slot and a hash: a position in the ring's
