@@ -153,6 +153,9 @@ public final class ConsistencyPolicy {
     Decision strictest = null;
     for (byte[] key : keys) {
       Decision next = ofKey(key, part, fallback);
+      if (hasSerialKeys && isSerial(next.level())) {
+        return next; // see withSerialKey
+      }
       if (strictest == null || strictness.compare(next.level(), strictest.level()) > 0) {
         strictest = next;
       }

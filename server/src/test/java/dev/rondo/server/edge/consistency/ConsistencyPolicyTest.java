@@ -77,6 +77,18 @@ class ConsistencyPolicyTest {
   }
 
   @Test
+  void showsSerialForKeysOfSerialAndAll() {
+    List<ConsistencyRule> patterns =
+        List.of(
+            new ConsistencyRule("all:*", new ConsistencyChoice(null, Named.ALL)),
+            new ConsistencyRule("lock:*", new ConsistencyChoice(null, Named.SERIAL)));
+    ConsistencyPolicy policy =
+        new ConsistencyPolicy(Consistency.QUORUM, List.of(), patterns, 3, ConsistencyChoice.NONE);
+    assertThat(policy.write(keys("all:1 lock:1")))
+        .isEqualTo(new ConsistencyPolicy.Decision(Named.SERIAL, "pattern lock:*"));
+  }
+
+  @Test
   void showsSourceOfLevel() {
     assertThat(POLICY.read(keys("sess:1")).by()).isEqualTo("pattern sess:*");
     assertThat(POLICY.read(keys("sess:1 sess:vip:2")).by()).isEqualTo("pattern sess:vip:*");
