@@ -109,6 +109,7 @@ public final class Model {
       case "PAY", "SCRIPTPAY" -> pay(key, rest.get(0), rest.get(1), Long.parseLong(rest.get(2)));
       case "DEL" -> "" + arguments.stream().filter(each -> !put(each, List.of()).isEmpty()).count();
       case "PEXPIRE" -> number(!get(key).isEmpty() && expire(prefix(key), rest.get(0)));
+      case "EVICT" -> number(expiries.containsKey(prefix(key)) && !put(key, List.of()).isEmpty());
       case "PERSIST" -> number(expiries.remove(prefix(key)) != null);
       case "PTTL" -> get(key).isEmpty() ? "-2" : timeToLive(prefix(key));
       case "RENAME" -> copy(key, rest.get(0), true, true) ? "OK" : "ERR no such key";

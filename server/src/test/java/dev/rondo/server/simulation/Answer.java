@@ -32,7 +32,8 @@ record Answer(Outcome outcome, String text) {
   private static final Pattern OF_REDIS = Pattern.compile("ERR no such key|WRONGTYPE .*");
 
   private static final Pattern NOTHING_DONE =
-      Pattern.compile("(CLUSTERDOWN|BUSY|CROSSSLOT) .*|ERR .* needs .*");
+      Pattern.compile(
+          "(CLUSTERDOWN|BUSY|CROSSSLOT) .*|ERR .* needs .*|.*node-memory has no room .*");
 
   /** Reads a reply in RESP2. */
   static Answer of(byte[] reply) {

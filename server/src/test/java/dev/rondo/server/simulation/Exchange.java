@@ -31,6 +31,22 @@ final class Exchange {
     return answer.outcome() != Answer.Outcome.UNDER_WAY;
   }
 
+  /** The effect on one key, for a command that changes each key at a moment of its own. */
+  Call asPart(String part) {
+    return answer.isDone()
+        ? Call.answered(client, Model.quiet(part), beganNanos, endedNanos, "")
+        : Call.unanswered(client, Model.quiet(part), beganNanos);
+  }
+
+  /** Something that may happen at any time after this command began. */
+  Call allowing(String effect) {
+    return Call.unanswered("a node", Model.quiet(effect), beganNanos);
+  }
+
+  String line() {
+    return line;
+  }
+
   long millis() {
     return (endedNanos - beganNanos) / 1_000_000;
   }

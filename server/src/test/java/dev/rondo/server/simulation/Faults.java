@@ -31,7 +31,9 @@ final class Faults {
       List.of(Fault.values()).stream().filter(harm -> harm != Fault.LOSE_POWER).toList();
 
   private static final long MAX_GAP_MILLIS = 1200;
-  private static final long MAX_LENGTH_MILLIS = 4000;
+
+  /** No fault lasts longer. */
+  static final Duration MAX_LENGTH = Duration.ofSeconds(4);
 
   private final SimCluster cluster;
   private final Simulation simulation;
@@ -82,7 +84,8 @@ final class Faults {
 
   /** Some short, some long. */
   private long length() {
-    long millis = random.nextBoolean() ? random.nextLong(500) : random.nextLong(MAX_LENGTH_MILLIS);
+    long millis =
+        random.nextBoolean() ? random.nextLong(500) : random.nextLong(MAX_LENGTH.toMillis());
     harmedUntilNanos = simulation.nowNanos() + TimeUnit.MILLISECONDS.toNanos(millis + 1);
     return millis;
   }

@@ -130,7 +130,7 @@ final class PayingClients {
   }
 
   private @Nullable SimMember anyNode() {
-    List<SimMember> running = cluster.running();
+    List<SimMember> running = cluster.running().stream().filter(SimMember::takesClients).toList();
     return running.isEmpty() ? null : running.get(random.nextInt(running.size()));
   }
 

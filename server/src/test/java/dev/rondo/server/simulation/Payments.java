@@ -5,6 +5,7 @@ import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.linearizability.Model;
 import dev.rondo.cluster.scratch.OpenTransaction;
+import dev.rondo.cluster.scratch.ScratchMemory;
 import dev.rondo.cluster.scratch.ScratchView;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.table.CommandFlag;
@@ -16,6 +17,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -27,9 +29,15 @@ import java.util.stream.Stream;
  * is.
  */
 final class Payments {
+  /** More than a script gets without asking. */
+  private static final int REPLY_BYTES = 32 << 10;
+
   private Payments() {}
 
-  static List<CommandSpec> rows(OpenTransaction.Factory transactions) {
+  /**
+   * @param hasMemory whether a script gets the memory that it asks for after its changes
+   */
+  static List<CommandSpec> rows(OpenTransaction.Factory transactions, BooleanSupplier hasMemory) {
     Stream<CommandSpec> paying =
         Stream.of(
                 CommandSpec.named("pay", 5, CommandGroup.STRING, Payments::asCommand),
@@ -37,7 +45,7 @@ final class Payments {
                     "scriptpay",
                     5,
                     CommandGroup.STRING,
-                    call -> new Script(call, work(call), transactions).begin()))
+                    call -> new Script(call, work(call), transactions, hasMemory).begin()))
             .map(
                 row -> row.flags(CommandFlag.WRITE).keys(KeySpec.at(1, "RW"), KeySpec.at(2, "RO")));
     // these flags send it to the coordinator of its first key, without a time limit
@@ -46,7 +54,7 @@ final class Payments {
                 "scriptincr",
                 -2,
                 CommandGroup.STRING,
-                call -> new Script(call, counting(call), transactions).begin())
+                call -> new Script(call, counting(call), transactions, hasMemory).begin())
             .flags(CommandFlag.WRITE, CommandFlag.MOVES, CommandFlag.MAY_TAKE_LONG)
             .keys(KeySpec.allFrom(1, 1, "RW"));
     return Stream.concat(paying, Stream.of(counting)).toList();
@@ -96,9 +104,15 @@ final class Payments {
     private final Invocation call;
     private final Transaction<Long> work;
     private final OpenTransaction open;
+    private final BooleanSupplier hasMemory;
     private CompletableFuture<?> awaited;
 
-    Script(Invocation call, Transaction<Long> work, OpenTransaction.Factory transactions) {
+    Script(
+        Invocation call,
+        Transaction<Long> work,
+        OpenTransaction.Factory transactions,
+        BooleanSupplier hasMemory) {
+      this.hasMemory = hasMemory;
       this.call = call;
       this.work = work;
       this.open = transactions.open(call.keyspace(), call.keys(), call.consistency(), work, this);
@@ -110,8 +124,9 @@ final class Payments {
 
     private void run(ScratchView view) {
       long sum;
-      try {
+      try (ScratchMemory memory = new ScratchMemory(this::reserve)) {
         sum = view.run(work);
+        memory.take(REPLY_BYTES);
       } catch (Waits waits) {
         var unused = awaited.whenComplete((value, cause) -> run(view));
         return;
@@ -149,7 +164,7 @@ final class Payments {
 
     @Override
     public boolean reserve(long bytes) {
-      return true;
+      return bytes <= 0 || hasMemory.getAsBoolean();
     }
 
     @Override

@@ -27,7 +27,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -128,6 +130,17 @@ final class SimCluster {
   /** Adds a node that is yet to be started. */
   SimMember add() {
     return add(address(members.size() + 1));
+  }
+
+  /** As {@link #add}, at the lowest address that is free, so that the seeds stay in the cluster. */
+  SimMember addInPlaceOfAFormerNode() {
+    Map<NodeAddress, SimMember> latest = new LinkedHashMap<>();
+    members.forEach(member -> latest.put(member.machine.address(), member));
+    return latest.values().stream()
+        .filter(left::contains)
+        .findFirst()
+        .map(this::wipe)
+        .orElseGet(this::add);
   }
 
   /**

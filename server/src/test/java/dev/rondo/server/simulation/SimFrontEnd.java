@@ -55,6 +55,7 @@ import dev.rondo.server.routing.SubscriberService;
 import dev.rondo.storage.Completion;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -79,7 +80,12 @@ final class SimFrontEnd implements ForwardHandler {
   private final ForwardService forwards;
 
   SimFrontEnd(
-      Node node, Replica replica, SimNode machine, InstantSource clock, Witnesses witnesses) {
+      Node node,
+      Replica replica,
+      SimNode machine,
+      InstantSource clock,
+      Witnesses witnesses,
+      BooleanSupplier hasMemory) {
     this.node = node;
     this.replica = replica;
     this.scheduler = machine.scheduler();
@@ -102,7 +108,7 @@ final class SimFrontEnd implements ForwardHandler {
     ConsistencyPolicy policy = ConsistencyPolicy.of(Consistency.QUORUM);
     this.dispatcher =
         new Dispatcher(
-            new CommandTable(commands(machine.newRandom())),
+            new CommandTable(commands(machine.newRandom(), hasMemory)),
             keyspace,
             CommandChecks.withoutLimits(pause, clock),
             CommandReports.none(clock, nanoClock),
@@ -112,7 +118,7 @@ final class SimFrontEnd implements ForwardHandler {
     this.forwards = forwardService(pause, awaited);
   }
 
-  private List<CommandSpec> commands(RandomGenerator random) {
+  private List<CommandSpec> commands(RandomGenerator random, BooleanSupplier hasMemory) {
     LogSync log =
         new LogSync() {
           @Override
@@ -134,7 +140,7 @@ final class SimFrontEnd implements ForwardHandler {
             new StreamCommands(clock).rows(),
             new TransactionCommands().rows(),
             new ConsistencyCommands().rows(),
-            Payments.rows(node.keyspace().transactions()),
+            Payments.rows(node.keyspace().transactions(), hasMemory),
             new KeyCommands(DATABASES, clock, random, key -> -1, scheduler::schedule, log).rows())
         .flatMap(List::stream)
         .toList();

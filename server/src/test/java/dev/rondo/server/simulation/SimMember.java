@@ -69,6 +69,9 @@ final class SimMember implements Inbox {
   private final List<NodeAddress> seeds;
   private final int slowPercent;
 
+  /** Whether other clients have taken most of the memory for transactions. */
+  boolean isMemoryScarce;
+
   /** Whether a warm-up of this node ends. */
   boolean isWarm = true;
 
@@ -205,6 +208,13 @@ final class SimMember implements Inbox {
     return ring != null && ring.contains(id());
   }
 
+  /**
+   * As {@link #isServing}; but the operator sends no clients to a node that warns of its cluster.
+   */
+  boolean takesClients() {
+    return isServing() && !node().state().isProvisional();
+  }
+
   /** The time that this running node uses. */
   long timeMillis() {
     return Objects.requireNonNull(clock).millis();
@@ -282,7 +292,14 @@ final class SimMember implements Inbox {
                       disk.clock,
                       disk.flush,
                       () -> isWarm));
-          frontEnd = new SimFrontEnd(node, replica, self, time, witnesses);
+          frontEnd =
+              new SimFrontEnd(
+                  node,
+                  replica,
+                  self,
+                  time,
+                  witnesses,
+                  () -> !isMemoryScarce || random.nextBoolean());
           node.start();
           beginExpiry(real, time);
           return this;

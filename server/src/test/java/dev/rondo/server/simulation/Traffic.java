@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** Clients that send commands on a few keys to varying nodes, and the checks of their answers. */
 final class Traffic {
@@ -23,6 +24,7 @@ final class Traffic {
   private final Simulation simulation;
   private final RandomGenerator random;
   private final List<Exchange> exchanges = new ArrayList<>();
+  private final List<Call> unseen = new ArrayList<>();
   private final Linearizability check = new Linearizability(Duration.ZERO);
 
   Traffic(SimCluster cluster) {
@@ -62,7 +64,7 @@ final class Traffic {
   private void send(String client, String pattern, Runnable next) {
     List<SimMember> present = cluster.present();
     SimMember at = present.get(random.nextInt(present.size()));
-    if (at.isServing()) {
+    if (at.takesClients()) {
       String line =
           pattern
               .replace("$", "" + (exchanges.size() + 1) * INCREMENTS)
@@ -85,6 +87,21 @@ final class Traffic {
               next.run();
             });
     return exchange;
+  }
+
+  /** Sends one of some commands to any node, without waiting for the answer. */
+  void sendAny(List<String> patterns) {
+    send("a visitor", patterns.get(random.nextInt(patterns.size())), () -> {});
+  }
+
+  /** Something has changed these keys without being one of this traffic's commands, or may have. */
+  void add(Call call) {
+    unseen.add(call);
+  }
+
+  /** The commands that were sent. */
+  List<Exchange> exchanges() {
+    return exchanges;
   }
 
   /** Sends one command to a node that runs. */
@@ -123,9 +140,11 @@ final class Traffic {
 
   private void checkOrder(boolean hadFaults) {
     List<Call> calls =
-        exchanges.stream()
-            .filter(exchange -> exchange.answer().outcome() != Answer.Outcome.REFUSED)
-            .map(exchange -> exchange.asCall(hadFaults))
+        Stream.concat(
+                exchanges.stream()
+                    .filter(exchange -> exchange.answer().outcome() != Answer.Outcome.REFUSED)
+                    .map(exchange -> exchange.asCall(hadFaults)),
+                unseen.stream())
             .toList();
     assertThat(check.contradiction(calls)).isNull();
   }

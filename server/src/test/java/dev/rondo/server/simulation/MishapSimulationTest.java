@@ -1,0 +1,64 @@
+package dev.rondo.server.simulation;
+
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.server.simulation.Mishaps.Kind;
+import dev.rondo.storage.Effort;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Random sequences of everything that operators and machines do, with no scenario for any case.
+ * Each seed uses only a few kinds of steps, which makes their combinations likely.
+ */
+final class MishapSimulationTest {
+  private static final int KINDS_OF_A_SEED = 4;
+
+  @Test
+  void guaranteesHoldWhateverOperatorsAndMachinesDo() {
+    Seeds.run(Seeds.count(3, 24), MishapSimulationTest::play);
+  }
+
+  private static void play(Simulation simulation) {
+    RandomGenerator random = simulation.newRandom();
+    // fallback nodes would take writes that are merged, and not linearizable
+    SimCluster cluster =
+        new SimCluster(simulation, 3 + random.nextInt(3), 3, false, random.nextInt(20));
+    cluster.needsSeedMajority = random.nextInt(4) == 0;
+    FormedRings.formed(cluster);
+    List<Kind> kinds = someKinds(random);
+    Visitors visitors = new Visitors(cluster);
+    Mishaps mishaps = new Mishaps(cluster, visitors, kinds);
+    PayingClients payments =
+        new PayingClients(cluster, kinds.contains(Kind.FLUSH) ? 0 : 4, Level.Named.QUORUM);
+    simulation.runFor(Duration.ofSeconds(1));
+    try {
+      for (int round = 0; round < Effort.of(2, 3); round++) {
+        mishaps.round();
+        mishaps.repair();
+      }
+      payments.finishAndCheck();
+      visitors.checkAllAreServed();
+      cluster.repair(); // brings back what only one replica has kept
+      mishaps.failOver();
+      visitors.checkAllAreServed();
+      visitors.checkHistories();
+    } catch (AssertionError | RuntimeException failure) {
+      throw new AssertionError(
+          "%s\nthe steps:\n%s%s".formatted(failure, mishaps, cluster.describe()), failure);
+    }
+  }
+
+  private static List<Kind> someKinds(RandomGenerator random) {
+    List<Kind> rest = new ArrayList<>(List.of(Kind.values()));
+    List<Kind> kinds = new ArrayList<>();
+    while (kinds.size() < KINDS_OF_A_SEED) {
+      kinds.add(rest.remove(random.nextInt(rest.size())));
+    }
+    return kinds;
+  }
+}

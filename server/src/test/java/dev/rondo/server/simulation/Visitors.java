@@ -1,0 +1,151 @@
+package dev.rondo.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+
+/**
+ * The clients of a {@link Mishaps} run: many sessions that are used now and then, and a few busy
+ * keys for transactions. All replies must be those of one Redis server.
+ */
+final class Visitors {
+  private static final int SESSIONS = 120;
+  private static final int BURST = 25;
+  private static final int BURST_NANOS = 4_000_000;
+  private static final Duration SERVED_WITHIN = Duration.ofSeconds(10);
+
+  /** No session expires during a run, unless a wrong clock is believed. */
+  private static final List<String> ON_A_SESSION =
+      List.of(
+          "GET <0",
+          "GET <0",
+          "GET <0",
+          "PEXPIRE <0 3600000",
+          "SET <0 $ PX 3600000",
+          "SET <0 $ PX 3600000",
+          "INCRBY <0 1",
+          "PERSIST <0",
+          "DEL <0");
+
+  /** Keys with one history. */
+  private record Group(
+      List<String> keys, List<String> reads, List<String> commands, Traffic traffic) {}
+
+  private final SimCluster cluster;
+  private final RandomGenerator random;
+  private final List<Group> sessions = new ArrayList<>();
+  private final List<Group> all = new ArrayList<>();
+  private final Traffic flushes;
+  private boolean mayBeEvicted;
+
+  /** Creates the sessions. */
+  Visitors(SimCluster cluster) {
+    this.cluster = cluster;
+    this.random = cluster.simulation.newRandom();
+    this.flushes = new Traffic(cluster);
+    for (int i = 0; i < SESSIONS; i++) {
+      String key = "s" + random.nextInt(1000) + ":" + i;
+      List<String> commands = ON_A_SESSION.stream().map(line -> line.replace("<0", key)).toList();
+      Group session =
+          new Group(List.of(key), List.of("GET " + key), commands, new Traffic(cluster));
+      session.traffic.sendAny(List.of("SET " + key + " $ PX 3600000"));
+      sessions.add(session);
+    }
+    all.addAll(sessions);
+  }
+
+  /**
+   * Lets clients run for some time. The busy keys are new ones, so that later writes hide no
+   * mistake, and the histories stay short.
+   */
+  void start(Duration duration) {
+    sessions.forEach(
+        each -> each.traffic.start(1, each.commands, Duration.ofSeconds(20), duration));
+    for (int i = 0; i < 2; i++) {
+      Family family = Family.ALL.get(random.nextInt(Family.ALL.size())).named(random, all.size());
+      Traffic traffic = new Traffic(cluster);
+      traffic.start(2, family.writes(), Duration.ofMillis(300), duration);
+      traffic.start(1, family.reads(), Duration.ofMillis(300), duration);
+      all.add(new Group(family.keys(), family.reads(), family.writes(), traffic));
+    }
+  }
+
+  /** Sends requests in the next milliseconds, so that some are in flight when something happens. */
+  void burst() {
+    for (int i = 0; i < BURST; i++) {
+      Group group = sessions.get(random.nextInt(sessions.size()));
+      var unused =
+          cluster.simulation.after(
+              random.nextInt(BURST_NANOS), "a burst", () -> group.traffic.sendAny(group.commands));
+    }
+  }
+
+  void flush() {
+    flushes.sendAny(List.of("FLUSHALL"));
+  }
+
+  /** From now on a session may vanish while it has a TTL. */
+  void allowEviction() {
+    mayBeEvicted = true;
+  }
+
+  /** Every key can be read, and every session written, within a bound. */
+  void checkAllAreServed() {
+    serve(all, group -> group.reads);
+    serve(sessions, group -> List.of("INCRBY " + group.keys.get(0) + " 1"));
+  }
+
+  private void serve(List<Group> groups, Function<Group, List<String>> lines) {
+    record Request(Traffic traffic, String line) {}
+    List<Request> open = new ArrayList<>();
+    groups.forEach(
+        group -> lines.apply(group).forEach(line -> open.add(new Request(group.traffic, line))));
+    long endNanos = cluster.simulation.nowNanos() + SERVED_WITHIN.toNanos();
+    List<Exchange> failed = List.of();
+    while (!open.isEmpty()) {
+      assertThat(cluster.simulation.nowNanos())
+          .as("not served in time: %s", failed)
+          .isLessThan(endNanos);
+      List<SimMember> nodes = cluster.running().stream().filter(SimMember::takesClients).toList();
+      assertThat(nodes).as("the nodes that take clients").isNotEmpty();
+      List<Exchange> sent =
+          open.stream()
+              .map(each -> each.traffic.begin(nodes.get(random.nextInt(nodes.size())), each.line))
+              .toList();
+      cluster.simulation.runUntil(
+          "all are answered", SERVED_WITHIN, () -> sent.stream().allMatch(Exchange::hasEnded));
+      List<Request> rest =
+          IntStream.range(0, sent.size())
+              .filter(i -> !sent.get(i).answer().isDone())
+              .mapToObj(open::get)
+              .toList();
+      failed = sent.stream().filter(exchange -> !exchange.answer().isDone()).limit(3).toList();
+      open.retainAll(rest);
+      cluster.simulation.runFor(Duration.ofMillis(100));
+    }
+  }
+
+  /**
+   * All were answered, and as one server would. A flush deletes each key at a moment of its own.
+   */
+  void checkHistories() {
+    for (Group group : all) {
+      for (Exchange flush : flushes.exchanges()) {
+        if (flush.answer().outcome() != Answer.Outcome.REFUSED) {
+          group.keys.forEach(key -> group.traffic.add(flush.asPart("DEL " + key)));
+        }
+      }
+      for (Exchange exchange : group.traffic.exchanges()) {
+        if (mayBeEvicted && exchange.line().endsWith(" 3600000")) {
+          group.traffic.add(exchange.allowing("EVICT " + group.keys.get(0)));
+        }
+      }
+      group.traffic.checkIsAsOnOneServerThatFails();
+    }
+  }
+}
