@@ -26,6 +26,8 @@ import org.slf4j.LoggerFactory;
  *
  * @param senders the old replicas that are not lost, the preferred one first
  * @param hasBodies whether a {@link BodyFetch} has brought the rows of the body log
+ * @param hasLostReplica whether an old replica is lost. Then the senders cannot replace their
+ *     unreadable rows before the plan ends
  * @param done runs when the rows are committed
  */
 record RunFetch(
@@ -34,6 +36,7 @@ record RunFetch(
     SlotRun run,
     List<NodeId> senders,
     boolean hasBodies,
+    boolean hasLostReplica,
     BooleanSupplier isStopped,
     Runnable done) {
   private static final Logger LOG = LoggerFactory.getLogger(RunFetch.class);
@@ -67,6 +70,8 @@ record RunFetch(
             page -> {
               if (page.status() == Status.OK) {
                 merge(sender, page, again);
+              } else if (hasLostReplica && sender == senders.size() - 1) {
+                sync(); // it skips the unreadable rows
               } else { // it cannot read all its rows
                 retry(() -> copy((sender + 1) % senders.size(), ScanPage.END));
               }

@@ -168,6 +168,7 @@ final class SlotFetch {
             run(run),
             senders(run),
             hasBodies,
+            run.holders().stream().anyMatch(gone::contains),
             this::isStopped,
             () -> done(run, fetched));
     if (isNew(run)) {

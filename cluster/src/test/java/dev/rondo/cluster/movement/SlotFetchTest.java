@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Which of the replicas 1, 2 and 3 are asked for slots that node 2 gives away. */
@@ -32,8 +31,7 @@ class SlotFetchTest {
   private TestPeers peers;
   private SlotFetch fetch;
 
-  @BeforeEach
-  void start() {
+  private void start(NodeId... gone) {
     peers = new TestPeers(InFlightLimits.DEFAULT);
     Scheduler scheduler =
         (delayMillis, task) -> {
@@ -59,7 +57,7 @@ class SlotFetchTest {
             new KeptInMemory(),
             new KeptInMemory(),
             1 << 20);
-    fetch = new SlotFetch(dependencies, () -> true, 1, List.of(RUN), List.of());
+    fetch = new SlotFetch(dependencies, () -> true, 1, List.of(RUN), List.of(gone));
     fetch.start();
   }
 
@@ -105,6 +103,7 @@ class SlotFetchTest {
 
   @Test
   void rowsComeFromTheGivingNodeAndThenAllReplicasAreSynced() {
+    start();
     assertThat(answer(Status.FAILED)).isEqualTo("1 BODIES");
     assertThat(answer(Status.OK)).isEqualTo("2 FULL_OR_OFFER");
     assertSyncsWithAll();
@@ -112,6 +111,7 @@ class SlotFetchTest {
 
   @Test
   void oneReplicaMustSendAllRows() {
+    start();
     assertThat(answer(Status.FAILED)).isEqualTo("1 BODIES");
     assertThat(answer(Status.FAILED)).isEqualTo("2 FULL_OR_OFFER");
     assertThat(answer(Status.FAILED)).isEqualTo("1 FULL_OR_OFFER");
@@ -123,6 +123,7 @@ class SlotFetchTest {
 
   @Test
   void afterTheBodiesOnlyTheOtherRowsAreCopied() {
+    start();
     assertThat(answer(Status.OK)).isEqualTo("1 BODIES");
     assertThat(answer(Status.OK)).isEqualTo("2 UNLOGGED");
     assertSyncsWithAll();
@@ -130,9 +131,19 @@ class SlotFetchTest {
 
   @Test
   void failedSyncIsRetried() {
+    start();
     assertThat(answer(Status.OK)).isEqualTo("1 BODIES");
     assertThat(answer(Status.OK)).isEqualTo("2 UNLOGGED");
     assertThat(answer(Status.NOT_READY)).isEqualTo("2 ROOTS");
     assertSyncsWithAll();
+  }
+
+  @Test
+  void unreadableRowsOfTheLastSurvivorDoNotStopThePlan() {
+    start(new NodeId(1), new NodeId(2));
+    assertThat(answer(Status.FAILED)).isEqualTo("3 BODIES");
+    assertThat(answer(Status.FAILED)).isEqualTo("3 FULL_OR_OFFER");
+    assertThat(answer(Status.OK)).isEqualTo("3 ROOTS");
+    assertCompletes();
   }
 }

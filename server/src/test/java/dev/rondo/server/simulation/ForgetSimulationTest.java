@@ -14,7 +14,10 @@ import dev.rondo.cluster.ring.TokenAllocator;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ringchange.PlanRefusedException;
 import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.cluster.transport.LeaseMessages;
+import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.RingMessages;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.key.Key;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -245,8 +248,10 @@ final class ForgetSimulationTest {
           assertThat(lost.node().members().self().state()).isEqualTo(MemberState.CATCHING_UP);
           assertThat(lost.node().leases().count()).isZero();
           assertThat(cluster.ask(first, "SET " + name + " v").text()).isEqualTo("OK");
+          assertGetsNoLease(lost, first);
           cluster.network.heal();
           assertWhole(cluster, sessions);
+          assertGetsNoLease(lost, first);
 
           for (int starts = 0; starts < 2; starts++) {
             cluster.simulation.runUntil("it has left", LIMIT, () -> hasLeft(lost));
@@ -255,6 +260,14 @@ final class ForgetSimulationTest {
             lost.start();
           }
         });
+  }
+
+  /** As if it had not received the plan. */
+  private static void assertGetsNoLease(SimMember lost, SimMember replica) {
+    List<Message.Reply> replies = new ArrayList<>();
+    Message request = new LeaseMessages.LeaseRequest(7, 1, 1, 0, new byte[] {0, 1}, new byte[0]);
+    replica.node().receive(lost.id(), request, replies::add);
+    assertThat(replies).containsExactly(new WriteMessages.WriteReply(7, Message.Status.NOT_READY));
   }
 
   private static boolean hasLeft(SimMember member) {
