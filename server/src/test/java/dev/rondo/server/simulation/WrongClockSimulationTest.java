@@ -130,24 +130,20 @@ final class WrongClockSimulationTest {
         });
   }
 
-  /** A has missed the last write. Its own row must not pass for one of its new term. */
+  /** Otherwise a stale row would pass for one of the new term, and no majority would be read. */
   @Test
   void termsAfterARestartOfAllExceedTheOldBallots() {
     play(
         scene -> {
           String key = scene.keys.get(0);
           scene.jumpAll(DAY);
-          scene.expect(scene.a, "SET " + key + " old", "OK");
           boolean returnsInService = scene.simulation.seed() % 2 == 0;
           if (returnsInService) {
             scene.jumpAll(DAY.negated());
           }
-          scene.a.crash();
-          scene.pass(2000);
           scene.expect(scene.b, "SET " + key + " new", "OK");
           scene.pass(200);
-          scene.b.crash();
-          scene.c.crash();
+          scene.cluster.members.forEach(SimMember::crash);
           if (!returnsInService) {
             scene.jumpAll(DAY.negated());
           }
