@@ -64,6 +64,7 @@ final class MarkService {
       done.success(HolderReply.CONFLICT);
       return;
     }
+    local.observe(asked.mark().time()); // so a flush that removes these marks has a later time
     keys.forEach(key -> open.tend(key, asked.mark()));
     if (!holding.marking(keys, asked.mark())) {
       keys.forEach(key -> open.ended(key, asked.mark()));
@@ -97,11 +98,17 @@ final class MarkService {
     coordinated.transact(request, new CommitStep(asked.nowMillis(), 0, work), done);
   }
 
-  /** A key may have the mark already: a write-back is repeated if no majority confirms it. */
+  /**
+   * A key may have the mark already: a write-back is retried if no majority confirms it. A flush
+   * since the commit began may have removed other marks, and the version of a missing key does not
+   * show it.
+   */
   private boolean mayMark(UsedKey used, Mark mark, Transaction.View view) {
     Entry stored = view.stored(used.key());
     Mark present = Entry.versionOf(stored).intent();
-    return (present == null || present.equals(mark)) && used.isCurrent(stored, local.nowMillis());
+    return (present == null || present.equals(mark))
+        && mark.time() > local.store().flushedUpTo(used.key().database())
+        && used.isCurrent(stored, local.nowMillis());
   }
 
   private void setMark(Key key, @Nullable Mark mark, Transaction.View view) {

@@ -343,6 +343,24 @@ final class CommitSimulationTest {
         });
   }
 
+  /** The target is missing before and after the flush, so its version does not show the flush. */
+  @Test
+  void flushBetweenTwoMarksLeavesNothingOfTheTransaction() {
+    scenes(
+        s -> {
+          String x = s.keyOf(s.a);
+          String y = s.keyOf(s.b);
+          s.reply(s.a, "SET %s session", x);
+          s.delay(s.a, s.b, 100);
+          CompletableFuture<Answer> renamed = s.begin(s.a, "RENAME %s %s".formatted(x, y));
+          s.untilMarked(x);
+          assertThat(s.reply(s.c, "FLUSHDB")).isEqualTo("OK");
+
+          assertThat(s.await(renamed).text()).isEqualTo("ERR no such key");
+          assertThat(s.reply(s.c, "EXISTS %s %s", x, y)).isEqualTo("0");
+        });
+  }
+
   /** The holder is alone, so it writes without a lease, and keeps the marks. */
   @Test
   void effectsSpareWeakWrites() {

@@ -31,7 +31,7 @@ final class Exchange {
     return answer.outcome() != Answer.Outcome.UNDER_WAY;
   }
 
-  /** The effect on one key, for a command that changes each key at a moment of its own. */
+  /** The effect on some keys, for a command that concerns all. */
   Call asPart(String part) {
     return answer.isDone()
         ? Call.answered(client, Model.quiet(part), beganNanos, endedNanos, "")

@@ -131,12 +131,15 @@ final class Visitors {
   }
 
   /**
-   * All were answered, and as one server would. A flush deletes each key at a moment of its own.
+   * All were answered, and as one server would. A flush that failed may delete each key at its own
+   * moment.
    */
   void checkHistories() {
     for (Group group : all) {
       for (Exchange flush : flushes.exchanges()) {
-        if (flush.answer().outcome() != Answer.Outcome.REFUSED) {
+        if (flush.answer().isDone()) {
+          group.traffic.add(flush.asPart("DEL " + String.join(" ", group.keys)));
+        } else if (flush.answer().outcome() != Answer.Outcome.REFUSED) {
           group.keys.forEach(key -> group.traffic.add(flush.asPart("DEL " + key)));
         }
       }
