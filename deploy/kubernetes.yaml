@@ -167,4 +167,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 50Gi}
-# Written by "scripts/chart generate" from deploy/chart: fb09c13196b1b31d
+# Written by "scripts/chart generate" from deploy/chart: a82af44c79633358

@@ -38,7 +38,7 @@ class RingTest {
     return new Ring(
         epoch,
         id(proposer),
-        ClusterIdentity.of(id(proposer), ClusterVersion.CURRENT),
+        ClusterIdentity.of(id('A'), ClusterVersion.CURRENT),
         replicas,
         false,
         list,
@@ -137,6 +137,24 @@ class RingTest {
     assertThat(other.supersedes(one)).isTrue();
     assertThat(one.supersedes(other)).isFalse();
     assertThat(one.supersedes(one)).isFalse();
+  }
+
+  @Test
+  void betweenClustersTheConfirmedOneWinsThenTheOlderThenTheLarger() {
+    List<Ring> ascending =
+        List.of(
+            ring(9, 'Z', "A B C", "ABC", 3).with(new ClusterIdentity(id('Z'), 10, 1, true)),
+            ring(8, 'Y', "A B C", "ABC", 3).with(new ClusterIdentity(id('Y'), 10, 7, false)),
+            ring(7, 'X', "A", "A", 3).with(new ClusterIdentity(id('X'), 10, 5, false)),
+            ring(6, 'W', "A B", "AB", 3).with(new ClusterIdentity(id('W'), 10, 5, false)),
+            ring(5, 'V', "A", "A", 3).with(ClusterIdentity.of(id('V'), ClusterVersion.PREVIOUS)));
+    for (int i = 0; i < ascending.size(); i++) {
+      for (int j = 0; j < ascending.size(); j++) {
+        assertThat(ascending.get(i).supersedes(ascending.get(j)))
+            .as("%d over %d", i, j)
+            .isEqualTo(i > j);
+      }
+    }
   }
 
   @Test

@@ -3,6 +3,12 @@ package dev.rondo.cluster.ringchange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Elements;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.version.VectorClock;
 import java.util.BitSet;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
@@ -16,6 +22,19 @@ final class FormerSlotsTest {
     assertThat(HexFormat.of().formatHex(slots.encode())).isEqualTo("01010102");
     assertThat(FormerSlots.decode(HexFormat.of().parseHex("01010102"))).isEqualTo(slots);
     assertThat(FormerSlots.decode(HexFormat.of().parseHex("0100"))).isEqualTo(FormerSlots.NONE);
+  }
+
+  @Test
+  void nodeWithoutARingKeepsBackRowsThatAClusterWrote() {
+    assertThat(FormerSlots.ofSingleNode().contains(row(1_000_000))).isTrue();
+    assertThat(FormerSlots.ofSingleNode().contains(row(1_700_000_000_000L << 16))).isFalse();
+  }
+
+  private static ScanPage.Row row(long event) {
+    VectorClock clock = VectorClock.EMPTY.advance(1, event);
+    return new ScanPage.Row(
+        new Key(0, new byte[1]),
+        new Entry(DataType.STRING, clock, Entry.NO_EXPIRY, 0, Elements.NONE));
   }
 
   @Test
