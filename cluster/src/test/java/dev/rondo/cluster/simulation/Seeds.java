@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * alone.
  */
 public final class Seeds {
-  /** The one seed to run. */
+  /** The seed to run, or several with commas between them. */
   public static final String PROPERTY = "rondo.simulation.seed";
 
   /** How many seeds to run, instead of each scenario's own number. */
@@ -55,7 +55,7 @@ public final class Seeds {
     String only = System.getProperty(PROPERTY);
     StackTraceElement test = caller();
     if (only != null) {
-      run(Long.parseLong(only), scenario, test);
+      Stream.of(only.split(",")).forEach(seed -> run(Long.parseLong(seed), scenario, test));
       return;
     }
     SortedMap<Long, AssertionError> failures = new ConcurrentSkipListMap<>();

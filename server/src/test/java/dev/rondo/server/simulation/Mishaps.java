@@ -62,7 +62,7 @@ final class Mishaps {
   private @Nullable SimMember lost;
   private @Nullable SimMember successor;
   private @Nullable Runnable correctClock;
-  private long stormEndNanos;
+  private long endNanos;
 
   Mishaps(SimCluster cluster, Visitors visitors, List<Kind> kinds) {
     this.cluster = cluster;
@@ -122,9 +122,14 @@ final class Mishaps {
       case SCARCE_MEMORY -> node.isMemoryScarce = true;
       case STORM -> {
         Faults.start(cluster, OF_A_STORM, STORM);
-        stormEndNanos = simulation.nowNanos() + STORM.plus(Faults.MAX_LENGTH).toNanos();
+        lastFor(STORM.plus(Faults.MAX_LENGTH));
       }
     }
+  }
+
+  /** The round does not end before this time has passed. */
+  private void lastFor(Duration duration) {
+    endNanos = Math.max(endNanos, simulation.nowNanos() + duration.toNanos());
   }
 
   private void stop(SimMember node) {
@@ -137,6 +142,7 @@ final class Mishaps {
 
   private void restartAll() {
     cluster.present().forEach(this::stop);
+    lastFor(Duration.ofSeconds(4));
     for (SimMember node : cluster.present()) {
       later(random.nextInt(4000), () -> startIfDown(node));
     }
@@ -180,8 +186,9 @@ final class Mishaps {
     if (node == victim) {
       victim = successor;
     }
-    if ((isVictimIsolated && successor == victim) || random.nextBoolean()) {
+    if ((isVictimIsolated && successor == victim) || random.nextInt(4) > 0) {
       cluster.network.isolate(List.of(successor.machine));
+      lastFor(Duration.ofSeconds(any(List.of(2, 12, 12))));
     }
     successor.start();
   }
@@ -255,7 +262,7 @@ final class Mishaps {
 
   /** Ends the faults, does what an operator has to, and waits until all nodes serve. */
   void repair() {
-    simulation.runFor(Duration.ofNanos(Math.max(0, stormEndNanos - simulation.nowNanos())));
+    simulation.runFor(Duration.ofNanos(Math.max(0, endNanos - simulation.nowNanos())));
     note("the faults end");
     if (correctClock != null) {
       correctClock.run();

@@ -2,6 +2,8 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.storage.key.Key;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +44,7 @@ final class Visitors {
   private final List<Group> all = new ArrayList<>();
   private final Traffic flushes;
   private boolean mayBeEvicted;
+  private long checkedEpoch = 1;
 
   /** Creates the sessions. */
   Visitors(SimCluster cluster) {
@@ -57,6 +60,30 @@ final class Visitors {
       sessions.add(session);
     }
     all.addAll(sessions);
+    cluster.simulation.always("no replica is read before it is filled", this::areNewRingsFilled);
+  }
+
+  /**
+   * Two empty replicas are a majority, but only in a few slots and for a moment, so clients seldom
+   * notice. Without a flush, each replica must have a row or a tombstone of each session.
+   */
+  private boolean areNewRingsFilled() {
+    for (SimMember member : cluster.members) {
+      Ring ring = member.machine.isRunning() ? member.node().ring() : null;
+      if (ring != null && ring.epoch() > checkedEpoch && !ring.identity().isProvisional()) {
+        checkedEpoch = ring.epoch();
+        return !flushes.exchanges().isEmpty()
+            || sessions.stream().allMatch(session -> isOnAllReplicas(session.keys.get(0), ring));
+      }
+    }
+    return true;
+  }
+
+  private boolean isOnAllReplicas(String name, Ring ring) {
+    Key key = new Key(0, SimCommand.bytes(name));
+    return cluster.running().stream()
+        .filter(node -> ring.preferenceList(key.slot()).contains(node.id()))
+        .allMatch(node -> node.node().state().isRecovering() || node.applied(key) != null);
   }
 
   /**
