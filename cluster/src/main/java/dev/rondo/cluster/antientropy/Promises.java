@@ -45,7 +45,7 @@ final class Promises {
 
   /**
    * @param members all members of the ring
-   * @param isMoving whether this node still looks for rows to transfer
+   * @param isMoving whether slots move, or this node hands its rows over to another cluster
    */
   Promises(
       ClusterState state,

@@ -76,6 +76,6 @@ record LeasePermit(
 
   @Override
   public long flushedUpTo(Key key) {
-    return node.local.store().flushedUpTo(key.database());
+    return node.local.lastFlush(key.database());
   }
 }

@@ -235,7 +235,7 @@ public final class RingMember {
 
   /**
    * Notifies recovering members that this node has no hints for them. Only those that are in this
-   * node's ring: before, it cannot know what it has to transfer to them.
+   * node's ring: before, it cannot know what it has to hand over to them.
    */
   private void notifyCaughtUp(MembershipView view) {
     Topology topology = rings.topology();

@@ -136,7 +136,7 @@ public final class SlotReceiver {
   }
 
   /**
-   * * A row was written to a slot that does not belong to this node yet, by a newer topology.
+   * A row was written to a slot that does not belong to this node yet, by a newer topology.
    *
    * @param epoch of that topology
    */

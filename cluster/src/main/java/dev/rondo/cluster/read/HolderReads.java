@@ -188,7 +188,7 @@ public final class HolderReads {
     void writeBack() {
       writeBack.run(
           request.key(),
-          request.isFinal() ? Level.Named.SERIAL : Level.Named.QUORUM,
+          request.isFinal() && !state.isProvisional() ? Level.Named.SERIAL : Level.Named.QUORUM,
           request.deadlineNanos(),
           Completions.then(
               done,

@@ -179,7 +179,8 @@ public final class Recovery {
     if (now() - savedMillis >= SAVE_MILLIS && marks.save(others)) {
       savedMillis = now();
     }
-    exchange.ask(state.live(others), isMerging);
+    // a node that is about to get leases needs the latest flush times
+    exchange.ask(state.live(others), isMerging || !state.isCaughtUp(state.self()));
     decide(others).forEach(Runnable::run);
   }
 
@@ -195,6 +196,7 @@ public final class Recovery {
     settledUpTo = Math.max(settledUpTo, reply.settledUpTo());
     for (int i = 0; i < Math.min(flushedUpTo.length, reply.flushedUpTo().size()); i++) {
       flushedUpTo[i] = Math.max(flushedUpTo[i], reply.flushedUpTo().get(i));
+      uses.local().flushReported(i, flushedUpTo[i]);
     }
     boolean isNews = !isMerging || !marks.wentBack();
     if (isNews && marks.isUnknown(member, reply.mark())) {

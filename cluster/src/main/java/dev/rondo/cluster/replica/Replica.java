@@ -16,6 +16,8 @@ import dev.rondo.storage.store.StoreTransaction;
 import dev.rondo.storage.version.HybridClock;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -46,6 +48,7 @@ public final class Replica {
   private final Keyspace keyspace;
   private final RowEncoding encoding = new RowEncoding(this);
   private volatile BooleanSupplier notesDeletions = () -> false;
+  private final Map<Integer, Long> reportedFlushes = new ConcurrentHashMap<>();
   private volatile PutListener listener = PutListener.NONE;
   private volatile KeyEventListener events = KeyEventListener.NONE;
   private volatile ExpiryDoubt expiryDoubt = ExpiryDoubt.NONE;
@@ -112,6 +115,19 @@ public final class Replica {
   /** See {@link Versioning#notesDeletions}. */
   public boolean notesDeletions() {
     return notesDeletions.getAsBoolean();
+  }
+
+  /** Another member has reported when it last flushed a database. */
+  public void flushReported(int database, long time) {
+    reportedFlushes.merge(database, time, Math::max);
+  }
+
+  /**
+   * The last flush of a database on any member; 0 for none. A node that joined later has stored no
+   * flush time, but the other replicas drop its versions unless their last change is later.
+   */
+  public long lastFlush(int database) {
+    return Math.max(store.flushedUpTo(database), reportedFlushes.getOrDefault(database, 0L));
   }
 
   /** The keys that commands and scripts have claimed: other writes to them wait. */

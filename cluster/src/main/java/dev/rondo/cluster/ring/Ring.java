@@ -43,6 +43,8 @@ public final class Ring {
 
   private static final Comparator<Ring> BY_CLUSTER =
       Comparator.comparing((Ring ring) -> !ring.identity.isProvisional())
+          // the clock of one empty node must not decide against a whole cluster
+          .thenComparing(ring -> ring.nodes.size() >= ring.replicas && ring.nodes.size() > 1)
           .thenComparingLong(ring -> -ring.identity.bootstrapMillis())
           .thenComparingInt(ring -> ring.nodes.size())
           .thenComparing(ring -> ring.identity.founder());

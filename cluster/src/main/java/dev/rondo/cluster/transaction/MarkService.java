@@ -112,7 +112,7 @@ final class MarkService {
   }
 
   private void setMark(Key key, @Nullable Mark mark, Transaction.View view) {
-    Change.Effect effect = new Change.SetMark(mark, local.store().flushedUpTo(key.database()));
+    Change.Effect effect = new Change.SetMark(mark, local.lastFlush(key.database()));
     view.update(key, (current, nowMillis) -> new Change<>(true, effect, Change.PUBLISHED));
   }
 

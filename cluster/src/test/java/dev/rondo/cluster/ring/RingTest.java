@@ -140,14 +140,15 @@ class RingTest {
   }
 
   @Test
-  void betweenClustersTheConfirmedOneWinsThenTheOlderThenTheLarger() {
+  void betweenClustersTheConfirmedOneWinsThenTheFullyReplicatedThenTheOlderThenTheLarger() {
     List<Ring> ascending =
         List.of(
             ring(9, 'Z', "A B C", "ABC", 3).with(new ClusterIdentity(id('Z'), 10, 1, true)),
-            ring(8, 'Y', "A B C", "ABC", 3).with(new ClusterIdentity(id('Y'), 10, 7, false)),
+            ring(8, 'Y', "A B", "AB", 3).with(new ClusterIdentity(id('Y'), 10, 7, false)),
             ring(7, 'X', "A", "A", 3).with(new ClusterIdentity(id('X'), 10, 5, false)),
             ring(6, 'W', "A B", "AB", 3).with(new ClusterIdentity(id('W'), 10, 5, false)),
-            ring(5, 'V', "A", "A", 3).with(ClusterIdentity.of(id('V'), ClusterVersion.PREVIOUS)));
+            ring(5, 'V', "A", "A", 3).with(ClusterIdentity.of(id('V'), ClusterVersion.PREVIOUS)),
+            ring(4, 'U', "A B C", "ABC", 3).with(new ClusterIdentity(id('U'), 10, 9, false)));
     for (int i = 0; i < ascending.size(); i++) {
       for (int j = 0; j < ascending.size(); j++) {
         assertThat(ascending.get(i).supersedes(ascending.get(j)))

@@ -49,7 +49,11 @@ public final class ClusterRouting implements CommandRouting {
       Session session,
       Consistency chosen,
       ReplyTarget target) {
-    Consistency consistency = timedOut.levelsOf(command, session.database(), chosen);
+    // a provisional cluster would refuse the higher level
+    Consistency consistency =
+        peers.state().isProvisional()
+            ? chosen
+            : timedOut.levelsOf(command, session.database(), chosen);
     RoutedCall call = new RoutedCall(dispatcher, command, session, consistency);
     TransactionState queue = session.multi().transaction();
     if (command.is(CommandFlag.ENDS_TRANSACTION) && queue != null && !queue.isAborted()) {

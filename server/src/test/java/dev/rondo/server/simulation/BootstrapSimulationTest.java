@@ -198,17 +198,19 @@ final class BootstrapSimulationTest {
         new Entry(DataType.STRING, VectorClock.EMPTY.increment(actor), Entry.NO_EXPIRY, 0, value));
   }
 
-  /** The only seed is a majority by itself, so the age of the clusters decides. */
+  /** The only seed is a majority by itself, and its clock makes its cluster look older. */
   @Test
-  void wipedOnlySeedLosesAlthoughItsRingHasTheHigherEpoch() {
+  void wipedOnlySeedLosesAlthoughItsClockIsBehind() {
     Seeds.run(
         Seeds.count(1, 3),
         simulation -> {
-          SimCluster cluster = FormedRings.formed(withSeeds(simulation, 3, 1));
+          SimCluster cluster = withSeeds(simulation, 3, 1);
+          cluster.heal();
           SimMember old = cluster.member(1);
           ClusterIdentity identity = identity(old);
           reply(cluster, old, "SET a 1");
           SimMember empty = cluster.wipe(cluster.member(0));
+          empty.machine.jumpWallClock(Duration.ofDays(-1));
           startApart(cluster, List.of(empty, cluster.add()));
           simulation.runUntil(
               "the second node has joined", LIMIT, () -> empty.node().topology().plan() == null);

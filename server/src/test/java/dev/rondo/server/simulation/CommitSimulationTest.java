@@ -343,6 +343,26 @@ final class CommitSimulationTest {
         });
   }
 
+  /** The new node has stored no flush time, but its mark of a missing key must not look flushed. */
+  @Test
+  void markOfANodeThatJoinedAfterAFlushReachesTheReplicas() {
+    scenes(
+        s -> {
+          assertThat(s.reply(s.a, "FLUSHDB")).isEqualTo("OK");
+          SimMember joined = s.cluster.add();
+          joined.start();
+          s.endFaults();
+          s.pass(2000);
+          String x = s.keyOf(s.a);
+          String y = s.keyOf(joined);
+          s.untilCommitted(s.a, "MULTI; INCRBY %s -10; SET %s 10; EXEC".formatted(x, y));
+          joined.vanish();
+          s.pass(5000);
+
+          assertThat(s.reply(s.c, "MGET %s %s", x, y)).isEqualTo("-10, 10");
+        });
+  }
+
   /** The target is missing before and after the flush, so its version does not show the flush. */
   @Test
   void flushBetweenTwoMarksLeavesNothingOfTheTransaction() {
