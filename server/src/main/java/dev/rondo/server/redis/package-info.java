@@ -1,6 +1,7 @@
 /**
  * Redis's formats and languages, as libraries: the {@code syntax} of arguments, {@code rdb} dumps,
- * {@code lua}, and a {@code client} of the protocol. They use no other part of the server.
+ * {@code lua}, a {@code client} of the protocol, and {@code bulk} loading. They use no other part
+ * of the server.
  */
 @NullMarked
 package dev.rondo.server.redis;

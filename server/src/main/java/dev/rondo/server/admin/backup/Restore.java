@@ -1,5 +1,6 @@
 package dev.rondo.server.admin.backup;
 
+import dev.rondo.server.redis.bulk.Pace;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.MapElements;
@@ -8,14 +9,11 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import java.io.IOException;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
- * Sends the live keys of a backup to a target, in rate-limited batches.
+ * Sends the live keys of a backup to a target, at a limited rate.
  *
  * <p>Restored keys are new writes of the target, with clocks of its own. This works for a cluster
  * of any size, after FLUSHALL and after deletions: an entry with its old clock would lose against
@@ -23,28 +21,24 @@ import java.util.TreeMap;
  * The cost: siblings are settled by a restore, and each key takes the time of a write.
  */
 public final class Restore {
-  private static final int MAX_BATCH_ROWS = 256;
-  private static final long MAX_BATCH_BYTES = 1L << 20;
+  private static final int KEYS_PER_REPORT = 256;
+
+  /** What a row takes on its way, beside its key and value. */
+  private static final long OVERHEAD_BYTES = 64;
 
   private final RestoreTarget target;
   private final InstantSource clock;
   private final Pace pace;
   private final Progress progress;
 
-  /** Lets time pass between batches. */
-  public interface Pace {
-    /** Counts sent bytes, and returns when more may be sent. */
-    void sent(long bytes) throws InterruptedException;
-  }
-
   /** Receives the progress. */
   public interface Progress {
     /**
-     * Is called after each batch.
+     * Is called frequently.
      *
      * @param fraction of the ring, 0 to 1
      */
-    void at(Outcome soFar, double fraction);
+    void at(long keys, long bytes, double fraction);
   }
 
   /**
@@ -58,11 +52,7 @@ public final class Restore {
    */
   public record Outcome(long keys, long written, long kept, long dead, long bytes) {}
 
-  private final Map<Integer, List<RestoreTarget.Row>> batches = new TreeMap<>();
-  private int batchedRows;
-  private long batchedBytes;
   private long keys;
-  private long written;
   private long dead;
   private long bytes;
 
@@ -81,76 +71,54 @@ public final class Restore {
    *
    * @throws IOException when the target fails; what was put until then stays
    */
-  public Outcome run(SavedKeys saved) throws IOException, InterruptedException {
-    int slot = 0;
+  public Outcome run(SavedKeys saved) throws IOException {
     for (Optional<Map.Entry<Key, Entry>> next = saved.next();
         next.isPresent();
         next = saved.next()) {
       Key key = next.get().getKey();
-      slot = key.slot();
       Entry entry = next.get().getValue();
       if (!entry.isLive(clock.millis())) {
         dead++;
-      } else if (SavedParts.isFor(entry)) {
+        continue;
+      }
+      if (SavedParts.isFor(entry)) {
         sendInParts(key, entry);
       } else {
-        add(key, entry);
+        target.put(key, rowOf(key, entry));
       }
-      if (batchedRows >= MAX_BATCH_ROWS || batchedBytes >= MAX_BATCH_BYTES) {
-        send((double) slot / Slots.COUNT);
+      if (++keys % KEYS_PER_REPORT == 0) {
+        report(key);
       }
     }
-    send(1);
-    return outcome();
+    long written = target.drain();
+    return new Outcome(keys, written, keys - written, dead, bytes);
   }
 
-  private void sendInParts(Key key, Entry entry) throws IOException, InterruptedException {
-    keys++;
+  private void sendInParts(Key key, Entry entry) throws IOException {
     SavedParts parts = new SavedParts(entry);
     int elements = 0;
     for (Entry part = parts.next(clock.millis()); part != null; part = parts.next(clock.millis())) {
-      RestoreTarget.Row row = rowOf(key, part);
       if (elements > 0) {
-        target.append(key.database(), row, elements);
-      } else if (!target.begin(key.database(), row)) {
+        target.append(key, rowOf(key, part), elements);
+      } else if (!target.begin(key, rowOf(key, part))) {
         return;
       }
       elements += ((MapElements) part.elements()).size();
-      bytes += row.bytes();
-      progress.at(outcome(), (double) key.slot() / Slots.COUNT);
-      pace.sent(row.bytes());
+      report(key);
     }
-    target.finish(key.database(), key.bytes(), entry.expireAtMillis());
-    written++;
+    target.finish(key, entry.expireAtMillis());
   }
 
-  private static RestoreTarget.Row rowOf(Key key, Entry entry) {
-    return new RestoreTarget.Row(key.bytes(), EntryCodec.encode(StoredRow.of(entry)));
+  /** Encodes an entry, and waits until the rate limit allows it to be sent. */
+  private byte[] rowOf(Key key, Entry entry) throws IOException {
+    byte[] row = EntryCodec.encode(StoredRow.of(entry));
+    long size = key.bytes().length + row.length + OVERHEAD_BYTES;
+    bytes += size;
+    pace.sent(size);
+    return row;
   }
 
-  private void add(Key key, Entry entry) {
-    RestoreTarget.Row row = rowOf(key, entry);
-    batches.computeIfAbsent(key.database(), any -> new ArrayList<>()).add(row);
-    batchedRows++;
-    batchedBytes += row.bytes();
-    keys++;
-  }
-
-  private void send(double fraction) throws IOException, InterruptedException {
-    for (Map.Entry<Integer, List<RestoreTarget.Row>> batch : batches.entrySet()) {
-      written += target.put(batch.getKey(), batch.getValue());
-    }
-    batches.clear();
-    long sent = batchedBytes;
-    bytes += sent;
-    batchedRows = 0;
-    batchedBytes = 0;
-    progress.at(outcome(), fraction);
-    pace.sent(sent);
-  }
-
-  private Outcome outcome() {
-    long given = keys - batchedRows;
-    return new Outcome(keys, written, given - written, dead, bytes);
+  private void report(Key key) {
+    progress.at(keys, bytes, (double) key.slot() / Slots.COUNT);
   }
 }

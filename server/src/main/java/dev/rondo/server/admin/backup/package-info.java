@@ -12,9 +12,9 @@
  * verifies the parts of a backup, {@link dev.rondo.server.admin.backup.SavedKeys} reads them all in
  * the order of the ring and merges the versions of each key, and {@link
  * dev.rondo.server.admin.backup.Restore} sends live keys to a {@link
- * dev.rondo.server.admin.backup.RestoreTarget} in batches.
+ * dev.rondo.server.admin.backup.RestoreTarget}.
  *
- * <p>In this module it may use {@code process}.
+ * <p>In this module it may use {@code bulk} and {@code process}.
  */
 @NullMarked
 package dev.rondo.server.admin.backup;

@@ -37,6 +37,21 @@ public final class ServerErrorException extends IOException {
     this.error = error;
   }
 
+  private ServerErrorException(String error, String message) {
+    super(message);
+    this.error = error;
+  }
+
+  /** A state of a server that no retry changes. */
+  public static ServerErrorException permanent(String message) {
+    return new ServerErrorException("ERR", message);
+  }
+
+  /** The first word of the error. */
+  public String code() {
+    return codeOf(error);
+  }
+
   /** Whether the same request may succeed later. */
   public boolean isTransient() {
     return isTransient(error);

@@ -1,5 +1,6 @@
 package dev.rondo.server.tools.cli;
 
+import dev.rondo.server.redis.bulk.Pace;
 import dev.rondo.server.tools.migration.Migration;
 import java.time.Duration;
 import java.util.List;
@@ -56,6 +57,6 @@ final class MigrationOptions {
         databases,
         replace,
         TimeUnit.SECONDS.toMillis(patienceSeconds),
-        () -> RestoreConnection.pace(bytesPerSecond, System::nanoTime));
+        () -> Pace.of(bytesPerSecond, System::nanoTime));
   }
 }

@@ -14,6 +14,7 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.slf4j.Logger;
@@ -35,7 +36,7 @@ final class MigrationRun implements Callable<Integer> {
   private final MigrationOptions options;
   private final PrintWriter out;
   private final PrintWriter err;
-  private final MigrationProgress display;
+  private final ProgressLine display;
   private volatile boolean hasEnded;
 
   MigrationRun(CommandLine line, Migration migration, MigrationOptions options)
@@ -44,7 +45,7 @@ final class MigrationRun implements Callable<Integer> {
     this.options = options;
     this.out = line.getOut();
     this.err = line.getErr();
-    this.display = new MigrationProgress(err, Terminal.isOnStandardError(), System::nanoTime);
+    this.display = ProgressLine.on(err);
   }
 
   /** Returns the exit code: 1 if anything was not copied exactly. */
@@ -77,7 +78,7 @@ final class MigrationRun implements Callable<Integer> {
     boolean isAsked = options.isOnce();
     while (!migration.await(LOOK_MILLIS)) {
       Progress progress = migration.progress();
-      display.show(progress);
+      show(progress);
       if (progress.phase() == Phase.FOLLOWING && !isAsked) {
         isAsked = true;
         migration.warnings().forEach(warning -> display.say("rondo: warning: " + warning));
@@ -87,6 +88,19 @@ final class MigrationRun implements Callable<Integer> {
         finishOnEnter();
       }
     }
+  }
+
+  private void show(Progress progress) {
+    String figures = "%,d keys copied".formatted(progress.copied());
+    display.show(
+        progress.phase().name().toLowerCase(Locale.ROOT),
+        progress.phase() == Phase.FOLLOWING
+            ? -1
+            : (double) progress.done() / Math.max(1, progress.total()),
+        progress.waiting() == 0
+            ? figures
+            : figures + ", %,d changed keys wait".formatted(progress.waiting()),
+        progress.stallReason());
   }
 
   private void finishOnEnter() {

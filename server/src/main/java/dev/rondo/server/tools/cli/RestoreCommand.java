@@ -4,6 +4,7 @@ import dev.rondo.server.admin.backup.BackupSet;
 import dev.rondo.server.admin.backup.Restore;
 import dev.rondo.server.admin.backup.RestoreTarget;
 import dev.rondo.server.admin.backup.SavedKeys;
+import dev.rondo.server.redis.bulk.Pace;
 import dev.rondo.server.support.json.Json;
 import dev.rondo.storage.files.Directories;
 import java.io.IOException;
@@ -17,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -37,8 +37,6 @@ import picocli.CommandLine.Spec;
     },
     sortOptions = false)
 final class RestoreCommand implements Callable<Integer> {
-  private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);
-
   @Mixin private NodeOptions node = new NodeOptions();
 
   @Option(
@@ -95,7 +93,7 @@ final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--batch-timeout",
       defaultValue = "60000",
-      description = "How many milliseconds a batch may take. Default: ${DEFAULT-VALUE}")
+      description = "Milliseconds to wait for a reply, and to retry. Default: ${DEFAULT-VALUE}")
   private long batchTimeoutMillis;
 
   @Option(names = "--json", description = "Prints the result as JSON, on one line.")
@@ -169,9 +167,12 @@ final class RestoreCommand implements Callable<Integer> {
     spec.commandLine().getErr().println("rondo: warning: " + what);
   }
 
-  private Restore.Outcome count(SavedKeys keys) throws IOException, InterruptedException {
+  private Restore.Outcome count(SavedKeys keys) throws IOException {
     return new Restore(
-            new RestoreTarget.None(), InstantSource.system(), bytes -> {}, (soFar, fraction) -> {})
+            new RestoreTarget.None(),
+            InstantSource.system(),
+            Pace.UNLIMITED,
+            (done, bytes, fraction) -> {})
         .run(keys);
   }
 
@@ -179,7 +180,9 @@ final class RestoreCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     NodeOptions.Address address = target();
     Duration timeout = Duration.ofMillis(batchTimeoutMillis);
-    try (RestoreConnection target = new RestoreConnection(node, address, replace, timeout)) {
+    ProgressLine display = ProgressLine.on(spec.commandLine().getErr());
+    try (RestoreConnection target =
+        new RestoreConnection(node.server(timeout).at(address.host(), address.port()), replace)) {
       long present = target.keys();
       if (present > 0 && !merge && !replace) {
         throw new IOException(
@@ -191,13 +194,20 @@ final class RestoreCommand implements Callable<Integer> {
           new Restore(
                   target,
                   InstantSource.system(),
-                  RestoreConnection.pace(bytesPerSecond, System::nanoTime),
-                  progress())
+                  Pace.of(bytesPerSecond, System::nanoTime),
+                  (done, bytes, fraction) ->
+                      display.show(
+                          "restoring",
+                          fraction,
+                          "%,d keys, %,d MB".formatted(done, bytes >> 20),
+                          ""))
               .run(keys);
       if (source.functions() != null) {
         target.functions(Files.readAllBytes(source.functions()));
       }
       return outcome;
+    } finally {
+      display.end();
     }
   }
 
@@ -212,21 +222,6 @@ final class RestoreCommand implements Callable<Integer> {
     } catch (NumberFormatException e) {
       throw new ParameterException(spec.commandLine(), "--to is HOST:PORT, not " + to);
     }
-  }
-
-  private Restore.Progress progress() {
-    PrintWriter err = spec.commandLine().getErr();
-    long[] shownNanos = {System.nanoTime()};
-    return (soFar, fraction) -> {
-      long now = System.nanoTime();
-      if (now - shownNanos[0] >= PROGRESS_NANOS) {
-        shownNanos[0] = now;
-        err.println(
-            "%3.0f %%: %d keys, %d MB"
-                .formatted(100 * fraction, soFar.keys(), soFar.bytes() >> 20));
-        err.flush();
-      }
-    };
   }
 
   private void report(Source source, Restore.Outcome outcome) {

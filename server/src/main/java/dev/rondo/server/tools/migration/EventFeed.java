@@ -2,6 +2,7 @@ package dev.rondo.server.tools.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.server.redis.bulk.ServerInfo;
 import dev.rondo.server.redis.client.RedisConnection;
 import dev.rondo.server.redis.client.RedisValue;
 import dev.rondo.server.redis.client.ServerAddress;

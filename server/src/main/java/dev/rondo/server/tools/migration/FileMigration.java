@@ -1,6 +1,8 @@
 package dev.rondo.server.tools.migration;
 
-import dev.rondo.server.admin.backup.Restore.Pace;
+import dev.rondo.server.redis.bulk.Pace;
+import dev.rondo.server.redis.bulk.RetryPolicy;
+import dev.rondo.server.redis.bulk.Server;
 import dev.rondo.server.redis.rdb.DumpFile;
 import dev.rondo.server.tools.migration.KeyComparison.Seen;
 import dev.rondo.server.tools.migration.Progress.Phase;
@@ -61,7 +63,7 @@ final class FileMigration implements MigrationTask {
       } catch (IOException e) {
         batch.clear();
         batchBytes = 0;
-        retries.afterFailure(e, counts);
+        retries.afterFailure(e);
         // keys written so far are compared instead of written again
         writesAll = false;
       }
@@ -114,12 +116,7 @@ final class FileMigration implements MigrationTask {
     batch.clear();
     batchBytes = 0;
     counts.read(read);
-    try {
-      pace.sent(read);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted", e);
-    }
+    pace.sent(read);
   }
 
   private void write(List<Item> items, KeyWriter writer) throws IOException {

@@ -2,6 +2,7 @@ package dev.rondo.server.tools.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.server.redis.bulk.Server;
 import dev.rondo.server.redis.client.RedisConnection;
 import dev.rondo.server.redis.client.RedisValue;
 import dev.rondo.server.redis.client.ServerErrorException;
@@ -25,7 +26,7 @@ final class Functions {
     if (!source.info().isAtLeast(7, 0)) {
       return;
     }
-    RedisConnection from = source.connections().get(0);
+    RedisConnection from = source.connection(0, 0);
     RedisValue list = ask(from, "LIST");
     if (list instanceof RedisValue.Failure refusal) {
       problems.warn(
@@ -40,8 +41,7 @@ final class Functions {
       return;
     }
     if (isEmpty
-        && (keepsOthers
-            || ask(target.connections().get(0), "LIST") instanceof RedisValue.Failure)) {
+        && (keepsOthers || ask(target.connection(0, 0), "LIST") instanceof RedisValue.Failure)) {
       return;
     }
     RedisValue dump =
@@ -71,7 +71,8 @@ final class Functions {
    */
   static void restore(byte[] payload, Server target, boolean keepsOthers, Problems problems)
       throws IOException {
-    for (RedisConnection connection : target.connections()) {
+    for (int master = 0; master < target.masters(); master++) {
+      RedisConnection connection = target.connection(master, 0);
       connection.send(
           "FUNCTION".getBytes(UTF_8),
           "RESTORE".getBytes(UTF_8),

@@ -1,5 +1,6 @@
 package dev.rondo.server.tools.migration;
 
+import dev.rondo.server.redis.bulk.Server;
 import dev.rondo.server.redis.rdb.BadPayloadException;
 import dev.rondo.server.redis.rdb.RdbPayload;
 import dev.rondo.server.redis.rdb.RestoredValue;

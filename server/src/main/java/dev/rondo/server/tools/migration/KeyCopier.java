@@ -2,6 +2,7 @@ package dev.rondo.server.tools.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.server.redis.bulk.Server;
 import dev.rondo.server.redis.client.ServerErrorException;
 import dev.rondo.server.tools.migration.KeyComparison.Seen;
 import dev.rondo.storage.key.Key;
@@ -86,13 +87,12 @@ final class KeyCopier {
   List<Key> missing(List<Key> keys) throws IOException {
     List<Key> missing = new ArrayList<>();
     if (!keys.isEmpty()) {
-      source.select(keys.get(0).database());
       for (Key key : keys) {
-        source.of(key).send(EXISTS, key.bytes());
+        source.send(key, EXISTS, key.bytes());
       }
       source.flush();
       for (Key key : keys) {
-        if (source.of(key).read().number() == 0) {
+        if (source.read(key).number() == 0) {
           missing.add(key);
         }
       }

@@ -2,6 +2,7 @@ package dev.rondo.server.tools.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.server.redis.bulk.Server;
 import dev.rondo.server.redis.client.RedisConnection;
 import dev.rondo.server.redis.client.RedisValue;
 import dev.rondo.storage.key.Key;
@@ -30,13 +31,12 @@ final class KeyScan {
 
   /** Whether the scan is complete. */
   boolean isDone(Server server) {
-    return databases.isEmpty() || connection == server.connections().size();
+    return databases.isEmpty() || connection == server.masters();
   }
 
   /** The next keys, maybe none. Call {@link #advance} when they are done. */
   Page next(Server server) throws IOException {
-    RedisConnection from = server.connections().get(connection);
-    from.select(databases.get(database));
+    RedisConnection from = server.connection(connection, databases.get(database));
     from.send(SCAN, cursor, COUNT, KEYS_AT_ONCE);
     from.flush();
     List<RedisValue> answer = from.read().items();

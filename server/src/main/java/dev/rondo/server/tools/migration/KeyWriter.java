@@ -2,7 +2,7 @@ package dev.rondo.server.tools.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.rondo.server.redis.client.RedisConnection;
+import dev.rondo.server.redis.bulk.Server;
 import dev.rondo.server.redis.client.RedisValue;
 import dev.rondo.server.redis.client.ServerErrorException;
 import dev.rondo.server.redis.rdb.BadPayloadException;
@@ -39,7 +39,6 @@ final class KeyWriter {
   private final List<Key> unanswered = new ArrayList<>();
   private final List<Key> delayed = new ArrayList<>();
   private String delay = "";
-  private int database = -1;
 
   /**
    * @param clock for times to live, where the target is older than Redis 5
@@ -60,12 +59,9 @@ final class KeyWriter {
    */
   void write(Key key, byte @Nullable [] payload, long expireAtMillis) throws IOException {
     problems.forget(key);
-    if (!select(key)) {
-      return;
-    }
     byte[] fitting = payload == null ? null : fitting(key, payload);
     if (fitting == null) {
-      target.of(key).send(DEL, key.bytes());
+      target.send(key, DEL, key.bytes());
     } else {
       restore(key, fitting, expireAtMillis);
     }
@@ -76,38 +72,25 @@ final class KeyWriter {
   }
 
   private void restore(Key key, byte[] payload, long expireAtMillis) throws IOException {
-    RedisConnection connection = target.of(key);
     if (expireAtMillis == Entry.NO_EXPIRY) {
-      connection.send(RESTORE, key.bytes(), number(0), payload, REPLACE);
+      target.send(key, RESTORE, key.bytes(), number(0), payload, REPLACE);
     } else if (takesMoments) {
-      connection.send(
-          RESTORE, key.bytes(), number(Math.max(1, expireAtMillis)), payload, REPLACE, ABSOLUTE);
+      target.send(
+          key,
+          RESTORE,
+          key.bytes(),
+          number(Math.max(1, expireAtMillis)),
+          payload,
+          REPLACE,
+          ABSOLUTE);
     } else {
       long left = Math.max(1, expireAtMillis - clock.millis());
-      connection.send(RESTORE, key.bytes(), number(left), payload, REPLACE);
+      target.send(key, RESTORE, key.bytes(), number(left), payload, REPLACE);
     }
   }
 
   private static byte[] number(long number) {
     return Long.toString(number).getBytes(UTF_8);
-  }
-
-  /** Changes the database; false if there is none with this number. */
-  private boolean select(Key key) throws IOException {
-    if (database != key.database()) {
-      receive();
-      try {
-        target.select(key.database());
-      } catch (ServerErrorException e) {
-        if (e.isTransient()) {
-          throw e;
-        }
-        problems.refused(key, "the target has no such database");
-        return false;
-      }
-      database = key.database();
-    }
-    return true;
   }
 
   /**
@@ -153,7 +136,7 @@ final class KeyWriter {
   private void receive() throws IOException {
     target.flush();
     for (Key key : unanswered) {
-      RedisValue answer = target.of(key).read();
+      RedisValue answer = target.read(key);
       if (!(answer instanceof RedisValue.Failure failure)) {
         continue;
       }

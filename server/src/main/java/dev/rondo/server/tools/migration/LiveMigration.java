@@ -1,6 +1,10 @@
 package dev.rondo.server.tools.migration;
 
-import dev.rondo.server.admin.backup.Restore.Pace;
+import dev.rondo.server.redis.bulk.ClusterMaster;
+import dev.rondo.server.redis.bulk.Pace;
+import dev.rondo.server.redis.bulk.RetryPolicy;
+import dev.rondo.server.redis.bulk.Server;
+import dev.rondo.server.redis.bulk.ServerInfo;
 import dev.rondo.server.redis.client.ServerAddress;
 import dev.rondo.server.redis.client.ServerErrorException;
 import dev.rondo.server.tools.migration.Progress.Phase;
@@ -156,7 +160,8 @@ final class LiveMigration implements MigrationTask {
             throw clusterChanged(error.getMessage());
           }
           suspect(e);
-          retries.afterFailure(e, counts);
+          counts.stallReason(String.valueOf(e.getMessage()));
+          retries.afterFailure(e);
         }
       }
     } finally {
@@ -212,7 +217,7 @@ final class LiveMigration implements MigrationTask {
   private void checkRestart(Server source, Server to) throws IOException {
     String now = source.info().runId();
     if (!runId.isEmpty() && !runId.equals(now)) {
-      if (source.sizes().isEmpty() && !to.sizes().isEmpty()) {
+      if (source.sizes(any -> true).isEmpty() && !to.sizes(any -> true).isEmpty()) {
         throw new ServerErrorException(
             master.address()
                 + " was started again and has lost all keys. The target keeps what was copied");
@@ -283,11 +288,11 @@ final class LiveMigration implements MigrationTask {
   }
 
   private List<Integer> databasesOf(Server server) throws IOException {
-    return server.sizes().keySet().stream().filter(this::isWanted).toList();
+    return server.sizes(any -> true).keySet().stream().filter(this::isWanted).toList();
   }
 
   private long sizeOf(Server server) throws IOException {
-    return server.sizes().entrySet().stream()
+    return server.sizes(any -> true).entrySet().stream()
         .filter(database -> isWanted(database.getKey()))
         .mapToLong(Map.Entry::getValue)
         .sum();
@@ -387,7 +392,7 @@ final class LiveMigration implements MigrationTask {
 
   /** Whether the target has everything, as far as can be known. */
   private boolean isFinished(KeyCopier copier) throws IOException, InterruptedException {
-    if (!feed.hasReached(ServerInfo.ask(copier.source().connections().get(0)))) {
+    if (!feed.hasReached(ServerInfo.ask(copier.source().connection(0, 0)))) {
       return false;
     }
     if (!changes.isEmpty()) {

@@ -2,6 +2,7 @@ package dev.rondo.server.tools.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.server.redis.bulk.Server;
 import dev.rondo.server.redis.client.RedisValue;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
@@ -23,18 +24,15 @@ final class Marker {
 
   /** What the marker says, if there is one. */
   static Optional<String> read(Server target) throws IOException {
-    target.select(0);
-    RedisValue text = target.of(KEY).call("GET", NAME);
+    RedisValue text = target.call(KEY, "GET", NAME);
     return text instanceof RedisValue.Nil ? Optional.empty() : Optional.of(text.toString());
   }
 
   static void write(Server target, String text) throws IOException {
-    target.select(0);
-    target.of(KEY).call("SET", NAME, text);
+    target.call(KEY, "SET", NAME, text);
   }
 
   static void delete(Server target) throws IOException {
-    target.select(0);
-    target.of(KEY).call("DEL", NAME);
+    target.call(KEY, "DEL", NAME);
   }
 }

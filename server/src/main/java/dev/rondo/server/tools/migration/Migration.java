@@ -1,6 +1,8 @@
 package dev.rondo.server.tools.migration;
 
-import dev.rondo.server.admin.backup.Restore.Pace;
+import dev.rondo.server.redis.bulk.ClusterMaster;
+import dev.rondo.server.redis.bulk.Pace;
+import dev.rondo.server.redis.bulk.Server;
 import dev.rondo.server.redis.client.ServerAddress;
 import dev.rondo.server.redis.client.ServerErrorException;
 import dev.rondo.server.redis.rdb.DumpFile;
@@ -66,7 +68,7 @@ public final class Migration {
         throw new IOException(source + " and " + target + " are the same server");
       }
       List<Integer> databases =
-          from.sizes().keySet().stream()
+          from.sizes(any -> true).keySet().stream()
               .filter(each -> options.databases().isEmpty() || options.databases().contains(each))
               .toList();
       requireDatabases(databases, to);
@@ -128,7 +130,7 @@ public final class Migration {
   private static void requireDatabases(List<Integer> databases, Server target) throws IOException {
     for (int database : databases) {
       try {
-        target.select(database);
+        var unused = target.connection(0, database);
       } catch (ServerErrorException e) {
         throw new IOException(
             "the source has keys in database %d, and the target has no such database: give it more with --databases, or copy single databases with redis://HOST:PORT/NUMBER"
@@ -147,7 +149,7 @@ public final class Migration {
     String mark = "from " + source + (options.replace() ? KEEP : "");
     Optional<String> earlier = Marker.read(target);
     long keys =
-        target.sizes().entrySet().stream()
+        target.sizes(any -> true).entrySet().stream()
                 .filter(
                     each ->
                         options.databases().isEmpty()

@@ -11,6 +11,7 @@ import com.moilioncircle.redis.replicator.cmd.CommandName;
 import com.moilioncircle.redis.replicator.cmd.impl.DefaultCommand;
 import com.moilioncircle.redis.replicator.event.Event;
 import com.moilioncircle.redis.replicator.io.RedisInputStream;
+import dev.rondo.server.redis.bulk.ServerInfo;
 import dev.rondo.server.redis.client.ServerAddress;
 import dev.rondo.storage.key.Key;
 import java.io.EOFException;

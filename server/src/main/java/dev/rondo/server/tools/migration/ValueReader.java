@@ -2,7 +2,7 @@ package dev.rondo.server.tools.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.rondo.server.redis.client.RedisConnection;
+import dev.rondo.server.redis.bulk.Server;
 import dev.rondo.server.redis.client.RedisValue;
 import dev.rondo.server.redis.rdb.RdbPayload;
 import dev.rondo.server.redis.rdb.RestoredValue.HashValue;
@@ -77,7 +77,6 @@ final class ValueReader {
     }
     long bytes = 0;
     for (Map.Entry<Integer, List<Key>> database : byDatabase.entrySet()) {
-      server.select(database.getKey());
       List<Key> all = database.getValue();
       for (int from = 0, to; from < all.size(); from = to) {
         to = (int) Math.min(all.size(), from + askedKeys());
@@ -95,21 +94,19 @@ final class ValueReader {
 
   private long readAsked(List<Key> keys, Receiver receiver) throws IOException {
     for (Key key : keys) {
-      RedisConnection connection = server.of(key);
       if (!reportsExactExpiry) {
-        connection.send(TIME);
+        server.send(key, TIME);
       }
-      connection.send(reportsExactExpiry ? EXPIRY : TIME_LEFT, key.bytes());
-      connection.send(DUMP, key.bytes());
+      server.send(key, reportsExactExpiry ? EXPIRY : TIME_LEFT, key.bytes());
+      server.send(key, DUMP, key.bytes());
     }
     server.flush();
     long bytes = 0;
     Map<Key, Long> templateHashes = new LinkedHashMap<>();
     for (Key key : keys) {
-      RedisConnection connection = server.of(key);
-      long nowMillis = reportsExactExpiry ? 0 : millis(connection.read());
-      RedisValue expiry = connection.read();
-      RedisValue value = connection.read();
+      long nowMillis = reportsExactExpiry ? 0 : millis(server.read(key));
+      RedisValue expiry = server.read(key);
+      RedisValue value = server.read(key);
 
       byte[] payload = value.orThrow() instanceof RedisValue.Nil ? null : value.bytes();
       long millis = expiry.number();
@@ -126,12 +123,12 @@ final class ValueReader {
 
   private long readFields(Map<Key, Long> expiries, Receiver receiver) throws IOException {
     for (Key key : expiries.keySet()) {
-      server.of(key).send(FIELDS, key.bytes());
+      server.send(key, FIELDS, key.bytes());
     }
     server.flush();
     long bytes = 0;
     for (Map.Entry<Key, Long> each : expiries.entrySet()) {
-      List<RedisValue> parts = server.of(each.getKey()).read().items();
+      List<RedisValue> parts = server.read(each.getKey()).items();
       List<HashValue.Field> fields = new ArrayList<>();
       for (int i = 0; i + 1 < parts.size(); i += 2) {
         byte[] name = parts.get(i).bytes();

@@ -20,7 +20,7 @@
  * server, and a large one that changes often is copied whole each time. {@code --bytes-per-second}
  * limits that.
  *
- * <p>In this module it may use {@code backup}, {@code client} and {@code rdb}.
+ * <p>In this module it may use {@code bulk}, {@code client} and {@code rdb}.
  */
 @NullMarked
 package dev.rondo.server.tools.migration;

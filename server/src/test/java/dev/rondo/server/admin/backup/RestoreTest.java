@@ -22,7 +22,6 @@ import dev.rondo.storage.version.VectorClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +40,6 @@ final class RestoreTest {
 
   private final SettableClock clock = new SettableClock();
   private final Map<Integer, Map<String, Entry>> restored = new TreeMap<>();
-  private final List<Integer> batchSizes = new ArrayList<>();
   @TempDir private Path directory;
   private int nodes;
 
@@ -104,28 +102,27 @@ final class RestoreTest {
     return copy;
   }
 
-  private Restore.Outcome restore(Path... checkpoints) throws IOException, InterruptedException {
+  private Restore.Outcome restore(Path... checkpoints) throws IOException {
     Path logs = Files.createDirectories(directory.resolve("logs"));
     try (SavedKeys keys = SavedKeys.open(List.of(checkpoints), logs)) {
       RestoreTarget target =
           new RestoreTarget.None() {
             @Override
-            public int put(int database, List<Row> batch) {
-              return RestoreTest.this.put(database, batch);
+            public void put(Key key, byte[] row) {
+              restored
+                  .computeIfAbsent(key.database(), any -> new TreeMap<>())
+                  .put(
+                      new String(key.bytes(), UTF_8),
+                      EntryCodec.decode(ByteCursor.wrap(row)).entry());
+            }
+
+            @Override
+            public long drain() {
+              return restored.values().stream().mapToLong(Map::size).sum();
             }
           };
-      return new Restore(target, clock, bytes -> {}, (soFar, fraction) -> {}).run(keys);
+      return new Restore(target, clock, bytes -> {}, (done, bytes, fraction) -> {}).run(keys);
     }
-  }
-
-  private int put(int database, List<RestoreTarget.Row> batch) {
-    batchSizes.add(batch.size());
-    for (RestoreTarget.Row row : batch) {
-      restored
-          .computeIfAbsent(database, any -> new TreeMap<>())
-          .put(new String(row.key(), UTF_8), EntryCodec.decode(ByteCursor.wrap(row.row())).entry());
-    }
-    return batch.size();
   }
 
   private Map<String, Entry> restoredIn(int database) {
@@ -287,7 +284,7 @@ final class RestoreTest {
   }
 
   @Test
-  void batchesAreBounded() throws Exception {
+  void restoresManyKeys() throws Exception {
     Path one =
         checkpoint(
             node -> {
@@ -296,7 +293,6 @@ final class RestoreTest {
               }
             });
     assertThat(restore(one).written()).isEqualTo(1000);
-    assertThat(batchSizes).containsExactly(256, 256, 256, 232);
     assertThat(text(0, "k999")).isEqualTo("v999");
   }
 }

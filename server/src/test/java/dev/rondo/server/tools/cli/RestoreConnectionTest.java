@@ -3,14 +3,13 @@ package dev.rondo.server.tools.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.server.admin.backup.RestoreTarget.Row;
+import dev.rondo.server.redis.client.ServerAddress;
+import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.time.Duration;
-import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -21,15 +20,16 @@ class RestoreConnectionTest {
       CompletableFuture<?> served =
           CompletableFuture.runAsync(
               () -> {
-                answer(server, "+OK :1 :0 -TIMEOUT -BUSY ");
-                answer(server, "+OK :0 :0 :0 :0 ");
+                answer(server, "+PONG +info :1 :0 -TIMEOUT -BUSY :0 :0 ");
               });
-      NodeOptions.Address address = new NodeOptions.Address("127.0.0.1", server.getLocalPort());
-      try (RestoreConnection target =
-          new RestoreConnection(new NodeOptions(), address, false, Duration.ofMinutes(1))) {
-        Row row = new Row(new byte[1], new byte[1]);
+      ServerAddress address =
+          new ServerAddress("127.0.0.1", server.getLocalPort(), "", "", null, 60_000);
+      try (RestoreConnection target = new RestoreConnection(address, false)) {
+        for (byte name = 0; name < 4; name++) {
+          target.put(new Key(0, new byte[] {name}), new byte[1]);
+        }
 
-        assertThat(target.put(0, Collections.nCopies(4, row))).isEqualTo(2);
+        assertThat(target.drain()).isEqualTo(2);
       }
       served.get();
     }

@@ -1,57 +1,71 @@
-package dev.rondo.server.tools.migration;
+package dev.rondo.server.redis.bulk;
 
 import dev.rondo.server.redis.client.RedisConnection;
 import dev.rondo.server.redis.rdb.RdbPayload;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * What INFO says of a server.
  *
  * @param fields all lines of the default sections
+ * @param listsDatabases whether it has the section that names the databases with keys
  */
-record ServerInfo(Map<String, String> fields) {
+public record ServerInfo(Map<String, String> fields, boolean listsDatabases) {
   /** Higher than any RDB version, because Rondo's RESTORE decides support by the value's type. */
   private static final int ANY_RDB_VERSION = Integer.MAX_VALUE;
 
-  static ServerInfo ask(RedisConnection connection) throws IOException {
+  public static ServerInfo ask(RedisConnection connection) throws IOException {
     Map<String, String> fields = new HashMap<>();
-    for (String line : connection.call("INFO").toString().lines().toList()) {
+    String text = connection.call("INFO").toString();
+    for (String line : text.lines().toList()) {
       int colon = line.indexOf(':');
       if (colon > 0) {
         fields.put(line.substring(0, colon), line.substring(colon + 1));
       }
     }
-    return new ServerInfo(Map.copyOf(fields));
+    return new ServerInfo(Map.copyOf(fields), text.contains("# Keyspace"));
   }
 
-  private String text(String field) {
+  /** A field; empty if it is missing. */
+  public String text(String field) {
     return fields.getOrDefault(field, "");
   }
 
-  boolean isRondo() {
+  /** The databases that have keys, whichever of them the user may select. */
+  NavigableSet<Integer> databases() {
+    return fields.keySet().stream()
+        .filter(name -> name.matches("db\\d{1,9}"))
+        .map(name -> Integer.valueOf(name.substring(2)))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  public boolean isRondo() {
     return fields.containsKey("rondo_version");
   }
 
   /** Whether keys are sharded across masters that each serve only their own keys. */
-  boolean isRedisCluster() {
+  public boolean isRedisCluster() {
     return !isRondo() && text("cluster_enabled").equals("1");
   }
 
   /** Changes when the server is started again. */
-  String runId() {
+  public String runId() {
     return text("run_id");
   }
 
   /** How many bytes were written to the replication stream. */
-  long replicationOffset() {
+  public long replicationOffset() {
     String offset = text("master_repl_offset");
     return offset.isEmpty() ? 0 : Long.parseLong(offset);
   }
 
   /** Name and version, for the output. */
-  String product() {
+  public String product() {
     if (isRondo()) {
       return "Rondo " + text("rondo_version");
     }
@@ -60,7 +74,7 @@ record ServerInfo(Map<String, String> fields) {
   }
 
   /** Whether the server is at least Redis {@code major}.{@code minor}, or works like it. */
-  boolean isAtLeast(int major, int minor) {
+  public boolean isAtLeast(int major, int minor) {
     String[] parts = text("redis_version").split("\\.", -1);
     try {
       int ownMajor = Integer.parseInt(parts[0]);
@@ -72,7 +86,7 @@ record ServerInfo(Map<String, String> fields) {
   }
 
   /** Whether RESTORE accepts an RDB version. Valkey has its own from that of Redis 7.4 on. */
-  boolean accepts(int version) {
+  public boolean accepts(int version) {
     int own = rdbVersion();
     return own == RdbPayload.VALKEY_9_VERSION
         ? version == own || version < RdbPayload.REDIS_7_4_VERSION
@@ -80,7 +94,7 @@ record ServerInfo(Map<String, String> fields) {
   }
 
   /** The highest RDB version that the server's RESTORE accepts. */
-  int rdbVersion() {
+  public int rdbVersion() {
     if (isRondo()) {
       return ANY_RDB_VERSION;
     }

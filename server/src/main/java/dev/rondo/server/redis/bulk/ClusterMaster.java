@@ -1,4 +1,4 @@
-package dev.rondo.server.tools.migration;
+package dev.rondo.server.redis.bulk;
 
 import dev.rondo.server.redis.client.RedisConnection;
 import dev.rondo.server.redis.client.RedisValue;
@@ -15,7 +15,7 @@ import java.util.Map;
  *
  * @param slots whose keys it has
  */
-record ClusterMaster(ServerAddress address, BitSet slots) {
+public record ClusterMaster(ServerAddress address, BitSet slots) {
   /** A server that has all keys. */
   static ClusterMaster alone(ServerAddress address) {
     BitSet all = new BitSet(Slots.COUNT);
