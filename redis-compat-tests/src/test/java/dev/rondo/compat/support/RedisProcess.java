@@ -18,6 +18,7 @@ public final class RedisProcess extends ServerProcess {
 
   private final Path executable;
   private final List<String> options;
+  private Optional<Path> sentinelFile = Optional.empty();
   private int wantedPort;
 
   private RedisProcess(Path executable, List<String> options) {
@@ -46,7 +47,25 @@ public final class RedisProcess extends ServerProcess {
    * scripts/install-redis} has installed, or that is on the {@code PATH}. Skips the test if there
    * is none.
    */
-  public static RedisProcess startVersion8() {
+  public static RedisProcess startVersion8(String... options) {
+    RedisProcess redis = new RedisProcess(version8(), List.of(options));
+    redis.start();
+    return redis;
+  }
+
+  /** Starts a Sentinel of Redis 8 that monitors a master alone. */
+  public static RedisProcess startSentinel(String name, RedisProcess master) throws IOException {
+    RedisProcess sentinel = new RedisProcess(version8(), List.of("--sentinel"));
+    sentinel.sentinelFile =
+        Optional.of(
+            Files.writeString(
+                master.dataDirectory().resolve("sentinel.conf"),
+                "sentinel monitor %s 127.0.0.1 %d 1\n".formatted(name, master.port())));
+    sentinel.start();
+    return sentinel;
+  }
+
+  private static Path version8() {
     Optional<Path> executable =
         Stream.of(
                 Optional.ofNullable(System.getenv("REDIS8_SERVER")).map(Path::of),
@@ -60,9 +79,7 @@ public final class RedisProcess extends ServerProcess {
         executable.isPresent(),
         "redis8.required",
         "Redis 8 is not installed, see scripts/install-redis");
-    RedisProcess redis = new RedisProcess(executable.orElseThrow(), List.of());
-    redis.start();
-    return redis;
+    return executable.orElseThrow();
   }
 
   private static boolean isVersion8(Path executable) {
@@ -85,7 +102,9 @@ public final class RedisProcess extends ServerProcess {
   List<String> commandLine() {
     wantedPort = freePort();
     List<String> line = new ArrayList<>();
-    line.addAll(List.of(executable.toString(), "--port", Integer.toString(wantedPort)));
+    line.add(executable.toString());
+    sentinelFile.ifPresent(file -> line.add(file.toString()));
+    line.addAll(List.of("--port", Integer.toString(wantedPort)));
     line.addAll(List.of("--bind", "127.0.0.1", "--dir", dataDirectory().toString()));
     line.addAll(List.of("--save", "", "--appendonly", "no"));
     line.addAll(options);
@@ -94,7 +113,7 @@ public final class RedisProcess extends ServerProcess {
 
   @Override
   Optional<Integer> readyPort(String output) {
-    return output.contains("Ready to accept connections")
+    return output.contains(sentinelFile.isPresent() ? "+monitor" : "Ready to accept connections")
         ? Optional.of(wantedPort)
         : Optional.empty();
   }

@@ -83,7 +83,7 @@ public final class StorageSettings {
           "dbfilename",
           text(),
           "dump.rdb",
-          "A dump file of Redis in dir, which a single node loads at its first start.");
+          "A dump file of Redis in dir, which a single node loads at its first start. SAVE and BGSAVE rename it, because it is stale.");
 
   public static final Setting<String> APPENDFILENAME =
       fixed(

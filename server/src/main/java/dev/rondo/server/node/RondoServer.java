@@ -4,6 +4,7 @@ import dev.rondo.cluster.lifecycle.WarmUp;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.server.admin.dumpfile.DumpLoader;
 import dev.rondo.server.admin.dumpfile.RedisFiles;
+import dev.rondo.server.admin.dumpfile.StaleDump;
 import dev.rondo.server.admin.warmup.Rehearsal;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.table.CommandTable;
@@ -93,6 +94,7 @@ public final class RondoServer {
     redisFiles.load(
         base.store(),
         () -> new DumpLoader(config, base.clock(), base.store(), base.replica().keyspace(), table));
+    parts.snapshots().checkpoints().beforeEach(() -> StaleDump.setAside(config));
     Dispatcher dispatcher = parts.dispatcher(table);
     clients.users().start(table, clients.sessions(), parts.others());
     ClientPorts ports =

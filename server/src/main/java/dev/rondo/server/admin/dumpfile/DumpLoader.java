@@ -19,6 +19,10 @@ import dev.rondo.server.edge.consistency.ConsistencyPolicy;
 import dev.rondo.server.edge.session.ClientConnection;
 import dev.rondo.server.edge.session.ClientPause;
 import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.redis.bulk.BatchWriter;
+import dev.rondo.server.redis.bulk.Destination;
+import dev.rondo.server.redis.bulk.RetryPolicy;
+import dev.rondo.server.redis.client.RedisValue;
 import dev.rondo.server.redis.rdb.DumpFile;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.Entry;
@@ -26,13 +30,12 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.StoreSettings;
 import java.io.IOException;
 import java.time.InstantSource;
-import java.util.Arrays;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,10 +43,6 @@ import org.slf4j.LoggerFactory;
 public final class DumpLoader implements DumpFile.Receiver {
   private static final Logger LOG = LoggerFactory.getLogger(DumpLoader.class);
 
-  /** Bounds the open commands: each takes one permit, and one more for each unit of its bytes. */
-  private static final int PERMITS = 256;
-
-  private static final int UNIT_BYTES = 64 << 10;
   private static final long REPORT_MILLIS = 5_000;
   private static final long MAX_SYNC_MINUTES = 10;
   private static final int MAX_NAMED = 100;
@@ -53,10 +52,9 @@ public final class DumpLoader implements DumpFile.Receiver {
   private final DiskStore store;
   private final Keyspace keyspace;
   private final Dispatcher dispatcher;
-  private final Semaphore room = new Semaphore(PERMITS);
-  private final AtomicLong refused = new AtomicLong();
-  private final AtomicLong refusedKeys = new AtomicLong();
-  private volatile @Nullable Throwable failure;
+  private final BatchWriter writer;
+  private final long startedMillis;
+  private long refused;
   private long keys;
   private long readBytes;
   private long reportedMillis;
@@ -74,23 +72,31 @@ public final class DumpLoader implements DumpFile.Receiver {
             CommandChecks.withoutLimits(new ClientPause(clock), clock),
             CommandReports.none(clock, System::nanoTime),
             () -> ConsistencyPolicy.of(Consistency.ONE));
-    this.reportedMillis = clock.millis();
+    this.writer = new BatchWriter(new OwnNode(), new RetryPolicy(0, clock));
+    this.startedMillis = clock.millis();
+    this.reportedMillis = startedMillis;
   }
 
   /** Returns when everything is on the disk. */
   void load(DumpFile file) throws IOException {
     LOG.info("loading {} ({} MB); the file stays as it is", file.path(), file.size() >> 20);
-    // an interrupted load may have left something
-    run("the empty start", 0, Bytes.of("FLUSHALL"));
-    run("the empty start", 0, Bytes.of("FUNCTION"), Bytes.of("FLUSH"));
-    awaitAll();
-    file.read(this, bytes -> report(bytes, file.size()));
-    awaitAll();
-    awaitDisk();
-    if (refused.get() > 0) {
-      LOG.warn("*** {} KEYS OR LIBRARIES OF {} ARE NOT LOADED ***", refused.get(), file.path());
+    for (int database : file.sizes().keySet()) {
+      if (database >= config.get(StorageSettings.DATABASES)) {
+        throw new IOException(
+            "the dump file has keys in database %d: raise the setting databases"
+                .formatted(database));
+      }
     }
-    LOG.info("loaded {} keys from {}", keys - refusedKeys.get(), file.path());
+    // an interrupted load may have left something
+    runAlone("the empty start", Bytes.of("FLUSHALL"));
+    runAlone("the empty start", Bytes.of("FUNCTION"), Bytes.of("FLUSH"));
+    file.read(this, bytes -> report(bytes, file.size()));
+    writer.drain();
+    awaitDisk();
+    if (refused > 0) {
+      LOG.warn("*** {} KEYS OR LIBRARIES OF {} ARE NOT LOADED ***", refused, file.path());
+    }
+    LOG.info("loaded {} keys from {}", keys, file.path());
   }
 
   private void report(long bytes, long size) {
@@ -98,92 +104,49 @@ public final class DumpLoader implements DumpFile.Receiver {
     long nowMillis = clock.millis();
     if (nowMillis - reportedMillis >= REPORT_MILLIS) {
       reportedMillis = nowMillis;
-      LOG.info("loading: {}%, {} keys", 100 * readBytes / size, keys);
+      double secondsLeft = (nowMillis - startedMillis) / 1e3 * (size - readBytes) / readBytes;
+      LOG.info(
+          "loading: {}%, {} keys, {} s left",
+          100 * readBytes / size, keys, Math.round(secondsLeft));
     }
   }
 
   @Override
   public void key(Key key, byte[] payload, long expireAtMillis) throws IOException {
-    if (key.database() >= config.get(StorageSettings.DATABASES)) {
-      throw new IOException(
-          "the dump file has keys in database %d: raise the setting databases"
-              .formatted(key.database()));
-    }
     if (expireAtMillis > clock.millis()) {
-      byte[] expiry =
-          Bytes.of(Long.toString(expireAtMillis == Entry.NO_EXPIRY ? 0 : expireAtMillis));
-      run(
+      writer.write(
           key,
-          key.database(),
+          (reply, retried) -> keys += isLoaded(key, reply) ? 1 : 0,
           Bytes.of("RESTORE"),
           key.bytes(),
-          expiry,
+          Bytes.of(Long.toString(expireAtMillis == Entry.NO_EXPIRY ? 0 : expireAtMillis)),
           payload,
           Bytes.of("ABSTTL"));
-      keys++;
     }
   }
 
   @Override
   public void functions(byte[] payload) throws IOException {
-    run("a library of functions", 0, Bytes.of("FUNCTION"), Bytes.of("RESTORE"), payload);
-    awaitAll();
+    runAlone("a library of functions", Bytes.of("FUNCTION"), Bytes.of("RESTORE"), payload);
+  }
+
+  private void runAlone(String subject, byte[]... command) throws IOException {
+    writer.drain();
+    writer.write(new Key(0, new byte[0]), (reply, retried) -> isLoaded(subject, reply), command);
+    writer.drain();
   }
 
   /**
-   * @param subject what the log names if the command is refused
+   * @param subject what the log names if the command was refused
    */
-  private void run(Object subject, int database, byte[]... command) throws IOException {
-    long bytes = Arrays.stream(command).mapToLong(word -> word.length).sum();
-    int permits = (int) Math.min(PERMITS, 1 + bytes / UNIT_BYTES);
-    acquire(permits);
-    Session session = new Session(0, new NoClient(), reportedMillis, Account.unrestricted());
-    session.database(database);
-    dispatcher.run(
-        dispatcher.table().command(command),
-        session,
-        keyspace,
-        Consistency.ONE,
-        new ReplyTarget() {
-          @Override
-          public void deliver(Reply reply) {
-            room.release(permits);
-          }
-
-          @Override
-          public void deliverFailure(Throwable cause, Reply reply) {
-            failed(subject, cause);
-            room.release(permits);
-          }
-        });
-  }
-
-  /** A value that Rondo does not store is left out. Any other failure ends the load. */
-  private void failed(Object subject, Throwable cause) {
-    String error = ErrorReplies.textOf(cause);
-    if (!(cause instanceof CommandException refusal) || !refusal.code().equals("ERR")) {
-      failure = cause;
-      return;
+  private boolean isLoaded(Object subject, RedisValue reply) {
+    if (!(reply instanceof RedisValue.Failure failure)) {
+      return true;
     }
-    if (subject instanceof Key) {
-      refusedKeys.incrementAndGet();
+    if (++refused <= MAX_NAMED) {
+      LOG.warn("{} is not loaded: {}", subject, failure.message());
     }
-    if (refused.incrementAndGet() <= MAX_NAMED) {
-      LOG.warn("{} is not loaded: {}", subject, error);
-    }
-  }
-
-  private void acquire(int permits) throws IOException {
-    room.acquireUninterruptibly(permits);
-    Throwable cause = failure;
-    if (cause != null) {
-      throw new IOException("the dump file cannot be loaded: " + cause.getMessage(), cause);
-    }
-  }
-
-  private void awaitAll() throws IOException {
-    acquire(PERMITS);
-    room.release(PERMITS);
+    return false;
   }
 
   private void awaitDisk() throws IOException {
@@ -194,6 +157,58 @@ public final class DumpLoader implements DumpFile.Receiver {
       throw new IOException("the keys of the dump file cannot be forced to disk");
     }
     store.setFsync(config.get(StorageSettings.APPENDFSYNC));
+  }
+
+  /** Runs commands in this process, because the node has no open port yet. */
+  private final class OwnNode implements Destination {
+    private final Deque<CompletableFuture<Optional<Throwable>>> inFlight = new ArrayDeque<>();
+
+    @Override
+    public void connect(Key key) {}
+
+    @Override
+    public void send(Key key, byte[]... command) {
+      CompletableFuture<Optional<Throwable>> outcome = new CompletableFuture<>();
+      inFlight.add(outcome);
+      Session session = new Session(0, new NoClient(), reportedMillis, Account.unrestricted());
+      session.database(key.database());
+      dispatcher.run(
+          dispatcher.table().command(command),
+          session,
+          keyspace,
+          Consistency.ONE,
+          new ReplyTarget() {
+            @Override
+            public void deliver(Reply reply) {
+              outcome.complete(Optional.empty());
+            }
+
+            @Override
+            public void deliverFailure(Throwable cause, Reply reply) {
+              outcome.complete(Optional.of(cause));
+            }
+          });
+    }
+
+    @Override
+    public void flush() {}
+
+    /** A value that Rondo does not store is left out. Any other failure ends the load. */
+    @Override
+    public RedisValue read(Key key) throws IOException {
+      Throwable cause = inFlight.remove().join().orElse(null);
+      if (cause == null) {
+        return new RedisValue.Text("OK");
+      } else if (cause instanceof CommandException refusal && refusal.code().equals("ERR")) {
+        return new RedisValue.Failure(ErrorReplies.textOf(cause));
+      }
+      throw new IOException("the dump file cannot be loaded: " + cause.getMessage(), cause);
+    }
+
+    @Override
+    public void disconnect() {
+      inFlight.clear();
+    }
   }
 
   /** The commands of a load neither push to a client nor close it. */

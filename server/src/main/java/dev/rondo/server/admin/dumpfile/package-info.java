@@ -1,9 +1,10 @@
 /**
  * Takes over the data directory of a Redis: {@code RedisFiles} decides whether its dump file is
- * loaded, and {@code DumpLoader} loads it.
+ * loaded, and {@code DumpLoader} loads it. {@code StaleDump} keeps backup jobs from copying it
+ * later.
  *
- * <p>In this module it may use {@code acl}, {@code command}, {@code config}, {@code consistency},
- * {@code rdb} and {@code session}.
+ * <p>In this module it may use {@code acl}, {@code bulk}, {@code client}, {@code command}, {@code
+ * config}, {@code consistency}, {@code rdb} and {@code session}.
  */
 @NullMarked
 package dev.rondo.server.admin.dumpfile;

@@ -59,11 +59,17 @@ public final class Checkpoints {
       long saves,
       long failuresInARow) {}
 
+  /** A step before a checkpoint. */
+  public interface Preparation {
+    void run() throws IOException;
+  }
+
   private final Path directory;
   private final Consumer<Path> copier;
   private final InstantSource clock;
   private final Executor executor;
   private final AtomicBoolean rewritingLog = new AtomicBoolean();
+  private volatile Preparation preparation = () -> {};
   private Status status;
 
   /**
@@ -79,6 +85,11 @@ public final class Checkpoints {
     this.clock = clock;
     this.executor = executor;
     this.status = new Status(false, clock.millis(), true, -1, -1, 0, 0);
+  }
+
+  /** Sets what runs before each checkpoint. If it fails, so does the checkpoint. */
+  public void beforeEach(Preparation first) {
+    preparation = first;
   }
 
   public synchronized Status status() {
@@ -197,6 +208,7 @@ public final class Checkpoints {
   }
 
   private Path write() throws IOException {
+    preparation.run();
     DurableFiles.createDirectories(directory);
     for (Path abandoned : children(name -> name.endsWith(UNFINISHED))) {
       Directories.delete(abandoned);

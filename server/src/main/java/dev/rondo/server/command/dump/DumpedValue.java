@@ -21,7 +21,7 @@ import dev.rondo.storage.entry.Scores;
 import java.util.Map;
 
 /** Converts between entries and the plain values that DUMP writes and RESTORE reads. */
-final class DumpedValue {
+public final class DumpedValue {
   private DumpedValue() {}
 
   /** The value a loaded entry shows; of a hash, the fields that have not expired. */
@@ -33,7 +33,7 @@ final class DumpedValue {
   }
 
   /** As {@link #of}, for a payload that is written in parts. */
-  static RestoredValue ofAnySize(Entry entry, long nowMillis) {
+  public static RestoredValue ofAnySize(Entry entry, long nowMillis) {
     if (entry.type() == DataType.STRING
         || !(entry.shownElements() instanceof MapElements elements)) {
       return new StringValue(entry.stringValue());

@@ -27,6 +27,8 @@ public final class Server implements Destination, Closeable {
   private final List<ClusterMaster> masters;
   private final Map<Route, RedisConnection> connections = new HashMap<>();
 
+  private boolean isPinned;
+
   private record Route(int master, int database) {}
 
   private Server(ServerInfo info, List<ClusterMaster> masters) {
@@ -45,6 +47,16 @@ public final class Server implements Destination, Closeable {
       connection.close();
       throw e;
     }
+  }
+
+  /**
+   * As {@link #open}, but later connections fail if the server was restarted. A reader must not
+   * take the emptiness of a restarted Redis for deletions.
+   */
+  public static Server openPinned(ServerAddress address) throws IOException {
+    Server server = open(address);
+    server.isPinned = true;
+    return server;
   }
 
   /** Connects to a server, or to all masters if it is a node of a Redis Cluster. */
@@ -70,6 +82,20 @@ public final class Server implements Destination, Closeable {
     return info;
   }
 
+  /** The address of the first master. */
+  public ServerAddress address() {
+    return masters.get(0).address();
+  }
+
+  /** Asks for a text that changes when one of the masters is restarted. */
+  public String runIds() throws IOException {
+    StringBuilder ids = new StringBuilder();
+    for (int master = 0; master < masters.size(); master++) {
+      ids.append(ServerInfo.ask(connection(master, 0)).runId());
+    }
+    return ids.toString();
+  }
+
   /** How many masters this object connects to. */
   public int masters() {
     return masters.size();
@@ -82,6 +108,9 @@ public final class Server implements Destination, Closeable {
     if (connection == null) {
       connection = RedisConnection.openAndPing(masters.get(master).address());
       try {
+        if (isPinned && !isSameProcess(ServerInfo.ask(connection))) {
+          throw new IOException(address() + " was restarted");
+        }
         if (database != 0) {
           connection.select(database);
         }
@@ -92,6 +121,11 @@ public final class Server implements Destination, Closeable {
       connections.put(route, connection);
     }
     return connection;
+  }
+
+  /** Whether an INFO is from the same run of a Redis. Rondo's nodes are interchangeable. */
+  public boolean isSameProcess(ServerInfo other) {
+    return info.isRondo() || info.runId().equals(other.runId());
   }
 
   private RedisConnection of(Key key) throws IOException {

@@ -53,6 +53,24 @@ public record ServerInfo(Map<String, String> fields, boolean listsDatabases) {
     return !isRondo() && text("cluster_enabled").equals("1");
   }
 
+  public boolean isSentinel() {
+    return text("redis_mode").equals("sentinel") || text("server_mode").equals("sentinel");
+  }
+
+  public boolean isReplica() {
+    return text("role").equals("slave");
+  }
+
+  /** Whether it has PEXPIRETIME; otherwise expiries are computed from the time left. */
+  public boolean reportsExactExpiry() {
+    return isAtLeast(7, 0);
+  }
+
+  /** Names the history of changes that the replication offset counts; empty before Redis 4. */
+  public String replicationId() {
+    return text("master_replid");
+  }
+
   /** Changes when the server is started again. */
   public String runId() {
     return text("run_id");

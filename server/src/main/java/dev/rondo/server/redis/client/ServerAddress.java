@@ -48,6 +48,10 @@ public record ServerAddress(
     return new ServerAddress(otherHost, otherPort, user, password, encryption, timeoutMillis);
   }
 
+  public ServerAddress withTimeout(int millis) {
+    return new ServerAddress(host, port, user, password, encryption, millis);
+  }
+
   /** Without the password. */
   @Override
   public String toString() {

@@ -11,6 +11,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,7 +22,7 @@ public final class DumpFile {
   /** Redis's files begin with REDIS0011, those of Valkey 9 with VALKEY080. */
   private static final Pattern HEADER = Pattern.compile("(REDIS|VALKEY)(\\d+)");
 
-  private static final int HEADER_BYTES = 9;
+  static final int HEADER_BYTES = 9;
   private static final int BUFFER_BYTES = 1 << 16;
 
   /** Since this version a checksum follows the last byte. */
@@ -29,11 +31,11 @@ public final class DumpFile {
   /** The RDB version of Redis 8.8. */
   private static final int NEWEST_REDIS_VERSION = 14;
 
-  private static final int END = 0xff;
-
   private final Path path;
   private final long size;
   private final int version;
+  private final long checksum;
+  private final Map<Integer, Long> sizes;
 
   /** Receives what is in the file, in its order. */
   public interface Receiver {
@@ -53,14 +55,28 @@ public final class DumpFile {
     void functions(byte[] payload) throws IOException;
   }
 
-  private DumpFile(Path path, long size, int version) {
+  private DumpFile(Path path, int version) throws IOException {
     this.path = path;
-    this.size = size;
+    this.size = Files.size(path);
     this.version = version;
+    int footerBytes = version >= FIRST_WITH_CHECKSUM ? Long.BYTES : 0;
+    ByteBuffer tail = tail(1 + footerBytes);
+    if ((tail.get() & 0xff) != DumpRecords.END) {
+      throw damaged("its end is missing");
+    }
+    this.checksum = checksumOf(path, size - footerBytes);
+    long expected = footerBytes == 0 ? 0 : tail.getLong(); // 0 where rdbchecksum is off
+    if (expected != 0 && expected != checksum) {
+      throw damaged("its checksum is wrong");
+    }
+    this.sizes = count(footerBytes);
+    if (expected == 0) {
+      decodeAll();
+    }
   }
 
   /**
-   * Opens a file.
+   * Opens a file, and checks all of it.
    *
    * @throws IOException if it is not a dump file, or is damaged
    */
@@ -68,12 +84,8 @@ public final class DumpFile {
     if (!Files.isRegularFile(path)) {
       throw new IOException("there is no file " + path);
     }
-    long size = Files.size(path);
-    Matcher header;
-    try (InputStream in = Files.newInputStream(path)) {
-      header = HEADER.matcher(new String(in.readNBytes(HEADER_BYTES), ISO_8859_1));
-    }
-    if (!header.matches() || size == HEADER_BYTES) {
+    Matcher header = headerOf(path);
+    if (!header.matches() || Files.size(path) == HEADER_BYTES) {
       throw new IOException(path + " is not a dump file of Redis or Valkey");
     }
     int version = Integer.parseInt(header.group(2));
@@ -82,38 +94,92 @@ public final class DumpFile {
           "%s has version %d, which is not known: import from the running server instead"
               .formatted(path, version));
     }
-    DumpFile file = new DumpFile(path, size, version);
-    file.verify();
-    return file;
+    return new DumpFile(path, version);
   }
 
-  private void verify() throws IOException {
-    int footerBytes = version >= FIRST_WITH_CHECKSUM ? Long.BYTES : 0;
+  /** Whether there is a file that begins like a dump. */
+  public static boolean hasHeader(Path path) throws IOException {
+    return Files.isRegularFile(path) && headerOf(path).matches();
+  }
+
+  private static Matcher headerOf(Path path) throws IOException {
+    try (InputStream in = Files.newInputStream(path)) {
+      return HEADER.matcher(new String(in.readNBytes(HEADER_BYTES), ISO_8859_1));
+    }
+  }
+
+  private ByteBuffer tail(int count) throws IOException {
+    try (InputStream in = Files.newInputStream(path)) {
+      in.skipNBytes(size - count);
+      return ByteBuffer.wrap(Arrays.copyOf(in.readNBytes(count), count))
+          .order(ByteOrder.LITTLE_ENDIAN);
+    }
+  }
+
+  /** The checksum of the first bytes of a file. */
+  static long checksumOf(Path path, long length) throws IOException {
     byte[] buffer = new byte[BUFFER_BYTES];
     long crc = 0;
-    int last = 0;
     try (InputStream in = Files.newInputStream(path)) {
-      for (long left = size - footerBytes; left > 0; ) {
+      for (long left = length; left > 0; ) {
         int read = in.read(buffer, 0, (int) Math.min(left, buffer.length));
         if (read < 0) {
-          throw damaged("it became shorter");
+          throw new IOException(path + " became shorter while it was read");
         }
         crc = Crc64.continued(crc, buffer, 0, read);
-        last = buffer[read - 1] & 0xff;
         left -= read;
       }
-      if (last != END) {
-        throw damaged("its end is missing");
-      }
-      if (footerBytes > 0) {
-        long expected =
-            ByteBuffer.wrap(in.readNBytes(footerBytes)).order(ByteOrder.LITTLE_ENDIAN).getLong();
-        // 0 where rdbchecksum is off
-        if (expected != 0 && expected != crc) {
-          throw damaged("its checksum is wrong");
-        }
-      }
     }
+    return crc;
+  }
+
+  private Map<Integer, Long> count(int footerBytes) throws IOException {
+    try (InputStream in = records()) {
+      DumpInput input = new DumpInput(in, size, bytes -> {});
+      Map<Integer, Long> counted = new DumpRecords(input, version).count();
+      if (HEADER_BYTES + input.position() + footerBytes != size) {
+        throw damaged("its records end before the file does");
+      }
+      return counted;
+    } catch (BadPayloadException e) {
+      throw damaged("a record is invalid");
+    } catch (UnsupportedRdbTypeException e) {
+      throw unreadable(e);
+    }
+  }
+
+  /** Without a checksum, only decoding finds corruption inside a value. */
+  private void decodeAll() throws IOException {
+    RdbPayload payloads = new RdbPayload();
+    read(
+        new Receiver() {
+          @Override
+          public void key(Key key, byte[] payload, long expireAtMillis) throws IOException {
+            try {
+              if (payload[0] == RdbType.STRING) {
+                var unused = payloads.restore(payload);
+              } else if (payload[0] != RdbType.MODULE && payload[0] != RdbType.ARRAY) {
+                payloads.restoreInParts(payload, part -> {});
+              }
+            } catch (BadPayloadException e) {
+              throw damaged("the value of " + key + " is invalid");
+            }
+          }
+
+          @Override
+          public void functions(byte[] payload) {}
+        },
+        bytes -> {});
+  }
+
+  private InputStream records() throws IOException {
+    InputStream in = new BufferedInputStream(Files.newInputStream(path), BUFFER_BYTES);
+    in.readNBytes(HEADER_BYTES);
+    return in;
+  }
+
+  private IOException unreadable(RuntimeException cause) {
+    return new IOException(path + " cannot be read: " + cause.getMessage(), cause);
   }
 
   private IOException damaged(String how) {
@@ -128,6 +194,16 @@ public final class DumpFile {
     return size;
   }
 
+  /** Identifies the content, also if the file stores no checksum. */
+  public long checksum() {
+    return checksum;
+  }
+
+  /** How many keys each database has, including expired ones. */
+  public Map<Integer, Long> sizes() {
+    return Map.copyOf(sizes);
+  }
+
   /**
    * Reads the whole file.
    *
@@ -135,11 +211,10 @@ public final class DumpFile {
    * @throws IOException when the receiver throws it, or the file cannot be understood
    */
   public void read(Receiver receiver, LongConsumer progress) throws IOException {
-    try (InputStream in = new BufferedInputStream(Files.newInputStream(path), BUFFER_BYTES)) {
-      in.skipNBytes(HEADER_BYTES);
+    try (InputStream in = records()) {
       new DumpRecords(new DumpInput(in, size, progress), version).read(receiver);
     } catch (BadPayloadException | UnsupportedRdbTypeException e) {
-      throw new IOException(path + " cannot be read: " + e.getMessage(), e);
+      throw unreadable(e);
     }
   }
 }

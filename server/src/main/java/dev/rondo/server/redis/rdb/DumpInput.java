@@ -46,6 +46,10 @@ final class DumpInput {
     return bytes.toByteArray();
   }
 
+  long position() {
+    return position;
+  }
+
   void reportProgress() {
     progress.accept(position - reported);
     reported = position;

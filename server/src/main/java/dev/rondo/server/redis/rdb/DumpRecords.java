@@ -5,6 +5,8 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.stream.StreamId;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Cuts a dump file into its records. A value is not decoded: it has the bytes of a DUMP payload, so
@@ -14,16 +16,16 @@ final class DumpRecords {
   // A record begins with one of these bytes, or with the type of a value.
   private static final int KEY_METADATA = 243;
   private static final int SLOT_SIZES = 244;
-  private static final int LIBRARY = 245;
+  static final int LIBRARY = 245;
   private static final int MODULE_DATA = 247;
   private static final int IDLE_TIME = 248;
   private static final int FREQUENCY = 249;
-  private static final int PROPERTY = 250;
+  static final int PROPERTY = 250;
   private static final int DATABASE_SIZES = 251;
-  private static final int EXPIRY_MILLIS = 252;
+  static final int EXPIRY_MILLIS = 252;
   private static final int EXPIRY_SECONDS = 253;
-  private static final int DATABASE = 254;
-  private static final int END = 255;
+  static final int DATABASE = 254;
+  static final int END = 255;
 
   // Each field of a module's value begins with its kind.
   private static final int MODULE_END = 0;
@@ -50,7 +52,22 @@ final class DumpRecords {
     this.version = version;
   }
 
+  private interface LibraryHandler {
+    void accept(byte[] library) throws IOException;
+  }
+
+  /** Must read or skip the value. */
+  private interface ValueHandler {
+    void accept(Key key, int type, long expireAtMillis) throws IOException;
+  }
+
   void read(DumpFile.Receiver receiver) throws IOException {
+    read(
+        library -> receiver.functions(FunctionPayload.dump(List.of(library))),
+        (key, type, expireAtMillis) -> receiver.key(key, readPayload(type), expireAtMillis));
+  }
+
+  private void read(LibraryHandler libraries, ValueHandler values) throws IOException {
     int database = 0;
     long expireAtMillis = Entry.NO_EXPIRY;
     for (int kind = in.readByte(); kind != END; kind = in.readByte()) {
@@ -58,7 +75,7 @@ final class DumpRecords {
         case DATABASE -> database = readDatabase();
         case EXPIRY_MILLIS -> expireAtMillis = in.readLittleEndian(Long.BYTES);
         case EXPIRY_SECONDS -> expireAtMillis = in.readLittleEndian(Integer.BYTES) * 1000;
-        case LIBRARY -> receiver.functions(FunctionPayload.dump(List.of(in.readString())));
+        case LIBRARY -> libraries.accept(in.readString());
         case PROPERTY -> in.skipStrings(2);
         case DATABASE_SIZES -> in.skipLengths(2);
         case SLOT_SIZES -> in.skipLengths(3);
@@ -67,12 +84,26 @@ final class DumpRecords {
         case MODULE_DATA -> skipModuleValue();
         case KEY_METADATA -> skipKeyMetadata();
         default -> {
-          receiver.key(new Key(database, in.readString()), readPayload(kind), expireAtMillis);
+          values.accept(new Key(database, in.readString()), kind, expireAtMillis);
           expireAtMillis = Entry.NO_EXPIRY;
         }
       }
       in.reportProgress();
     }
+  }
+
+  /**
+   * Checks the structure of the file without building payloads, and counts each database's keys.
+   */
+  Map<Integer, Long> count() throws IOException {
+    Map<Integer, Long> sizes = new TreeMap<>();
+    read(
+        library -> {},
+        (key, type, expireAtMillis) -> {
+          skipValue(type);
+          sizes.merge(key.database(), 1L, Long::sum);
+        });
+    return sizes;
   }
 
   private int readDatabase() throws IOException {

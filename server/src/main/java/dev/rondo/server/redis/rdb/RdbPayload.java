@@ -197,6 +197,12 @@ public final class RdbPayload {
     };
   }
 
+  /** The RDB version in the footer of a payload; 0 if it has none. */
+  public static int versionOf(byte[] payload) {
+    int footer = payload.length - FOOTER_BYTES;
+    return footer < 0 ? 0 : (int) readFooter(payload, footer, VERSION_BYTES);
+  }
+
   /** Whether a payload may be that of a collection. */
   public static boolean isCollection(byte[] payload) {
     return payload.length > 0 && payload[0] != RdbType.STRING && RdbType.isValue(payload[0]);

@@ -14,8 +14,11 @@
  * dev.rondo.server.redis.rdb.Lzf} and {@link dev.rondo.server.redis.rdb.Crc64} are the algorithms
  * they use.
  *
- * <p>All functions are pure. Payloads come from clients, so reading one allocates no more memory
- * than a valid payload of its size needs.
+ * <p>{@link dev.rondo.server.redis.rdb.DumpFile} reads whole RDB files, and {@link
+ * dev.rondo.server.redis.rdb.DumpWriter} writes them.
+ *
+ * <p>All other functions are pure. Payloads come from clients, so reading one allocates no more
+ * memory than a valid payload of its size needs.
  *
  * <p>In this module it may use {@code syntax}.
  */

@@ -1,22 +1,35 @@
 package dev.rondo.server.tools.cli;
 
+import dev.rondo.server.redis.rdb.DumpWriter;
+import dev.rondo.server.support.json.Json;
+import dev.rondo.server.tools.migration.DumpExport;
+import dev.rondo.server.tools.migration.Endpoint;
 import dev.rondo.server.tools.migration.Migration;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.DoubleConsumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code rondo export}: copies a node or cluster to a running Redis. */
+/** {@code rondo export}: copies a node or cluster to a running Redis, or to a dump file. */
 @Command(
     name = "export",
     description = {
       "Copies everything from Rondo to a running Redis (4.0 or newer) or Valkey.",
       "Changes are followed if the setting notify-keyspace-events is KA, until you press Enter.",
-      "If it is interrupted, the same command resumes."
+      "If it is interrupted, the same command resumes.",
+      "With a file name, writes a dump that Redis loads, from the running nodes or from a backup."
     },
     sortOptions = false)
 final class ExportCommand implements Callable<Integer> {
@@ -25,9 +38,23 @@ final class ExportCommand implements Callable<Integer> {
       paramLabel = "TARGET",
       description = {
         "redis://USER:PASSWORD@HOST:PORT, or rediss://... for TLS. Any master of a Redis Cluster",
-        "stands for all. With /NUMBER at its end, only that database is copied."
+        "stands for all. With /NUMBER at its end, only that database is copied.",
+        "Or a dump file (.rdb), which is replaced when the new one is complete."
       })
   private String target = "";
+
+  @Option(
+      names = "--from",
+      paramLabel = "DIR",
+      description =
+          "For a dump file: reads a backup instead of the running nodes. May be repeated.")
+  private List<Path> from = new ArrayList<>();
+
+  @Option(
+      names = "--name",
+      defaultValue = "",
+      description = "Name of the backup. Default: the latest one")
+  private String name = "";
 
   @Mixin private MigrationOptions options = new MigrationOptions();
   @Mixin private RedisOptions redis = new RedisOptions();
@@ -43,17 +70,57 @@ final class ExportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    if (!name.isEmpty() && from.isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "--name needs --from");
+    }
+    // without the ending, HOST:PORT would silently become a file name
+    if (!RedisUrl.isUrl(target) && target.endsWith(".rdb")) {
+      return toFile(Path.of(target));
+    } else if (!from.isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "a backup is exported to a FILE.rdb");
+    }
     RedisUrl url;
     try {
       url = RedisUrl.parse(target);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     }
+    Migration.Options choices = options.choices(url.databases());
     Migration migration =
         Migration.between(
-            node.server(MigrationOptions.TIMEOUT),
-            redis.server(url, environment, MigrationOptions.TIMEOUT),
-            options.choices(url.databases()));
+            Endpoint.at(node.server(MigrationOptions.TIMEOUT)),
+            redis.endpoint(url, environment),
+            choices);
     return new MigrationRun(spec.commandLine(), migration, options).call();
+  }
+
+  private int toFile(Path path) throws IOException, InterruptedException {
+    Migration.Options choices = options.choices(List.of());
+    ProgressLine display = ProgressLine.on(spec.commandLine().getErr());
+    long keys;
+    try (DumpWriter file = new DumpWriter(path)) {
+      DoubleConsumer progress =
+          fraction -> display.show("exporting", fraction, file.keys() + " keys", "");
+      if (from.isEmpty()) {
+        display.say(
+            "rondo: note: keys that clients create or rename during the export may be missing;"
+                + " for a snapshot, export a backup with --from");
+        new DumpExport(node.server(MigrationOptions.TIMEOUT), choices, file).run(progress);
+      } else {
+        BackupDump.write(from, name, choices.selection(), file, progress);
+      }
+      file.commit();
+      keys = file.keys();
+    } finally {
+      display.end();
+    }
+    long bytes = Files.size(path);
+    spec.commandLine()
+        .getOut()
+        .println(
+            options.isJson()
+                ? Json.of(new TreeMap<>(Map.of("copied", keys, "bytes", bytes)))
+                : "wrote %,d keys to %s, %,d MB".formatted(keys, path, bytes / 1_000_000));
+    return 0;
   }
 }

@@ -1,6 +1,7 @@
 package dev.rondo.server.tools.cli;
 
 import dev.rondo.server.redis.client.ServerAddress;
+import dev.rondo.server.tools.migration.Endpoint;
 import dev.rondo.server.tools.migration.Migration;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,8 +29,8 @@ final class ImportCommand implements Callable<Integer> {
       paramLabel = "SOURCE",
       description = {
         "redis://USER:PASSWORD@HOST:PORT, rediss://... for TLS, or a dump file (.rdb).",
-        "Any master of a Redis Cluster stands for all. With /NUMBER at its end, only that",
-        "database is copied."
+        "A node of a Redis Cluster stands for all masters, and a Sentinel for its master.",
+        "With /NUMBER at its end, only that database is copied."
       })
   private String source = "";
 
@@ -51,11 +52,8 @@ final class ImportCommand implements Callable<Integer> {
     Migration migration;
     if (RedisUrl.isUrl(source)) {
       RedisUrl url = url();
-      migration =
-          Migration.between(
-              redis.server(url, environment, MigrationOptions.TIMEOUT),
-              target,
-              options.choices(url.databases()));
+      Migration.Options choices = options.choices(url.databases());
+      migration = Migration.between(redis.endpoint(url, environment), Endpoint.at(target), choices);
     } else {
       migration = Migration.ofFile(Path.of(source), target, options.choices(List.of()));
     }

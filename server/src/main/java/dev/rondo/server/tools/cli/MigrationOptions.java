@@ -2,15 +2,29 @@ package dev.rondo.server.tools.cli;
 
 import dev.rondo.server.redis.bulk.Pace;
 import dev.rondo.server.tools.migration.Migration;
+import dev.rondo.server.tools.migration.Selection;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /** How {@code rondo import} and {@code rondo export} copy. */
 final class MigrationOptions {
   /** How long a server may take for one answer, which may have 2 GB. */
   static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  private static final Pattern MAPPING = Pattern.compile("(\\d{1,3})(?:=(\\d{1,3}))?");
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command = CommandSpec.create();
 
   @Option(
       names = "--once",
@@ -22,6 +36,18 @@ final class MigrationOptions {
       description =
           "Allows a target with keys. Those that the source has, too, are replaced; others stay.")
   private boolean replace;
+
+  @Option(
+      names = "--match",
+      paramLabel = "PATTERN",
+      description = "Copies only keys that match, as in SCAN. May be repeated.")
+  private List<String> patterns = new ArrayList<>();
+
+  @Option(
+      names = "--database",
+      paramLabel = "FROM[=TO]",
+      description = "Copies only this database, to database TO if that is given. May be repeated.")
+  private List<String> databases = new ArrayList<>();
 
   @Option(
       names = "--bytes-per-second",
@@ -50,13 +76,38 @@ final class MigrationOptions {
   /**
    * The choices for a migration.
    *
-   * @param databases the only ones to copy; empty for all
+   * @param named the database that the URL names, if any
    */
-  Migration.Options choices(List<Integer> databases) {
-    return new Migration.Options(
-        databases,
-        replace,
-        TimeUnit.SECONDS.toMillis(patienceSeconds),
-        () -> Pace.of(bytesPerSecond, System::nanoTime));
+  Migration.Options choices(List<Integer> named) {
+    try {
+      return new Migration.Options(
+          new Selection(mapping(named), patterns),
+          replace,
+          TimeUnit.SECONDS.toMillis(patienceSeconds),
+          () -> Pace.of(bytesPerSecond, System::nanoTime));
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(command.commandLine(), e.getMessage(), e);
+    }
+  }
+
+  private Map<Integer, Integer> mapping(List<Integer> named) {
+    Map<Integer, Integer> mapping = new TreeMap<>();
+    for (String text : databases) {
+      Matcher pair = MAPPING.matcher(text);
+      if (!pair.matches()) {
+        throw new IllegalArgumentException("--database is NUMBER or FROM=TO, not " + text);
+      }
+      int from = Integer.parseInt(pair.group(1));
+      if (mapping.put(from, pair.group(2) == null ? from : Integer.parseInt(pair.group(2)))
+          != null) {
+        throw new IllegalArgumentException("--database names database " + from + " twice");
+      }
+    }
+    if (mapping.isEmpty()) {
+      named.forEach(database -> mapping.put(database, database));
+    } else if (!named.isEmpty()) {
+      throw new IllegalArgumentException("use either --database or an address with /NUMBER");
+    }
+    return mapping;
   }
 }

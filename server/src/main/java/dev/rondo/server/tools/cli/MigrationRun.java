@@ -83,7 +83,7 @@ final class MigrationRun implements Callable<Integer> {
         isAsked = true;
         migration.warnings().forEach(warning -> display.say("rondo: warning: " + warning));
         display.say(
-            "Everything is copied, and changes are followed. To change over, stop the application and"
+            "Everything is copied, and changes are followed. For the cutover, stop the application and"
                 + " press Enter.");
         finishOnEnter();
       }
@@ -149,6 +149,9 @@ final class MigrationRun implements Callable<Integer> {
     Map<String, String> differences = new LinkedHashMap<>();
     different.forEach(key -> differences.put(key.toString(), "differs from the source"));
     print("differ", differences);
+    if (!different.isEmpty()) {
+      out.println("If the application is still writing, stop it and run the same command again");
+    }
     if (problems.unnamed() > 0) {
       out.println("%,d more have problems".formatted(problems.unnamed()));
     }

@@ -2,6 +2,7 @@ package dev.rondo.server.tools.cli;
 
 import dev.rondo.server.edge.tls.TlsContexts;
 import dev.rondo.server.redis.client.ServerAddress;
+import dev.rondo.server.tools.migration.Endpoint;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,8 +40,31 @@ final class RedisOptions {
   @Option(names = "--redis-key", paramLabel = "FILE", description = "Its private key.")
   private @Nullable Path key;
 
+  @Option(
+      names = "--sentinel-master",
+      paramLabel = "NAME",
+      defaultValue = "",
+      description =
+          "The address is that of a Sentinel, and its credentials are those of this master.")
+  private String sentinelMaster = "";
+
+  @Option(
+      names = "--sentinel-password",
+      defaultValue = "${env:RONDO_SENTINEL_AUTH:-}",
+      description =
+          "With --sentinel-master: the Sentinels' password. Default: RONDO_SENTINEL_AUTH, or none")
+  private String sentinelPassword = "";
+
+  /** The server that a URL names, directly or through a Sentinel. */
+  Endpoint endpoint(RedisUrl url, Map<String, String> environment) throws IOException {
+    ServerAddress address = server(url, environment, MigrationOptions.TIMEOUT);
+    return sentinelMaster.isEmpty()
+        ? Endpoint.at(address)
+        : Endpoint.ofSentinel(address, sentinelMaster, "", sentinelPassword);
+  }
+
   /** The server that a URL names, with the password from a prompt, the URL or the environment. */
-  ServerAddress server(RedisUrl url, Map<String, String> environment, Duration timeout)
+  private ServerAddress server(RedisUrl url, Map<String, String> environment, Duration timeout)
       throws IOException {
     ServerAddress.Encryption encryption =
         url.isEncrypted()

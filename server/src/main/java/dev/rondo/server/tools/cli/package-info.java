@@ -8,8 +8,8 @@
  * starts the node, so this package does not create one itself.
  *
  * <p>In this module it may use {@code backup}, {@code bulk}, {@code capacity}, {@code client},
- * {@code config}, {@code doctor}, {@code json}, {@code metrics}, {@code migration}, {@code net} and
- * {@code tls}.
+ * {@code command}, {@code config}, {@code doctor}, {@code json}, {@code metrics}, {@code
+ * migration}, {@code rdb}, {@code net} and {@code tls}.
  */
 @NullMarked
 package dev.rondo.server.tools.cli;

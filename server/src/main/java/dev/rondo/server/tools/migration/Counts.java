@@ -1,6 +1,9 @@
 package dev.rondo.server.tools.migration;
 
+import dev.rondo.server.redis.bulk.RetryPolicy;
 import dev.rondo.server.tools.migration.Progress.Phase;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The progress counters of a migration. One thread writes them; any thread may read them. */
@@ -10,7 +13,7 @@ final class Counts {
   private final AtomicLong copied = new AtomicLong();
   private final AtomicLong bytes = new AtomicLong();
   private volatile Phase phase;
-  private volatile String stallReason = "";
+  private final List<RetryPolicy> retries = new CopyOnWriteArrayList<>();
 
   Counts(Phase phase) {
     this.phase = phase;
@@ -46,9 +49,10 @@ final class Counts {
     bytes.addAndGet(more);
   }
 
-  /** Why the migration is stalled; empty if it is not. */
-  void stallReason(String reason) {
-    stallReason = reason;
+  /** Includes the failures that a policy retries in the progress. */
+  RetryPolicy watch(RetryPolicy policy) {
+    retries.add(policy);
+    return policy;
   }
 
   /**
@@ -57,6 +61,12 @@ final class Counts {
    * @param waiting changed keys that are not copied yet
    */
   Progress progress(long waiting) {
+    String stallReason =
+        retries.stream()
+            .map(RetryPolicy::stallReason)
+            .filter(why -> !why.isEmpty())
+            .findFirst()
+            .orElse("");
     return new Progress(
         phase, done.get(), total.get(), copied.get(), bytes.get(), waiting, stallReason);
   }

@@ -168,6 +168,16 @@ final class DirtyKeys {
     }
   }
 
+  /** Whether {@link #take} returns all that has changed. */
+  boolean hasOnlyKeys() {
+    lock.lock();
+    try {
+      return !everything && !functions;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   boolean isEmpty() {
     lock.lock();
     try {

@@ -1,147 +1,151 @@
 package dev.rondo.server.tools.migration;
 
-import dev.rondo.server.redis.bulk.Pace;
 import dev.rondo.server.redis.bulk.RetryPolicy;
 import dev.rondo.server.redis.bulk.Server;
 import dev.rondo.server.redis.rdb.DumpFile;
-import dev.rondo.server.tools.migration.KeyComparison.Seen;
 import dev.rondo.server.tools.migration.Progress.Phase;
-import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the keys of a dump file, and then compares them. After an interruption keys that the
- * target has already are not written again.
+ * Copies the keys of a dump file, and then compares them. If the target has keys, for example after
+ * an interruption, only those that differ are written.
  */
 final class FileMigration implements MigrationTask {
-  private static final int MAX_KEYS = 500;
+  private static final int MAX_KEYS = 1_000;
   private static final long MAX_BYTES = 8 << 20;
 
-  /** Keys that expire while they are compared do not count as different. */
+  /** Keys and fields that expire while they are compared do not count as different. */
   private static final long EXPIRING_MILLIS = 2_000;
 
-  private final LiveMigration.Job job;
+  private final Job job;
   private final DumpFile file;
-  private final List<Item> batch = new ArrayList<>();
-  private long batchBytes;
-  private List<Key> different = new ArrayList<>();
-
   private final Counts counts;
+  private final RetryPolicy retries;
+  private final Map<Key, Item> batch = new LinkedHashMap<>();
+  private long batchBytes;
+
+  /** How far into the file any attempt has compared. */
+  private long comparedBytes;
 
   /** A key of the file. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Item(Key key, byte[] payload, long expireAtMillis) {}
 
-  FileMigration(LiveMigration.Job job, DumpFile file) {
+  private interface ItemHandler {
+    void accept(Item item) throws IOException;
+  }
+
+  FileMigration(Job job, DumpFile file) {
     this.job = job;
     this.file = file;
     this.counts = new Counts(job.targetIsEmpty() ? Phase.COPYING : Phase.COMPARING);
+    this.retries = counts.watch(job.newRetryPolicy());
   }
 
   @Override
-  public List<Key> run() throws IOException, InterruptedException {
-    boolean writesAll = job.targetIsEmpty();
-    RetryPolicy retries = new RetryPolicy(job.retryLimitMillis(), job.clock());
-    while (true) {
-      try (Server target = Server.openWhole(job.target())) {
-        counts.stallReason("");
-        if (writesAll) {
-          counts.begin(Phase.COPYING, file.size());
-          read(target, true);
-          writesAll = false;
+  public List<Key> run() throws IOException {
+    try (KeyWriter writer = new KeyWriter(job, counts)) {
+      if (job.targetIsEmpty()) {
+        read(Phase.COPYING, item -> write(item, writer), null);
+      }
+      while (true) {
+        try {
+          List<Key> different = compareAll(writer);
+          counts.begin(Phase.ENDED, 0);
+          return different;
+        } catch (IOException e) {
+          retries.afterFailure(e);
         }
-        counts.begin(Phase.COMPARING, file.size());
-        read(target, false);
-        counts.begin(Phase.ENDED, 0);
-        return different;
-      } catch (IOException e) {
-        batch.clear();
-        batchBytes = 0;
-        retries.afterFailure(e);
-        // keys written so far are compared instead of written again
-        writesAll = false;
       }
     }
   }
 
-  private void read(Server target, boolean writesAll) throws IOException {
-    different = new ArrayList<>();
-    KeyWriter writer = new KeyWriter(target, job.problems(), job.clock());
-    int rdbVersion = target.info().rdbVersion();
-    KeyComparison comparison =
-        new KeyComparison(target, rdbVersion, ValueReader.reportsExactExpiry(target));
+  private List<Key> compareAll(KeyWriter writer) throws IOException {
+    writer.drain();
+    batch.clear();
+    batchBytes = 0;
+    List<Key> different = new ArrayList<>();
+    try (KeyComparison comparison = new KeyComparison(job, null);
+        Server forFunctions = Server.openWhole(job.target())) {
+      read(
+          Phase.COMPARING,
+          item -> {
+            batch.put(item.key(), item);
+            batchBytes += item.payload().length;
+            if (batch.size() == MAX_KEYS || batchBytes > MAX_BYTES) {
+              different.addAll(repairBatch(writer, comparison));
+            }
+          },
+          forFunctions);
+      different.addAll(repairBatch(writer, comparison));
+    }
+    return different;
+  }
+
+  /**
+   * @param forFunctions where the libraries are loaded; null to skip them
+   */
+  private void read(Phase phase, ItemHandler handler, @Nullable Server forFunctions)
+      throws IOException {
+    counts.begin(phase, file.size());
     file.read(
         new DumpFile.Receiver() {
           @Override
           public void key(Key key, byte[] payload, long expireAtMillis) throws IOException {
-            boolean isWanted =
-                job.databases().isEmpty() || job.databases().contains(key.database());
-            if (isWanted && expireAtMillis > job.clock().millis() && !Marker.is(key)) {
-              batch.add(new Item(key, payload, expireAtMillis));
-              batchBytes += payload.length;
-            }
-            if (batch.size() == MAX_KEYS || batchBytes > MAX_BYTES) {
-              deal(writesAll, writer, comparison);
+            if (job.selection().includes(key) && expireAtMillis > job.clock().millis()) {
+              job.pace().sent(payload.length);
+              handler.accept(new Item(key, payload, expireAtMillis));
             }
           }
 
           @Override
           public void functions(byte[] payload) throws IOException {
-            Functions.restore(payload, target, true, job.problems());
+            if (forFunctions != null) {
+              Functions.restore(payload, forFunctions, true, job.problems());
+            }
           }
         },
         counts::done);
-    deal(writesAll, writer, comparison);
   }
 
-  private void deal(boolean writesAll, KeyWriter writer, KeyComparison comparison)
-      throws IOException {
-    if (writesAll) {
-      write(batch, writer);
-    } else {
-      List<Item> unequal = unequal(batch, comparison);
-      if (!unequal.isEmpty()) {
-        write(unequal, writer);
-        unequal(unequal, comparison).forEach(item -> different.add(item.key()));
-      }
+  private void write(Item item, KeyWriter writer) throws IOException {
+    counts.read(item.payload().length);
+    writer.write(item.key(), item.payload(), item.expireAtMillis());
+  }
+
+  /** Writes the keys that differ, and returns those that still do. */
+  private List<Key> repairBatch(KeyWriter writer, KeyComparison comparison) throws IOException {
+    batch.keySet().retainAll(differing(comparison, 0));
+    for (Item item : batch.values()) {
+      write(item, writer);
     }
-    Pace pace = job.pace();
-    long read = batchBytes;
+    writer.drain();
+    List<Key> different = List.copyOf(differing(comparison, EXPIRING_MILLIS));
     batch.clear();
     batchBytes = 0;
-    counts.read(read);
-    pace.sent(read);
+    if (progress().done() > comparedBytes) {
+      comparedBytes = progress().done();
+      retries.succeeded();
+    }
+    return different;
   }
 
-  private void write(List<Item> items, KeyWriter writer) throws IOException {
-    for (Item item : items) {
-      writer.write(item.key(), item.payload(), item.expireAtMillis());
+  private Set<Key> differing(KeyComparison comparison, long marginMillis) throws IOException {
+    comparison.begin(job.clock().millis() + marginMillis);
+    for (Item item : batch.values()) {
+      if (!job.problems().isRefused(item.key())) {
+        comparison.expect(item.key(), item.payload(), item.expireAtMillis());
+      }
     }
-    List<Key> again = writer.settle();
-    counts.copied(items.size() - again.size());
-    if (!again.isEmpty()) {
-      throw writer.delay();
-    }
-  }
-
-  private List<Item> unequal(List<Item> items, KeyComparison comparison) throws IOException {
-    Map<Key, @Nullable Seen> seen = new HashMap<>();
-    for (Item item : items) {
-      seen.put(item.key(), comparison.see(item.payload(), item.expireAtMillis()));
-    }
-    List<Key> differing = comparison.differing(seen);
-    long soon = job.clock().millis() + EXPIRING_MILLIS;
-    return items.stream()
-        .filter(item -> differing.contains(item.key()))
-        .filter(item -> item.expireAtMillis() == Entry.NO_EXPIRY || item.expireAtMillis() > soon)
-        .filter(item -> !job.problems().isRefused(item.key()))
-        .toList();
+    return new LinkedHashSet<>(comparison.differing());
   }
 
   /** Does nothing: the migration ends at the end of the file. */

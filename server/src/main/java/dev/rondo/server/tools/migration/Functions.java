@@ -3,6 +3,7 @@ package dev.rondo.server.tools.migration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.server.redis.bulk.Server;
+import dev.rondo.server.redis.bulk.ServerInfo;
 import dev.rondo.server.redis.client.RedisConnection;
 import dev.rondo.server.redis.client.RedisValue;
 import dev.rondo.server.redis.client.ServerErrorException;
@@ -16,12 +17,18 @@ final class Functions {
 
   private Functions() {}
 
-  /**
-   * Copies all libraries.
-   *
-   * @param keepsOthers whether to keep libraries that the source does not have
-   */
-  static void copy(Server source, Server target, boolean keepsOthers, Problems problems)
+  /** Copies all libraries. Only a copy of everything deletes those that the source lacks. */
+  static void copy(Server source, Job job) throws IOException {
+    try (Server target = Server.openWhole(job.target())) {
+      copy(
+          source,
+          target,
+          job.keepsForeignKeys() || !job.selection().isEverything(),
+          job.problems());
+    }
+  }
+
+  private static void copy(Server source, Server target, boolean keepsOthers, Problems problems)
       throws IOException {
     if (!source.info().isAtLeast(7, 0)) {
       return;
@@ -29,8 +36,13 @@ final class Functions {
     RedisConnection from = source.connection(0, 0);
     RedisValue list = ask(from, "LIST");
     if (list instanceof RedisValue.Failure refusal) {
-      problems.warn(
-          "the source does not show its functions, so none were copied: " + refusal.message());
+      String why =
+          "the source does not show its functions, so none were copied: " + refusal.message();
+      if (ServerInfo.ask(from).text("number_of_libraries").matches("[1-9]\\d*")) {
+        problems.refused(NAME, why);
+      } else {
+        problems.warn(why);
+      }
       return;
     }
     boolean isEmpty = list.items().isEmpty();

@@ -1,84 +1,112 @@
 package dev.rondo.server.tools.migration;
 
 import dev.rondo.server.redis.bulk.Server;
+import dev.rondo.server.redis.bulk.ServerInfo;
 import dev.rondo.server.redis.rdb.BadPayloadException;
 import dev.rondo.server.redis.rdb.RdbPayload;
 import dev.rondo.server.redis.rdb.RestoredValue;
+import dev.rondo.server.redis.rdb.RestoredValue.HashValue;
 import dev.rondo.server.redis.rdb.UnsupportedRdbTypeException;
 import dev.rondo.server.redis.rdb.ValueDigest;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Finds keys whose type, value or expiry differs between source and target. Not thread-safe. */
-final class KeyComparison {
+/**
+ * Finds keys whose type, value or expiry differs in the target. It reads the target over its own
+ * connections, so a fault of the writer cannot hide itself. Not thread-safe.
+ */
+final class KeyComparison implements Closeable {
   /** How far apart expiries may be where a server only reports the time left. */
   private static final long INEXACT_MILLIS = 1_000;
 
-  private final ValueReader target;
+  private final Server target;
+  private final Selection selection;
+  private final ValueReader reader;
   private final RdbPayload payloads = new RdbPayload();
   private final RdbPayload common;
   private final long toleranceMillis;
 
-  /**
-   * The properties of a key that are compared.
-   *
-   * @param digest of its value
-   */
-  record Seen(long digest, long expireAtMillis) {}
+  /** The keys of the source that are not compared yet, by their names in the target. */
+  private final Map<Key, @Nullable Seen> expected = new LinkedHashMap<>();
+
+  private long horizonMillis;
+
+  /** What is compared of a key. */
+  private record Seen(long digest, long expireAtMillis) {}
 
   /**
-   * @param rdbVersion the lower of the two servers' versions; newer features are not compared
-   * @param isExact whether both sides report expiries exactly
+   * @param source null for a file. Features that either side lacks are not compared
    */
-  KeyComparison(Server target, int rdbVersion, boolean isExact) {
-    this.target = new ValueReader(target);
+  KeyComparison(Job job, @Nullable ServerInfo source) throws IOException {
+    this.target = Server.openWhole(job.target());
+    this.selection = job.selection();
+    this.reader = new ValueReader(target);
+    ServerInfo other = source == null ? target.info() : source;
+    int rdbVersion = Math.min(other.rdbVersion(), target.info().rdbVersion());
     this.common =
         rdbVersion >= RdbPayload.REDIS_7_4_VERSION ? payloads : new RdbPayload(rdbVersion);
-    this.toleranceMillis = isExact ? 0 : INEXACT_MILLIS;
+    this.toleranceMillis =
+        other.reportsExactExpiry() && target.info().reportsExactExpiry() ? 0 : INEXACT_MILLIS;
   }
 
-  /** The digest and expiry to compare; null for a key that does not exist. */
-  @Nullable Seen see(byte @Nullable [] payload, long expireAtMillis) {
-    return payload == null ? null : new Seen(digest(payload), expireAtMillis);
+  Server target() {
+    return target;
   }
 
-  private long digest(byte[] payload) {
-    try {
-      RestoredValue value = payloads.restore(payload);
-      boolean isSame = common == payloads || value instanceof RestoredValue.StringValue;
-      return ValueDigest.of(isSame ? value : payloads.restore(common.dump(value)));
-    } catch (BadPayloadException | UnsupportedRdbTypeException e) {
-      // matches only a byte-identical payload
-      return Arrays.hashCode(payload);
-    }
+  /** Begins a batch, in which keys and fields that expire by this time count as absent. */
+  void begin(long expiredByMillis) {
+    expected.clear();
+    horizonMillis = expiredByMillis;
   }
 
-  /**
-   * Compares keys of the source, already seen, with the target.
-   *
-   * @param source each key with what was seen; null for a key that does not exist
-   * @return those that differ
-   */
-  List<Key> differing(Map<Key, @Nullable Seen> source) throws IOException {
-    Map<Key, @Nullable Seen> there = new HashMap<>();
-    target.read(
-        List.copyOf(source.keySet()),
-        (key, payload, expireAtMillis) -> there.put(key, see(payload, expireAtMillis)));
+  /** Adds a key of the source to the batch; the payload is null if it does not exist. */
+  void expect(Key key, byte @Nullable [] payload, long expireAtMillis) {
+    expected.put(selection.inTarget(key), see(payload, expireAtMillis));
+  }
+
+  /** The keys of the batch that differ, as the source names them. */
+  List<Key> differing() throws IOException {
     List<Key> differing = new ArrayList<>();
-    source.forEach(
-        (key, seen) -> {
-          if (!areEqual(seen, there.get(key))) {
-            differing.add(key);
+    reader.read(
+        List.copyOf(expected.keySet()),
+        (key, payload, expireAtMillis) -> {
+          if (!areEqual(expected.get(key), see(payload, expireAtMillis))) {
+            differing.add(selection.inSource(key));
           }
         });
     return differing;
+  }
+
+  private @Nullable Seen see(byte @Nullable [] payload, long expireAtMillis) {
+    if (payload == null || expireAtMillis <= horizonMillis) {
+      return null;
+    }
+    try {
+      RestoredValue value = payloads.restore(payload);
+      if (common != payloads && !(value instanceof RestoredValue.StringValue)) {
+        value = payloads.restore(common.dump(value));
+      }
+      if (value instanceof HashValue hash && hash.hasExpiries()) {
+        List<HashValue.Field> live =
+            hash.fields().stream().filter(field -> field.expireAtMillis() > horizonMillis).toList();
+        if (live.isEmpty()) {
+          return null;
+        }
+        value = new HashValue(live);
+      }
+      return new Seen(ValueDigest.of(value), expireAtMillis);
+    } catch (BadPayloadException | UnsupportedRdbTypeException e) {
+      // matches only a byte-identical payload
+      return new Seen(Arrays.hashCode(payload), expireAtMillis);
+    }
   }
 
   private boolean areEqual(@Nullable Seen one, @Nullable Seen other) {
@@ -93,5 +121,10 @@ final class KeyComparison {
         || (one != Entry.NO_EXPIRY
             && other != Entry.NO_EXPIRY
             && Math.abs(one - other) <= toleranceMillis);
+  }
+
+  @Override
+  public void close() {
+    target.close();
   }
 }

@@ -1,69 +1,66 @@
 package dev.rondo.server.tools.migration;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.rondo.server.redis.bulk.Server;
-import dev.rondo.server.redis.client.RedisConnection;
 import dev.rondo.server.redis.client.RedisValue;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.IntPredicate;
 
-/** Scans all keys of a server. Its cursor stays valid when the connections are replaced. */
+/** Scans the keys of some databases. Its cursor stays valid when the connections are replaced. */
 final class KeyScan {
-  private static final byte[] SCAN = "SCAN".getBytes(UTF_8);
-  private static final byte[] COUNT = "COUNT".getBytes(UTF_8);
-  private static final byte[] KEYS_AT_ONCE = "1000".getBytes(UTF_8);
-  private static final byte[] START = "0".getBytes(UTF_8);
+  private static final String KEYS_AT_ONCE = "1000";
+  private static final String START = "0";
 
   private final List<Integer> databases;
-  private int connection;
-  private int database;
-  private byte[] cursor = START;
+  private final int masters;
+  private final long size;
+
+  /** How many pairs of a master and a database are complete. */
+  private int completed;
+
+  private String cursor = START;
+
+  /** Receives keys. */
+  interface PageHandler {
+    void accept(List<Key> keys) throws IOException;
+  }
 
   /**
-   * @param databases whose keys are wanted
+   * @throws IOException if a wanted database cannot be read
    */
-  KeyScan(List<Integer> databases) {
-    this.databases = databases;
+  KeyScan(Server server, IntPredicate wanted) throws IOException {
+    Map<Integer, Long> sizes = server.sizes(wanted);
+    this.databases = List.copyOf(sizes.keySet());
+    this.masters = server.masters();
+    this.size = sizes.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  /** Whether the scan is complete. */
-  boolean isDone(Server server) {
-    return databases.isEmpty() || connection == server.masters();
+  /** The number of keys at the start. */
+  long size() {
+    return size;
   }
 
-  /** The next keys, maybe none. Call {@link #advance} when they are done. */
-  Page next(Server server) throws IOException {
-    RedisConnection from = server.connection(connection, databases.get(database));
-    from.send(SCAN, cursor, COUNT, KEYS_AT_ONCE);
-    from.flush();
-    List<RedisValue> answer = from.read().items();
+  boolean isDone() {
+    return completed == masters * databases.size();
+  }
+
+  /** Passes on the next keys, maybe none. After a failure, the same page is read again. */
+  void next(Server server, PageHandler handler) throws IOException {
+    int database = databases.get(completed % databases.size());
+    List<RedisValue> answer =
+        server
+            .connection(completed / databases.size(), database)
+            .call("SCAN", cursor, "COUNT", KEYS_AT_ONCE)
+            .items();
     List<Key> keys = new ArrayList<>();
     for (RedisValue key : answer.get(1).items()) {
-      keys.add(new Key(databases.get(database), key.bytes()));
+      keys.add(new Key(database, key.bytes()));
     }
-    return new Page(keys, answer.get(0).bytes());
-  }
-
-  /**
-   * A page of keys.
-   *
-   * @param next the cursor of the next page
-   */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Page(List<Key> keys, byte[] next) {}
-
-  /** Moves the cursor past a page. */
-  void advance(Page page) {
-    cursor = page.next();
-    if (cursor.length == 1 && cursor[0] == '0') {
-      database++;
-      if (database == databases.size()) {
-        database = 0;
-        connection++;
-      }
-    }
+    handler.accept(keys);
+    cursor = answer.get(0).toString();
+    completed += cursor.equals(START) ? 1 : 0;
   }
 }

@@ -1,7 +1,5 @@
 package dev.rondo.server.tools.migration;
 
-import dev.rondo.server.redis.bulk.ClusterMaster;
-import dev.rondo.server.redis.bulk.Pace;
 import dev.rondo.server.redis.bulk.RetryPolicy;
 import dev.rondo.server.redis.bulk.Server;
 import dev.rondo.server.redis.bulk.ServerInfo;
@@ -10,113 +8,100 @@ import dev.rondo.server.redis.client.ServerErrorException;
 import dev.rondo.server.tools.migration.Progress.Phase;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
-import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the keys of one running server, then follows its changes until {@link #finish} is called.
  *
- * <p>All keys are scanned at the start, after a FLUSHALL and after a lost connection. If the target
- * is empty they are copied and then compared; otherwise they are compared, and copied if they
- * differ. Keys that change meanwhile are copied between two pages of the scan. One thread does all
- * of this, so an older value never overtakes a newer one.
+ * <p>All keys are scanned at the start, and whenever changes may have been missed: after a
+ * FLUSHALL, a failover or a lost feed. If the target is empty they are copied and then compared;
+ * otherwise they are compared, and copied if they differ. Keys that change meanwhile are copied
+ * between two pages of the scan. One thread does all of this, so an older value never overtakes a
+ * newer one.
  */
 final class LiveMigration implements MigrationTask {
-  private static final int MAX_CHANGED_KEYS = 1_000;
+  private static final int BATCH_KEYS = 1_000;
   private static final long IDLE_MILLIS = 100;
+  private static final long CHECK_MILLIS = 1_000;
+  private static final long FEED_WAIT_MILLIS = 5_000;
 
   /** How often a key may break the connection before it is skipped. */
   private static final int MAX_FAILURES = 3;
 
-  /** How often keys that differ are copied again before they count as different. */
-  private static final int MAX_ROUNDS = 10;
+  /** How often the final comparison is tried. The pauses between add up to five seconds. */
+  private static final int MAX_ROUNDS = 20;
+
+  private static final long ROUND_PAUSE_MILLIS = 25;
 
   /** The memory limit for each set of changed keys: those to copy, and those to compare. */
   private static final long MAX_CHANGED_BYTES = 32 << 20;
 
   private final Job job;
-  private final ClusterMaster master;
+  private final RoleWatch source;
+  private final Counts counts;
+  private final RetryPolicy retries;
   private final DirtyKeys changes = new DirtyKeys(MAX_CHANGED_BYTES);
 
-  /** Keys that were copied after they were compared. */
+  /** Keys that have changed, or were copied, since they were compared. */
   private final DirtyKeys uncompared = new DirtyKeys(MAX_CHANGED_BYTES);
 
-  private final Walk walk = new Walk();
-  private volatile ChangeFeed feed;
-  private List<Key> inHand = List.of();
+  private final BusyKeys busy;
+  private final SeenKeys seen = new SeenKeys();
 
-  /** Keys that were in flight when a connection was lost: one of them may be the reason. */
+  /** Keys that were being read when a connection was lost: one of them may be the reason. */
   private final Deque<Key> suspects = new ArrayDeque<>();
 
+  private List<Key> beingRead = List.of();
   private int failuresOfSuspect;
 
-  /** Keys that broke the connection on every attempt. They are skipped until they change. */
-  private final Set<Key> leftOut = new HashSet<>();
+  private volatile ServerAddress address;
+  private volatile ChangeFeed feed;
+  private String sourceRunId = "";
+  private String targetRunIds = "";
+  private long nextCheckMillis;
 
-  private String runId = "";
-  private String runIdOfTarget = "";
+  /** The full scan in progress: first of the source's keys, then of the target's. */
+  private @Nullable KeyScan sourceScan;
+
+  private @Nullable KeyScan targetScan;
   private boolean targetIsEmpty;
-  private boolean mustBegin;
+  private boolean mustScan;
   private boolean mustCopyFunctions;
   private boolean isComparedAtEnd;
   private int rounds;
-  private List<Key> different = List.of();
-
-  private final Counts counts;
   private volatile boolean isFinishing;
 
-  /**
-   * What all parts of a migration share.
-   *
-   * @param target any node of it
-   * @param databases the only ones to copy; empty for all
-   * @param keepsForeignKeys whether to keep keys that the source does not have
-   * @param targetIsEmpty whether the target had no keys at the beginning
-   * @param copiesFunctions whether this part copies the libraries of functions
-   * @param retryLimitMillis how long an unreachable server is waited for
-   */
-  record Job(
-      ServerAddress target,
-      List<Integer> databases,
-      boolean keepsForeignKeys,
-      boolean targetIsEmpty,
-      boolean copiesFunctions,
-      long retryLimitMillis,
-      Pace pace,
-      Problems problems,
-      InstantSource clock) {}
-
-  /** The position of the full scan: first the source's keys, then the target's. */
-  private static final class Walk {
-    @Nullable KeyScan ofSource;
-    @Nullable KeyScan ofTarget;
-    boolean compares;
-
-    boolean isUnderWay() {
-      return ofSource != null || ofTarget != null;
-    }
-  }
-
-  LiveMigration(Job job, ClusterMaster master) throws IOException {
+  LiveMigration(Job job, RoleWatch source) throws IOException {
     this.job = job;
-    this.master = master;
+    this.source = source;
     this.targetIsEmpty = job.targetIsEmpty();
     this.counts = new Counts(targetIsEmpty ? Phase.COPYING : Phase.COMPARING);
-    this.feed = replication();
+    this.retries = counts.watch(job.newRetryPolicy());
+    this.busy = new BusyKeys(job.clock());
+    this.address = source.locate();
+    this.feed = newFeed(address);
   }
 
-  private ChangeFeed replication() throws IOException {
+  private ChangeFeed newFeed(ServerAddress server) throws IOException {
     try {
-      return new ReplicationFeed(master.address(), new KeyPositions(master.address()), changes);
+      return new ReplicationFeed(server, new KeyPositions(server), changes);
     } catch (ServerErrorException noCommand) {
-      return new EventFeed(master.address(), changes);
+      return new EventFeed(server, changes);
     }
+  }
+
+  private void replaceFeed(ChangeFeed next) {
+    feed.close();
+    feed = next;
+    feed.start();
   }
 
   @Override
@@ -134,33 +119,23 @@ final class LiveMigration implements MigrationTask {
     return feed.isComplete()
         ? ""
         : feed.refusal().isEmpty()
-            ? "%s accepts no replicas: changes are followed by its events"
-                .formatted(master.address())
+            ? "%s accepts no replicas: changes are followed by its events".formatted(address)
             : "%s does not report which keys change (%s): changes are copied at the end"
-                .formatted(master.address(), feed.refusal());
+                .formatted(address, feed.refusal());
   }
 
   @Override
   public List<Key> run() throws IOException, InterruptedException {
     feed.start();
-    try {
-      RetryPolicy retries = new RetryPolicy(job.retryLimitMillis(), job.clock());
+    try (KeyWriter writer = new KeyWriter(job, counts)) {
       while (true) {
-        try (Server source = Server.open(master.address());
-            Server target = Server.openWhole(job.target())) {
-          counts.stallReason("");
-          requireSameSlots(source);
-          checkRestart(source, target);
-          copyAll(new KeyCopier(source, target, job, counts));
-          requireSameSlots(source);
-          counts.begin(Phase.ENDED, 0);
-          return different;
+        try {
+          return attempt(writer);
         } catch (IOException e) {
           if (e instanceof ServerErrorException error && error.isRedirection()) {
-            throw clusterChanged(error.getMessage());
+            throw RoleWatch.clusterChanged(error.getMessage());
           }
           suspect(e);
-          counts.stallReason(String.valueOf(e.getMessage()));
           retries.afterFailure(e);
         }
       }
@@ -169,21 +144,23 @@ final class LiveMigration implements MigrationTask {
     }
   }
 
-  /** After a failover or a move of slots, this server's keys and changes are not the cluster's. */
-  private void requireSameSlots(Server source) throws IOException {
-    if (source.info().isRedisCluster()
-        && source.clusterMasters().stream()
-            .noneMatch(
-                now ->
-                    now.address().toString().equals(master.address().toString())
-                        && now.slots().equals(master.slots()))) {
-      throw clusterChanged(master.address() + " is no longer the master of the same slots");
+  private List<Key> attempt(KeyWriter writer) throws IOException, InterruptedException {
+    ServerAddress now = source.locate();
+    if (!now.equals(address)) {
+      replaceFeed(newFeed(now));
+      address = now;
     }
-  }
-
-  private static ServerErrorException clusterChanged(@Nullable String how) {
-    return new ServerErrorException(
-        "ERR the cluster has changed its masters or slots, and the copy is not complete: " + how);
+    try (Server server = Server.openPinned(address);
+        Verifier verifier = new Verifier(address, job)) {
+      // the verifier connected later, so it must see the same process
+      if (!server.isSameProcess(verifier.source().info())) {
+        throw new IOException(address + " was restarted");
+      }
+      nextCheckMillis = 0;
+      List<Key> different = new Attempt(server, writer, verifier).run();
+      counts.begin(Phase.ENDED, 0);
+      return different;
+    }
   }
 
   /**
@@ -191,253 +168,269 @@ final class LiveMigration implements MigrationTask {
    */
   private void suspect(IOException failure) {
     if (failure instanceof ServerErrorException) {
-      changes.addAll(inHand);
-    } else if (inHand.size() == 1 && ++failuresOfSuspect == MAX_FAILURES) {
-      job.problems().refused(inHand.get(0), String.valueOf(failure.getMessage()));
-      leftOut.add(inHand.get(0));
+      changes.addAll(beingRead);
+    } else if (beingRead.size() == 1 && ++failuresOfSuspect == MAX_FAILURES) {
+      job.problems().refused(beingRead.get(0), String.valueOf(failure.getMessage()));
       failuresOfSuspect = 0;
     } else {
-      inHand.forEach(suspects::addFirst);
+      beingRead.forEach(suspects::addFirst);
     }
-    inHand = List.of();
-  }
-
-  private void copySuspects(KeyCopier copier) throws IOException, InterruptedException {
-    for (Key key = suspects.poll(); key != null; key = suspects.poll()) {
-      copy(List.of(key), copier);
-      failuresOfSuspect = 0;
-      uncompared.add(key);
-    }
-  }
-
-  /**
-   * A server that was started again may have lost data. If it has lost everything, the target is
-   * likely to have the only copy, which must stay. The target may have lost data, too.
-   */
-  private void checkRestart(Server source, Server to) throws IOException {
-    String now = source.info().runId();
-    if (!runId.isEmpty() && !runId.equals(now)) {
-      if (source.sizes(any -> true).isEmpty() && !to.sizes(any -> true).isEmpty()) {
-        throw new ServerErrorException(
-            master.address()
-                + " was started again and has lost all keys. The target keeps what was copied");
-      }
-      changes.addEverything();
-    }
-    runId = now;
-    String target = to.info().runId();
-    // the first pass is always followed by a full comparison
-    if (!runIdOfTarget.isEmpty()
-        && !runIdOfTarget.equals(target)
-        && counts.phase() != Phase.COPYING) {
-      changes.addEverything();
-    }
-    runIdOfTarget = target;
-  }
-
-  private void copyAll(KeyCopier copier) throws IOException, InterruptedException {
-    while (true) {
-      useEventsIfRefused();
-      mustBegin |= changes.takeEverything();
-      if (mustBegin) {
-        begin(copier);
-        mustBegin = false;
-      }
-      mustCopyFunctions |= changes.takeFunctions() && job.copiesFunctions();
-      if (mustCopyFunctions) {
-        Functions.copy(copier.source(), copier.target(), job.keepsForeignKeys(), job.problems());
-        mustCopyFunctions = false;
-      }
-      copySuspects(copier);
-      boolean isIdle = !copyChanged(copier);
-      compareSome(copier, isIdle && !walk.isUnderWay());
-      if (walk.isUnderWay()) {
-        step(copier);
-      } else if (isIdle && counts.phase() == Phase.FOLLOWING) {
-        if (isFinishing && changes.isEmpty() && isFinished(copier)) {
-          return;
-        }
-        changes.await(IDLE_MILLIS);
-      } else if (isIdle) {
-        changes.await(IDLE_MILLIS);
-      }
-    }
-  }
-
-  private void useEventsIfRefused() {
-    if (feed instanceof ReplicationFeed && !feed.refusal().isEmpty()) {
-      feed.close();
-      feed = new EventFeed(master.address(), changes);
-      feed.start();
-    }
-  }
-
-  /** Starts a full scan. */
-  private void begin(KeyCopier copier) throws IOException {
-    List<Integer> databases = databasesOf(copier.source());
-    walk.compares = !targetIsEmpty;
-    walk.ofSource = new KeyScan(databases);
-    walk.ofTarget = walk.compares ? new KeyScan(databasesOf(copier.target())) : null;
-    counts.begin(
-        walk.compares ? Phase.COMPARING : Phase.COPYING,
-        sizeOf(copier.source()) + (walk.compares ? sizeOf(copier.target()) : 0));
-    if (walk.compares) {
-      uncompared.clear();
-      isComparedAtEnd = isFinishing;
-    }
-  }
-
-  private List<Integer> databasesOf(Server server) throws IOException {
-    return server.sizes(any -> true).keySet().stream().filter(this::isWanted).toList();
-  }
-
-  private long sizeOf(Server server) throws IOException {
-    return server.sizes(any -> true).entrySet().stream()
-        .filter(database -> isWanted(database.getKey()))
-        .mapToLong(Map.Entry::getValue)
-        .sum();
+    beingRead = List.of();
   }
 
   private boolean isOwn(Key key) {
-    return master.slots().get(key.slot()) && !Marker.is(key);
+    return source.hasSlotOf(key) && job.selection().includes(key);
   }
 
-  private boolean isWanted(int database) {
-    return job.databases().isEmpty() || job.databases().contains(database);
+  private void remember(List<Key> keys) {
+    if (job.keepsForeignKeys() && !keys.stream().allMatch(seen::add)) {
+      job.problems().warn(Migration.DELETIONS_UNKNOWN);
+    }
   }
 
-  /**
-   * Whether a key was refused. A server ends the connection after a value that is too large for it,
-   * so such a key must not be tried with each attempt.
-   */
-  private boolean isLeftOut(Key key) {
-    return leftOut.contains(key) || job.problems().isRefused(key);
-  }
+  /** The work over one set of connections. It continues where the previous attempt failed. */
+  private final class Attempt {
+    private final Server server;
+    private final ValueReader reader;
+    private final KeyWriter writer;
+    private final Verifier verifier;
 
-  /** Deals with the next page of keys. */
-  private void step(KeyCopier copier) throws IOException, InterruptedException {
-    KeyScan ofSource = walk.ofSource;
-    KeyScan ofTarget = walk.ofTarget;
-    if (ofSource != null) {
-      if (ofSource.isDone(copier.source())) {
-        walk.ofSource = null;
-      } else {
-        KeyScan.Page page = ofSource.next(copier.source());
-        List<Key> keys = page.keys().stream().filter(key -> isOwn(key) && !isLeftOut(key)).toList();
-        if (walk.compares) {
-          repair(keys, copier);
+    Attempt(Server server, KeyWriter writer, Verifier verifier) {
+      this.server = server;
+      this.reader = new ValueReader(server);
+      this.writer = writer;
+      this.verifier = verifier;
+    }
+
+    List<Key> run() throws IOException, InterruptedException {
+      checkRole();
+      checkRestart();
+      while (true) {
+        checkRole();
+        handleFeed();
+        boolean isCutover = isFinishing && counts.phase() == Phase.FOLLOWING;
+        changes.addAll(busy.takeDue(isCutover));
+        copySuspects();
+        boolean isIdle = !copyChanged();
+        if (sourceScan != null || targetScan != null) {
+          compareSome(false);
+          scanPage();
+        } else if (isCutover && changes.size() < BATCH_KEYS) {
+          Optional<List<Key>> different = finalRound();
+          if (different.isPresent()) {
+            return different.get();
+          }
         } else {
-          copy(keys, copier);
+          compareSome(isIdle);
+          if (isIdle) {
+            writer.drain();
+            changes.await(IDLE_MILLIS);
+          }
         }
-        counts.done(keys.size());
-        ofSource.advance(page);
-      }
-    } else if (ofTarget != null) {
-      if (ofTarget.isDone(copier.target())) {
-        walk.ofTarget = null;
-      } else {
-        KeyScan.Page page = ofTarget.next(copier.target());
-        if (!job.keepsForeignKeys()) {
-          deleteMissing(page.keys(), copier);
-        }
-        counts.done(page.keys().size());
-        ofTarget.advance(page);
+        retries.succeeded();
       }
     }
-    if (!walk.isUnderWay()) {
-      if (walk.compares) {
-        counts.begin(Phase.FOLLOWING, 0);
+
+    /** Takes at most a tenth of the time, even if a Sentinel does not answer. */
+    private void checkRole() throws IOException {
+      long startMillis = job.clock().millis();
+      if (startMillis >= nextCheckMillis) {
+        var unused = source.check(verifier.source(), isFinishing);
+        nextCheckMillis =
+            startMillis + Math.max(CHECK_MILLIS, 10 * (job.clock().millis() - startMillis));
+      }
+    }
+
+    /**
+     * A server that was restarted or replaced may have lost data. If the source has lost
+     * everything, the target is likely to have the only copy, which must stay.
+     */
+    private void checkRestart() throws IOException {
+      String now = server.info().runId();
+      if (!sourceRunId.isEmpty() && !sourceRunId.equals(now)) {
+        if (server.sizes(job.selection()::readsDatabase).isEmpty()
+            && (counts.copied() > 0 || !job.targetIsEmpty())) {
+          throw ServerErrorException.permanent(
+              address + " was restarted and has lost all keys. The target keeps what was copied");
+        }
+        changes.addEverything();
+      }
+      sourceRunId = now;
+      checkTargetRestart();
+    }
+
+    private void checkTargetRestart() throws IOException {
+      String now = verifier.target().runIds();
+      // the first pass is always followed by a full comparison
+      if (!targetRunIds.isEmpty() && !targetRunIds.equals(now) && !targetIsEmpty) {
+        changes.addEverything();
+      }
+      targetRunIds = now;
+    }
+
+    private void handleFeed() throws IOException {
+      if (feed instanceof ReplicationFeed && !feed.refusal().isEmpty()) {
+        replaceFeed(new EventFeed(address, changes));
+      }
+      mustScan |= changes.takeEverything();
+      if (mustScan) {
+        beginScan();
+      }
+      mustCopyFunctions |= changes.takeFunctions() && job.copiesFunctions();
+      if (mustCopyFunctions) {
+        Functions.copy(server, job);
+        mustCopyFunctions = false;
+      }
+    }
+
+    private void beginScan() throws IOException {
+      writer.drain();
+      KeyScan ofSource = new KeyScan(verifier.source(), job.selection()::readsDatabase);
+      KeyScan ofTarget =
+          targetIsEmpty ? null : new KeyScan(verifier.target(), job.selection()::writesDatabase);
+      sourceScan = ofSource;
+      targetScan = ofTarget;
+      mustScan = false;
+      if (ofTarget == null) {
+        counts.begin(Phase.COPYING, ofSource.size());
       } else {
+        counts.begin(Phase.COMPARING, ofSource.size() + ofTarget.size());
+        uncompared.clear();
+        isComparedAtEnd = isFinishing;
+      }
+    }
+
+    private void scanPage() throws IOException {
+      if (sourceScan != null && !sourceScan.isDone()) {
+        sourceScan.next(targetIsEmpty ? server : verifier.source(), this::visitSource);
+      } else if (targetScan != null && !targetScan.isDone()) {
+        writer.drain();
+        targetScan.next(verifier.target(), this::visitTarget);
+      } else {
+        sourceScan = null;
+        targetScan = null;
+        mustScan = targetIsEmpty;
         targetIsEmpty = false;
-        begin(copier);
+        if (!mustScan) {
+          counts.begin(Phase.FOLLOWING, 0);
+        }
       }
     }
-  }
 
-  /** Copies keys that have changed; false if there were none. */
-  private boolean copyChanged(KeyCopier copier) throws IOException, InterruptedException {
-    List<Key> changed = changes.take(MAX_CHANGED_KEYS);
-    if (changed.isEmpty()) {
-      return false;
+    private void visitSource(List<Key> page) throws IOException {
+      List<Key> own = page.stream().filter(LiveMigration.this::isOwn).toList();
+      remember(own);
+      if (targetIsEmpty) {
+        copy(own.stream().filter(key -> !job.problems().isRefused(key)).toList());
+      } else {
+        changes.addAll(differing(withoutPending(own)));
+      }
+      counts.done(page.size());
     }
-    List<Key> wanted =
-        changed.stream().filter(key -> isWanted(key.database()) && isOwn(key)).toList();
-    wanted.forEach(leftOut::remove);
-    copy(wanted, copier);
-    uncompared.addAll(wanted);
-    return true;
-  }
 
-  private void copy(List<Key> keys, KeyCopier copier) throws IOException, InterruptedException {
-    inHand = keys;
-    inHand = copier.copy(keys);
-    if (!inHand.isEmpty()) {
-      throw copier.delay();
+    /** Copying a key that the source does not have deletes it. */
+    private void visitTarget(List<Key> page) throws IOException {
+      changes.addAll(
+          verifier.missing(
+              page.stream()
+                  .map(job.selection()::inSource)
+                  .filter(key -> isOwn(key) && (!job.keepsForeignKeys() || seen.contains(key)))
+                  .toList()));
+      counts.done(page.size());
     }
-  }
 
-  /** Copies those keys that differ, and remembers to compare them again. */
-  private void repair(List<Key> keys, KeyCopier copier) throws IOException, InterruptedException {
-    List<Key> differing = copier.differing(keys);
-    copy(differing, copier);
-    uncompared.addAll(differing);
-  }
+    private void copySuspects() throws IOException {
+      for (Key key = suspects.poll(); key != null; key = suspects.poll()) {
+        uncompared.add(key);
+        copy(List.of(key));
+        failuresOfSuspect = 0;
+      }
+    }
 
-  /** Deletes keys from the target that the source has no longer. */
-  private void deleteMissing(List<Key> keys, KeyCopier copier)
-      throws IOException, InterruptedException {
-    List<Key> own = keys.stream().filter(this::isOwn).toList();
-    copy(copier.missing(own), copier);
-  }
+    /** Copies keys that have changed; false if there were none. */
+    private boolean copyChanged() throws IOException {
+      List<Key> changed = changes.take(BATCH_KEYS);
+      List<Key> own = changed.stream().filter(LiveMigration.this::isOwn).toList();
+      remember(own);
+      uncompared.addAll(own);
+      copy(own);
+      return !changed.isEmpty();
+    }
 
-  /** Whether the target has everything, as far as can be known. */
-  private boolean isFinished(KeyCopier copier) throws IOException, InterruptedException {
-    if (!feed.hasReached(ServerInfo.ask(copier.source().connection(0, 0)))) {
-      return false;
+    private void copy(List<Key> keys) throws IOException {
+      beingRead = busy.admit(keys);
+      long bytes =
+          reader.read(
+              beingRead,
+              (key, payload, expireAtMillis) -> {
+                busy.copied(key, payload == null ? 0 : payload.length);
+                writer.write(key, payload, expireAtMillis);
+              });
+      beingRead = List.of();
+      counts.read(bytes);
+      job.pace().sent(bytes);
     }
-    if (!changes.isEmpty()) {
-      return false;
-    }
-    if ((!feed.isComplete() && !isComparedAtEnd) || uncompared.takeEverything()) {
-      changes.addEverything();
-      return false;
-    }
-    List<Key> still = compareCopied(copier, Integer.MAX_VALUE);
-    rounds++;
-    if (still.isEmpty() || rounds == MAX_ROUNDS) {
-      different = still.stream().filter(key -> !changes.contains(key)).toList();
-      return true;
-    }
-    copy(still, copier);
-    uncompared.addAll(still);
-    return false;
-  }
 
-  /**
-   * Compares keys early, so that few remain at the end, when the application is waiting. Keys that
-   * differ have changed again, so they are copied and compared later.
-   *
-   * @param hasTime if false, compares only when memory runs low, because keys may change again
-   */
-  private void compareSome(KeyCopier copier, boolean hasTime)
-      throws IOException, InterruptedException {
-    boolean isDue = hasTime ? uncompared.size() >= MAX_CHANGED_KEYS : uncompared.isHalfFull();
-    if (isDue && counts.phase() != Phase.COPYING) {
-      uncompared.addAll(compareCopied(copier, MAX_CHANGED_KEYS));
+    /** A key that waits for its copy is known to differ, and is compared after that. */
+    private List<Key> withoutPending(List<Key> keys) {
+      return keys.stream().filter(key -> !changes.contains(key) && !busy.isDeferred(key)).toList();
     }
-  }
 
-  /**
-   * Compares the first keys that were copied after they were compared; returns those that differ.
-   */
-  private List<Key> compareCopied(KeyCopier copier, int most)
-      throws IOException, InterruptedException {
-    List<Key> keys = uncompared.take(most);
-    try {
-      return copier.differing(keys);
-    } catch (IOException e) {
-      changes.addAll(keys);
-      throw e;
+    /** Leaves out keys that are reported as refused. */
+    private List<Key> differing(List<Key> keys) throws IOException {
+      writer.drain();
+      beingRead = keys.stream().filter(key -> !job.problems().isRefused(key)).toList();
+      List<Key> differing = verifier.differing(beingRead);
+      beingRead = List.of();
+      return differing;
+    }
+
+    /**
+     * Compares keys early, so that few remain at the cutover, when the application is waiting.
+     *
+     * @param hasTime if false, compares only when memory runs low, because keys may change again
+     */
+    private void compareSome(boolean hasTime) throws IOException {
+      if (!targetIsEmpty && (hasTime ? uncompared.size() >= BATCH_KEYS : uncompared.isHalfFull())) {
+        changes.addAll(differing(withoutPending(uncompared.take(BATCH_KEYS))));
+      }
+    }
+
+    /**
+     * Compares every key that has changed up to now since it was last compared.
+     *
+     * @return the keys that differ permanently; empty if there is more to do
+     */
+    private Optional<List<Key>> finalRound() throws IOException {
+      awaitFeed(source.confirm(verifier.source()));
+      writer.drain();
+      checkTargetRestart();
+      if ((!feed.isComplete() && !isComparedAtEnd) || uncompared.takeEverything()) {
+        changes.addEverything();
+      }
+      if (!changes.hasOnlyKeys()) {
+        return Optional.empty();
+      }
+      Set<Key> keys = new LinkedHashSet<>(uncompared.take(Integer.MAX_VALUE));
+      changes.take(Integer.MAX_VALUE).stream().filter(LiveMigration.this::isOwn).forEach(keys::add);
+      keys.addAll(busy.takeDue(true));
+      List<Key> different = differing(List.copyOf(keys));
+      if (changes.hasOnlyKeys() && (different.isEmpty() || ++rounds >= MAX_ROUNDS)) {
+        return Optional.of(different);
+      }
+      changes.addAll(different);
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(rounds * ROUND_PAUSE_MILLIS));
+      return Optional.empty();
+    }
+
+    private void awaitFeed(ServerInfo goal) throws IOException {
+      long deadline = job.clock().millis() + FEED_WAIT_MILLIS;
+      while (!feed.hasReached(goal) && feed.isComplete()) {
+        if (job.clock().millis() > deadline) {
+          throw new IOException("the replication stream of " + address + " is behind");
+        }
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
+      }
     }
   }
 }

@@ -6,6 +6,7 @@ import dev.rondo.server.redis.bulk.Server;
 import dev.rondo.server.redis.client.RedisValue;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -20,6 +21,32 @@ final class Marker {
 
   static boolean is(Key key) {
     return key.equals(KEY);
+  }
+
+  /**
+   * What a marker says.
+   *
+   * @param source as the user has named it
+   * @param options those that decide which keys are written and deleted
+   * @param history the source's replication ID, which survives a failover; empty if unknown
+   */
+  record Mark(String source, String options, String history) {
+    /** The first line is for people. */
+    String text() {
+      return "from " + source + options + (history.isEmpty() ? "" : "\n" + history + options);
+    }
+
+    /**
+     * Whether this copy continues the one that wrote a text.
+     *
+     * @param formerHistory the source's replication ID before its last failover
+     */
+    boolean resumes(String text, String formerHistory) {
+      List<String> lines = text.lines().toList();
+      return lines.contains("from " + source + options)
+          || (!history.isEmpty()
+              && (lines.contains(history + options) || lines.contains(formerHistory + options)));
+    }
   }
 
   /** What the marker says, if there is one. */

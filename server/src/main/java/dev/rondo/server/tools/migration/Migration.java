@@ -3,6 +3,7 @@ package dev.rondo.server.tools.migration;
 import dev.rondo.server.redis.bulk.ClusterMaster;
 import dev.rondo.server.redis.bulk.Pace;
 import dev.rondo.server.redis.bulk.Server;
+import dev.rondo.server.redis.bulk.ServerInfo;
 import dev.rondo.server.redis.client.ServerAddress;
 import dev.rondo.server.redis.client.ServerErrorException;
 import dev.rondo.server.redis.rdb.DumpFile;
@@ -12,8 +13,8 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -26,71 +27,67 @@ import java.util.function.Supplier;
  * thread-safe.
  */
 public final class Migration {
-  private static final String KEEP = " --replace";
+  static final String DELETIONS_UNKNOWN =
+      "--replace keeps keys that the source deleted while its changes were not followed";
 
   private final ServerAddress target;
-  private final List<MigrationTask> tasks;
-  private final Problems problems;
-  private final String description;
+  private final List<RoleWatch> targetMasters = new ArrayList<>();
+  private final List<MigrationTask> tasks = new ArrayList<>();
+  private final Problems problems = new Problems();
+  private final Options options;
   private final List<CompletableFuture<List<Key>>> ends = new ArrayList<>();
+  private String description = "";
 
   /**
    * The user's options.
    *
-   * @param databases the only ones to copy; empty for all
    * @param replace whether the target may have other keys, which stay
    * @param retryLimitMillis how long an unreachable server is waited for
    * @param pace creates a bandwidth limiter, one for each server that is copied
    */
   public record Options(
-      List<Integer> databases, boolean replace, long retryLimitMillis, Supplier<Pace> pace) {}
+      Selection selection, boolean replace, long retryLimitMillis, Supplier<Pace> pace) {}
 
-  private Migration(
-      ServerAddress target, List<MigrationTask> tasks, Problems problems, String description) {
+  private Migration(ServerAddress target, Options options) {
     this.target = target;
-    this.tasks = tasks;
-    this.problems = problems;
-    this.description = description;
+    this.options = options;
   }
 
   /**
    * Prepares to copy a running server or cluster. Nothing is copied yet.
    *
-   * @param source if it is a master of a Redis Cluster, the others are copied, too
+   * @param source if it is a node of a Redis Cluster, all masters are copied
    * @param target any node of it
    * @throws IOException when one of them cannot be used
    */
-  public static Migration between(ServerAddress source, ServerAddress target, Options options)
+  public static Migration between(Endpoint source, Endpoint target, Options options)
       throws IOException {
-    try (Server from = Server.open(source);
-        Server to = Server.openWhole(target)) {
-      if (from.info().runId().equals(to.info().runId())) {
+    Migration migration = new Migration(target.locate(), options);
+    try (Server from = Server.openWhole(source.locate());
+        Server to = Server.openWhole(migration.target)) {
+      ServerInfo info = from.info();
+      if (info.runId().equals(to.info().runId())) {
         throw new IOException(source + " and " + target + " are the same server");
       }
-      List<Integer> databases =
-          from.sizes(any -> true).keySet().stream()
-              .filter(each -> options.databases().isEmpty() || options.databases().contains(each))
-              .toList();
-      requireDatabases(databases, to);
-      boolean isEmpty = prepare(to, source.toString(), options);
-      Problems problems = new Problems();
-      List<MigrationTask> tasks = new ArrayList<>();
-      for (ClusterMaster master : from.clusterMasters()) {
-        tasks.add(
-            new LiveMigration(job(target, options, isEmpty, tasks.isEmpty(), problems), master));
+      List<RoleWatch> masters = migration.watch(source, from);
+      migration.targetMasters.addAll(migration.watch(target, to));
+      migration.requireDatabases(from.sizes(options.selection()::readsDatabase).keySet(), to);
+      boolean isEmpty =
+          migration.prepare(
+              to, source.toString(), info.replicationId(), info.text("master_replid2"));
+      for (RoleWatch master : masters) {
+        migration.tasks.add(new LiveMigration(migration.nextJob(isEmpty), master));
       }
-      return new Migration(
-          target,
-          tasks,
-          problems,
+      migration.description =
           "%s (%s%s) to %s (%s)"
               .formatted(
                   source,
-                  from.info().product(),
-                  tasks.size() > 1 ? ", cluster of " + tasks.size() + " masters" : "",
+                  info.product(),
+                  masters.size() > 1 ? ", cluster of " + masters.size() + " masters" : "",
                   target,
-                  to.info().product()));
+                  to.info().product());
     }
+    return migration;
   }
 
   /**
@@ -100,41 +97,52 @@ public final class Migration {
    */
   public static Migration ofFile(Path path, ServerAddress target, Options options)
       throws IOException {
+    AppendOnlyFiles.refuse(path);
     DumpFile file = DumpFile.open(path);
+    Migration migration = new Migration(target, options);
     try (Server to = Server.openWhole(target)) {
-      boolean isEmpty = prepare(to, String.valueOf(path.getFileName()), options);
-      Problems problems = new Problems();
-      MigrationTask task = new FileMigration(job(target, options, isEmpty, true, problems), file);
-      return new Migration(
-          target,
-          List.of(task),
-          problems,
-          "%s to %s (%s)".formatted(path, target, to.info().product()));
+      migration.requireDatabases(file.sizes().keySet(), to);
+      // a later dump has the same name, and may lack keys that were copied from this one
+      String name = "%s (checksum %016x)".formatted(path.getFileName(), file.checksum());
+      migration.tasks.add(
+          new FileMigration(migration.nextJob(migration.prepare(to, name, "", "")), file));
+      migration.description = "%s to %s (%s)".formatted(path, target, to.info().product());
     }
+    return migration;
   }
 
-  private static LiveMigration.Job job(
-      ServerAddress target, Options options, boolean isEmpty, boolean isFirst, Problems problems) {
-    return new LiveMigration.Job(
+  private List<RoleWatch> watch(Endpoint endpoint, Server server) throws IOException {
+    List<RoleWatch> masters = new ArrayList<>();
+    for (ClusterMaster master : server.clusterMasters()) {
+      masters.add(new RoleWatch(endpoint, master, problems, InstantSource.system()));
+    }
+    return masters;
+  }
+
+  private Job nextJob(boolean targetIsEmpty) {
+    return new Job(
         target,
-        options.databases(),
+        options.selection(),
         options.replace(),
-        isEmpty,
-        isFirst,
+        targetIsEmpty,
+        tasks.isEmpty(),
         options.retryLimitMillis(),
         options.pace().get(),
         problems,
         InstantSource.system());
   }
 
-  private static void requireDatabases(List<Integer> databases, Server target) throws IOException {
-    for (int database : databases) {
+  private void requireDatabases(Set<Integer> ofSource, Server to) throws IOException {
+    for (int database : ofSource) {
+      int number = options.selection().targetOf(database);
       try {
-        var unused = target.connection(0, database);
+        if (options.selection().readsDatabase(database)) {
+          var unused = to.connection(0, number);
+        }
       } catch (ServerErrorException e) {
         throw new IOException(
-            "the source has keys in database %d, and the target has no such database: give it more with --databases, or copy single databases with redis://HOST:PORT/NUMBER"
-                .formatted(database),
+            "the source has keys in database %d, and the target has no such database as %d (%s): raise its setting databases, or choose with --database FROM=TO"
+                .formatted(database, number, e.getMessage()),
             e);
       }
     }
@@ -145,29 +153,29 @@ public final class Migration {
    *
    * @return whether it has no keys
    */
-  private static boolean prepare(Server target, String source, Options options) throws IOException {
-    String mark = "from " + source + (options.replace() ? KEEP : "");
-    Optional<String> earlier = Marker.read(target);
+  private boolean prepare(Server to, String source, String history, String formerHistory)
+      throws IOException {
+    Selection selection = options.selection();
+    Marker.Mark mark =
+        new Marker.Mark(source, selection + (options.replace() ? " --replace" : ""), history);
+    Optional<String> earlier = Marker.read(to);
     long keys =
-        target.sizes(any -> true).entrySet().stream()
-                .filter(
-                    each ->
-                        options.databases().isEmpty()
-                            || options.databases().contains(each.getKey()))
-                .mapToLong(Map.Entry::getValue)
-                .sum()
-            - (earlier.isPresent() ? 1 : 0);
-    if (earlier.isPresent() && !earlier.get().equals(mark)) {
+        to.sizes(selection::writesDatabase).values().stream().mapToLong(Long::longValue).sum()
+            - (earlier.isPresent() && selection.writesDatabase(0) ? 1 : 0);
+    if (earlier.isPresent() && !mark.resumes(earlier.get(), formerHistory)) {
       throw new IOException(
           "the target has an interrupted copy %s: complete that first, or delete the key rondo:import"
-              .formatted(earlier.get()));
+              .formatted(earlier.get().lines().findFirst().orElse("")));
     }
     if (earlier.isEmpty() && keys > 0 && !options.replace()) {
       throw new IOException(
           "the target has %d keys already: --replace keeps them, and replaces those that the source has, too"
               .formatted(keys));
     }
-    Marker.write(target, mark);
+    if (earlier.isPresent() && options.replace() && !history.isEmpty()) {
+      problems.warn(DELETIONS_UNKNOWN);
+    }
+    Marker.write(to, mark.text());
     return keys <= 0;
   }
 
@@ -255,18 +263,27 @@ public final class Migration {
   private static IOException failure(ExecutionException e) {
     Throwable cause = e.getCause() == null ? e : e.getCause();
     String reason = cause instanceof IOException ? cause.getMessage() : cause.toString();
-    return new IOException(reason + ". When that is repaired, the same command resumes", cause);
+    return new IOException(reason + ". When that is fixed, the same command resumes", cause);
   }
 
   /**
-   * Ends a successful migration: the target is no longer marked as incomplete.
+   * Ends the migration. Unless keys differ, the target is no longer marked as incomplete.
    *
    * @return keys that differ, which should be none
+   * @throws IOException if the target has failed over
    */
   public List<Key> complete() throws IOException {
-    try (Server to = Server.openWhole(target)) {
-      Marker.delete(to);
+    for (RoleWatch master : targetMasters) {
+      try (Server server = Server.open(master.firstAddress())) {
+        var unused = master.confirm(server);
+      }
     }
-    return ends.stream().flatMap(end -> end.join().stream()).toList();
+    List<Key> different = ends.stream().flatMap(end -> end.join().stream()).toList();
+    if (different.isEmpty()) {
+      try (Server to = Server.openWhole(target)) {
+        Marker.delete(to);
+      }
+    }
+    return different;
   }
 }

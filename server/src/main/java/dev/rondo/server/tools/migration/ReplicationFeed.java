@@ -13,7 +13,9 @@ import com.moilioncircle.redis.replicator.event.Event;
 import com.moilioncircle.redis.replicator.io.RedisInputStream;
 import dev.rondo.server.redis.bulk.ServerInfo;
 import dev.rondo.server.redis.client.ServerAddress;
+import dev.rondo.server.redis.rdb.DumpProperties;
 import dev.rondo.storage.key.Key;
+import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -142,16 +144,32 @@ final class ReplicationFeed extends RedisSocketReplicator implements ChangeFeed 
         line.append((char) next);
       }
     }
+    ByteArrayOutputStream head = new ByteArrayOutputStream();
     if (line.toString().startsWith(END_MARK)) {
-      skipTo(line.substring(END_MARK.length()).getBytes(ISO_8859_1), in);
+      skipTo(line.substring(END_MARK.length()).getBytes(ISO_8859_1), in, head);
     } else if (line.charAt(0) == '$') {
-      in.skip(Long.parseLong(line.substring(1)));
+      long length = Long.parseLong(line.substring(1));
+      while (head.size() < Math.min(length, DumpProperties.HEAD_BYTES)) {
+        head.write(in.read());
+      }
+      in.skip(length - head.size());
     } else {
       throw new IOException("no snapshot: " + line);
     }
+    // a replica passes on its master's stream, which does not begin with a SELECT
+    database =
+        Integer.parseInt(DumpProperties.of(head.toByteArray()).getOrDefault("repl-stream-db", "0"));
   }
 
-  private static void skipTo(byte[] mark, RedisInputStream in) throws IOException {
+  /** Without a port, Sentinels and a {@link RoleWatch} do not take this for a real replica. */
+  @Override
+  protected void sendSlavePort() {}
+
+  /**
+   * @param head receives the first bytes
+   */
+  private static void skipTo(byte[] mark, RedisInputStream in, ByteArrayOutputStream head)
+      throws IOException {
     if (mark.length != END_MARK_BYTES) {
       throw new IOException("a snapshot with an unknown end");
     }
@@ -160,6 +178,9 @@ final class ReplicationFeed extends RedisSocketReplicator implements ChangeFeed 
       int next = in.read();
       if (next < 0) {
         throw new EOFException();
+      }
+      if (head.size() < DumpProperties.HEAD_BYTES) {
+        head.write(next);
       }
       last[at] = (byte) next;
       if (next == (mark[END_MARK_BYTES - 1] & 0xff) && endsWith(mark, last, at + 1)) {
@@ -229,7 +250,9 @@ final class ReplicationFeed extends RedisSocketReplicator implements ChangeFeed 
 
   @Override
   public boolean hasReached(ServerInfo then) {
-    return getConfiguration().getReplOffset() >= then.replicationOffset();
+    String history = then.replicationId();
+    return (history.isEmpty() || history.equals(getConfiguration().getReplId()))
+        && getConfiguration().getReplOffset() >= then.replicationOffset();
   }
 
   /** Ends the thread with the next command, at the latest with the server's next PING. */

@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.server.redis.bulk.Server;
 import dev.rondo.server.redis.client.RedisValue;
+import dev.rondo.server.redis.client.ServerErrorException;
 import dev.rondo.server.redis.rdb.RdbPayload;
 import dev.rondo.server.redis.rdb.RestoredValue.HashValue;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * is in memory here. Not thread-safe.
  */
 final class ValueReader {
-  private static final int MAX_ASKED_KEYS = 250;
+  private static final int MAX_ASKED_KEYS = 1_000;
 
   /** The approximate limit on server memory used by replies to in-flight requests. */
   private static final long ASKED_BYTES = 16 << 20;
@@ -33,6 +35,9 @@ final class ValueReader {
 
   private static final int LAST_TEMPLATE_HASH = 32;
 
+  /** What PTTL and PEXPIRETIME reply for a key that does not exist. */
+  private static final long ABSENT = -2;
+
   private static final byte[] DUMP = "DUMP".getBytes(UTF_8);
   private static final byte[] EXPIRY = "PEXPIRETIME".getBytes(UTF_8);
   private static final byte[] TIME_LEFT = "PTTL".getBytes(UTF_8);
@@ -42,7 +47,7 @@ final class ValueReader {
   private final Server server;
   private final boolean reportsExactExpiry;
   private final RdbPayload payloads = new RdbPayload();
-  private long meanBytes = 1;
+  private long meanBytes = 64 << 10;
 
   /** Receives values. */
   interface Receiver {
@@ -57,12 +62,7 @@ final class ValueReader {
 
   ValueReader(Server server) {
     this.server = server;
-    this.reportsExactExpiry = reportsExactExpiry(server);
-  }
-
-  /** Whether a server reports expiries exactly; otherwise they are computed from the time left. */
-  static boolean reportsExactExpiry(Server server) {
-    return server.info().isAtLeast(7, 0);
+    this.reportsExactExpiry = server.info().reportsExactExpiry();
   }
 
   /**
@@ -71,54 +71,80 @@ final class ValueReader {
    * @return how many bytes were read
    */
   long read(List<Key> keys, Receiver receiver) throws IOException {
-    Map<Integer, List<Key>> byDatabase = new LinkedHashMap<>();
-    for (Key key : keys) {
-      byDatabase.computeIfAbsent(key.database(), database -> new ArrayList<>()).add(key);
-    }
+    List<Key> all = server.info().isRondo() ? acrossSlots(keys) : keys;
     long bytes = 0;
-    for (Map.Entry<Integer, List<Key>> database : byDatabase.entrySet()) {
-      List<Key> all = database.getValue();
-      for (int from = 0, to; from < all.size(); from = to) {
-        to = (int) Math.min(all.size(), from + askedKeys());
-        long read = readAsked(all.subList(from, to), receiver);
-        meanBytes = Math.max(1, read / (to - from));
-        bytes += read;
-      }
+    for (int from = 0, to; from < all.size(); from = to) {
+      to = (int) Math.min(all.size(), from + askedKeys());
+      long read = readAsked(all.subList(from, to), receiver);
+      meanBytes = Math.max(1, read / (to - from));
+      bytes += read;
     }
     return bytes;
+  }
+
+  /** Rondo overlaps only reads of different slots, and its SCAN returns one slot after another. */
+  private static List<Key> acrossSlots(List<Key> keys) {
+    Map<Integer, Integer> perSlot = new HashMap<>();
+    List<List<Key>> turns = new ArrayList<>();
+    for (Key key : keys) {
+      int turn = perSlot.merge(key.slot(), 1, Integer::sum) - 1;
+      if (turn == turns.size()) {
+        turns.add(new ArrayList<>());
+      }
+      turns.get(turn).add(key);
+    }
+    return turns.stream().flatMap(List::stream).toList();
   }
 
   private long askedKeys() {
     return Math.max(1, Math.min(MAX_ASKED_KEYS, ASKED_BYTES / meanBytes));
   }
 
+  /** All expiries come first: two commands in a row for one key would not overlap. */
   private long readAsked(List<Key> keys, Receiver receiver) throws IOException {
     for (Key key : keys) {
       if (!reportsExactExpiry) {
         server.send(key, TIME);
       }
       server.send(key, reportsExactExpiry ? EXPIRY : TIME_LEFT, key.bytes());
+    }
+    for (Key key : keys) {
       server.send(key, DUMP, key.bytes());
     }
     server.flush();
+    long[] expiries = new long[keys.size()];
+    for (int i = 0; i < expiries.length; i++) {
+      long nowMillis = reportsExactExpiry ? 0 : millis(reply(keys.get(i)));
+      long millis = reply(keys.get(i)).number();
+      expiries[i] = millis == ABSENT ? ABSENT : millis < 0 ? Entry.NO_EXPIRY : nowMillis + millis;
+    }
     long bytes = 0;
     Map<Key, Long> templateHashes = new LinkedHashMap<>();
-    for (Key key : keys) {
-      long nowMillis = reportsExactExpiry ? 0 : millis(server.read(key));
-      RedisValue expiry = server.read(key);
-      RedisValue value = server.read(key);
-
-      byte[] payload = value.orThrow() instanceof RedisValue.Nil ? null : value.bytes();
-      long millis = expiry.number();
-      long expireAtMillis = millis < 0 ? Entry.NO_EXPIRY : nowMillis + millis;
+    for (int i = 0; i < expiries.length; i++) {
+      Key key = keys.get(i);
+      RedisValue value = reply(key);
+      // a key that was created between the two commands must not be copied without its expiry
+      byte[] payload =
+          value instanceof RedisValue.Nil || expiries[i] == ABSENT ? null : value.bytes();
       if (payload != null && isTemplateHash(payload)) {
-        templateHashes.put(key, expireAtMillis);
+        templateHashes.put(key, expiries[i]);
       } else {
         bytes += key.bytes().length + (payload == null ? 0 : payload.length);
-        receiver.accept(key, payload, expireAtMillis);
+        receiver.accept(key, payload, expiries[i]);
       }
     }
     return templateHashes.isEmpty() ? bytes : bytes + readFields(templateHashes, receiver);
+  }
+
+  private RedisValue reply(Key key) throws IOException {
+    try {
+      return server.read(key).orThrow();
+    } catch (ServerErrorException e) {
+      throw e.isTransient() || e.isRedirection()
+          ? e
+          : ServerErrorException.permanent(
+              "key %s of %s cannot be read: %s".formatted(key, server.address(), e.getMessage()));
+    }
   }
 
   private long readFields(Map<Key, Long> expiries, Receiver receiver) throws IOException {

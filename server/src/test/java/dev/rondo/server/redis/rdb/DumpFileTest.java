@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,6 +98,42 @@ class DumpFileTest {
     assertThatThrownBy(() -> DumpFile.open(newer)).hasMessageContaining("version 99");
     assertThatThrownBy(() -> DumpFile.open(directory.resolve("none")))
         .hasMessageContaining("there is no file");
+  }
+
+  @Test
+  void findsCorruptionAtOnceInAFileWithoutChecksum() throws IOException {
+    Path file = directory.resolve("dump.rdb");
+    String end = "\u00ff" + "\0".repeat(8);
+    Map.of(
+            "\0\u0001k?short", "a record is invalid",
+            "\u0010\u0001h\u0003abc", "the value of 3/h is invalid",
+            "\u00ffmore", "its records end before the file does")
+        .forEach(
+            (corrupt, error) ->
+                assertThatThrownBy(
+                        () ->
+                            DumpFile.open(
+                                Files.writeString(
+                                    file, "REDIS0011" + STRING + corrupt + end, ISO_8859_1)))
+                    .hasMessageEndingWith("is damaged: " + error));
+  }
+
+  @Test
+  void writerReplacesAFileOnlyWhenItIsComplete() throws IOException {
+    Path file = Files.writeString(directory.resolve("dump.rdb"), "earlier");
+    List<byte[]> value = List.of(new RdbPayload().dumpString(new byte[] {'v'}));
+    try (DumpWriter abandoned = new DumpWriter(file)) {
+      abandoned.key(new Key(0, new byte[1]), value.iterator(), Entry.NO_EXPIRY);
+    }
+    assertThat(directory.toFile().list()).containsExactly("dump.rdb");
+    assertThat(file).hasContent("earlier");
+
+    try (DumpWriter writer = new DumpWriter(file)) {
+      writer.key(new Key(3, new byte[] {'k'}), value.iterator(), 0x7000000000000001L);
+      writer.commit();
+    }
+    byte[] written = Files.readAllBytes(file);
+    assertThat(write("REDIS0010" + STRING)).hasBinaryContent(written);
   }
 
   /**

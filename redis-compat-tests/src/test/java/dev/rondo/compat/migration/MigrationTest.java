@@ -1,6 +1,5 @@
-package dev.rondo.compat;
+package dev.rondo.compat.migration;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.Program;
@@ -12,7 +11,6 @@ import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.storage.Effort;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -23,7 +21,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -63,7 +60,7 @@ class MigrationTest {
 
   private static RondoProcess rondo;
 
-  private final List<Process> following = new ArrayList<>();
+  private final List<RunningCopy> following = new ArrayList<>();
 
   @TempDir Path directory;
 
@@ -82,7 +79,7 @@ class MigrationTest {
 
   @AfterEach
   void reset() {
-    following.forEach(command -> command.destroyForcibly().onExit().join());
+    following.forEach(RunningCopy::close);
     try (RawClient client = RawClient.connect(rondo.address(), LIMIT)) {
       run(client, "FLUSHALL", "FUNCTION FLUSH", "CONFIG SET proto-max-bulk-len 512mb");
     }
@@ -95,7 +92,7 @@ class MigrationTest {
     return RedisProcess.start(all.toArray(String[]::new));
   }
 
-  private static void run(RawClient client, String... commands) {
+  static void run(RawClient client, String... commands) {
     for (String command : commands) {
       Reply reply = client.call(command.split(" "));
       assertThat(reply.isError()).as("%s: %s", command, reply).isFalse();
@@ -160,31 +157,10 @@ class MigrationTest {
     return Integer.toString(server.port());
   }
 
-  /** Begins a copy, and returns when it follows changes. */
-  private Process follow(Path output, String... words) {
-    Process command = RondoProcess.begin(output, words);
-    following.add(command);
-    Awaitility.await()
-        .atMost(LIMIT)
-        .until(() -> !command.isAlive() || Files.readString(output).contains("press Enter"));
-    assertThat(command.isAlive()).as(() -> text(output)).isTrue();
-    return command;
-  }
-
-  private static String text(Path output) {
-    try {
-      return Files.readString(output);
-    } catch (IOException e) {
-      throw new AssertionError(e);
-    }
-  }
-
-  private static int pressEnter(Process command) throws IOException, InterruptedException {
-    try (OutputStream keyboard = command.getOutputStream()) {
-      keyboard.write("\n".getBytes(UTF_8));
-    }
-    assertThat(command.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-    return command.exitValue();
+  private RunningCopy follow(String... words) throws IOException {
+    RunningCopy copy = RunningCopy.following(directory, words);
+    following.add(copy);
+    return copy;
   }
 
   @Test
@@ -198,8 +174,7 @@ class MigrationTest {
           "FUNCTION",
           "LOAD",
           "#!lua name=l\nredis.register_function('f', function() return 7 end)");
-      Path output = directory.resolve("output");
-      Process command = follow(output, "import", url(redis), "--port", port(rondo));
+      RunningCopy command = follow("import", url(redis), "--port", port(rondo));
 
       run(
           here,
@@ -222,8 +197,8 @@ class MigrationTest {
           "SELECT 0");
       here.call("EVAL", "redis.call('SET', KEYS[1], 'by a script')", "1", "scripted");
 
-      assertThat(pressEnter(command)).as(() -> text(output)).isZero();
-      assertThat(output).content().contains(NO_DIFFERENCE);
+      assertThat(command.pressEnter()).as(command::output).isZero();
+      assertThat(command.output()).contains(NO_DIFFERENCE);
       assertThat(contents(there)).isEqualTo(contents(here));
       assertThat(there.call("GET", "counter").string()).isEqualTo("3");
       assertThat(there.call("FCALL", "f", "0").integer()).isEqualTo(7);
@@ -235,9 +210,8 @@ class MigrationTest {
     try (RedisProcess redis = startRedis();
         RawClient here = redis.connect();
         RawClient there = rondo.connect()) {
-      Path output = directory.resolve("output");
       String source = "redis://127.0.0.1:" + redis.port();
-      Process command = follow(output, "import", source, "--port", port(rondo));
+      RunningCopy command = follow("import", source, "--port", port(rondo));
       String scans = scansOf(here);
 
       // their names alone are more than the command remembers
@@ -250,8 +224,8 @@ class MigrationTest {
         }
       }
 
-      assertThat(pressEnter(command)).as(() -> text(output)).isZero();
-      assertThat(output).content().contains(NO_DIFFERENCE);
+      assertThat(command.pressEnter()).as(command::output).isZero();
+      assertThat(command.output()).contains(NO_DIFFERENCE);
       assertThat(scansOf(here)).as("not all keys are compared again").isEqualTo(scans);
     }
   }
@@ -268,15 +242,14 @@ class MigrationTest {
   }
 
   @Test
-  void aKilledImportGoesOnAndForgetsWhatTheSourceHasLost() {
+  void aKilledImportGoesOnAndForgetsWhatTheSourceHasLost() throws IOException {
     try (RedisProcess redis = startRedis();
         RawClient here = redis.connect();
         RawClient there = rondo.connect()) {
       fill(here, FEW_KEYS);
       String source = "redis://127.0.0.1:" + redis.port();
       String[] words = {"import", source, "--port", port(rondo), "--once"};
-      Process killed = follow(directory.resolve("first"), "import", source, "--port", port(rondo));
-      killed.destroyForcibly().onExit().join();
+      follow("import", source, "--port", port(rondo)).close();
       run(here, "DEL key:1", "SET key:2 changed", "SELECT 3", "FLUSHDB", "SELECT 0");
 
       Program.Result result = RondoProcess.command(LIMIT, words);
@@ -297,14 +270,13 @@ class MigrationTest {
         RawClient here = redis.connect();
         RawClient there = rondo.connect()) {
       fill(here, FEW_KEYS);
-      Path output = directory.resolve("output");
-      Process command =
-          follow(output, "import", "redis://127.0.0.1:" + redis.port(), "--port", port(rondo));
+      RunningCopy command =
+          follow("import", "redis://127.0.0.1:" + redis.port(), "--port", port(rondo));
       run(here, "SET new v");
       Awaitility.await().atMost(LIMIT).until(() -> there.call("EXISTS", "new").integer() == 1);
       run(here, "FLUSHDB", "SET last v");
 
-      assertThat(pressEnter(command)).as(() -> text(output)).isZero();
+      assertThat(command.pressEnter()).as(command::output).isZero();
       assertThat(contents(there)).isEqualTo(contents(here));
     }
   }
@@ -435,17 +407,14 @@ class MigrationTest {
       awaitText(replica, "INFO replication", "master_link_status:up");
       awaitText(master, "CLUSTER INFO", "cluster_state:ok");
       run(master, "SET changed old");
-      Path output = directory.resolve("output");
       String source = "redis://127.0.0.1:" + first.port();
-      Process command = follow(output, "import", source, "--port", port(rondo));
+      RunningCopy command = follow("import", source, "--port", port(rondo));
 
       run(replica, "CLUSTER FAILOVER TAKEOVER");
       awaitText(master, "INFO replication", "master_link_status:up");
       awaitText(replica, "SET changed new", "+OK");
-      assertThat(command.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-      assertThat(command.exitValue()).isEqualTo(1);
-      assertThat(output)
-          .content()
+      assertThat(command.awaitExit()).isEqualTo(1);
+      assertThat(command.output())
           .contains("has changed its masters")
           .doesNotContain(NO_DIFFERENCE);
 

@@ -1,0 +1,30 @@
+package dev.rondo.server.tools.migration;
+
+import dev.rondo.server.redis.bulk.Pace;
+import dev.rondo.server.redis.bulk.RetryPolicy;
+import dev.rondo.server.redis.client.ServerAddress;
+import java.time.InstantSource;
+
+/**
+ * What a task of a migration is given.
+ *
+ * @param target any node of it
+ * @param keepsForeignKeys whether to keep keys that the source never had
+ * @param targetIsEmpty whether the target had no keys at the beginning
+ * @param copiesFunctions whether this task copies the function libraries
+ * @param retryLimitMillis how long an unreachable server is waited for
+ */
+record Job(
+    ServerAddress target,
+    Selection selection,
+    boolean keepsForeignKeys,
+    boolean targetIsEmpty,
+    boolean copiesFunctions,
+    long retryLimitMillis,
+    Pace pace,
+    Problems problems,
+    InstantSource clock) {
+  RetryPolicy newRetryPolicy() {
+    return new RetryPolicy(retryLimitMillis, clock);
+  }
+}
