@@ -67,16 +67,33 @@ public record UsedKey(
     return bytes.sum();
   }
 
+  /** The same for a row with this clock: the effects spare weak writes that were not seen. */
+  public UsedKey rebasedOn(VectorClock clock) {
+    if (clock.changes().equals(version)) {
+      return this;
+    }
+    List<Change.Effect> concurrent =
+        effects.stream()
+            .<Change.Effect>map(effect -> new Change.Concurrent(effect, version))
+            .toList();
+    return new UsedKey(key, version, validUntilMillis, concurrent);
+  }
+
   /** Applies the effects. Their events are published by the node that has run the work. */
   public void applyTo(Transaction.View view) {
-    for (Change.Effect effect : effects) {
-      view.update(
-          key,
-          (current, nowMillis) ->
-              current == null && setsExpiry(effect)
-                  ? Change.keep(true)
-                  : new Change<>(true, effect, Change.PUBLISHED));
-    }
+    effects.forEach(effect -> view.update(key, updateOf(effect)));
+  }
+
+  /** The effects as updates of the key. */
+  public List<Update<Boolean>> updates() {
+    return effects.stream().map(UsedKey::updateOf).toList();
+  }
+
+  private static Update<Boolean> updateOf(Change.Effect effect) {
+    return (current, nowMillis) ->
+        current == null && setsExpiry(effect)
+            ? Change.keep(true)
+            : new Change<>(true, effect, Change.PUBLISHED);
   }
 
   private static boolean setsExpiry(Change.Effect effect) {

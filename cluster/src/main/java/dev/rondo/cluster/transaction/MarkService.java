@@ -160,18 +160,10 @@ final class MarkService {
     if (!mark.equals(clock.version().intent())) {
       return; // it has ended before, or was never set, or its database was flushed
     }
-    (clock.changes().equals(used.version()) ? used : besideWeakWrites(used)).applyTo(view);
+    used.rebasedOn(clock).applyTo(view);
     if (Entry.versionOf(view.stored(used.key())).intent() != null) {
       setMark(used.key(), null, view);
     }
-  }
-
-  private static UsedKey besideWeakWrites(UsedKey used) {
-    List<Change.Effect> effects =
-        used.effects().stream()
-            .<Change.Effect>map(effect -> new Change.Concurrent(effect, used.version()))
-            .toList();
-    return new UsedKey(used.key(), used.version(), used.validUntilMillis(), effects);
   }
 
   private WriteAdmission.Request requestOf(Claimant claimant, List<UsedKey> group, int allKeys) {

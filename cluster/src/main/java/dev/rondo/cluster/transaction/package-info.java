@@ -7,6 +7,7 @@
  *   <li>The <i>holders</i> of the keys answer it: {@code HolderService} passes its requests to
  *       {@code KeyService}, {@code MarkService} and {@code LedgerService}.
  *   <li>The {@code Resolver} ends what an executor has left open.
+ *   <li>{@code SavedTransactions} does the same for the rows of a backup.
  * </ul>
  *
  * <p>{@link dev.rondo.cluster.transaction.Transactions} connects them.

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * changed rows is full, changes are parked without blocking a thread, and continue in order when
  * there is room. They fail if too many are parked, or if the table cannot be written: then the wait
  * would be unbounded.
+ *
+ * <p>A checkpoint may {@linkplain #pause pause} changes in the same way.
  */
 public final class Backpressure {
   private static final int MAX_PARKED = 65_536;
@@ -28,6 +30,7 @@ public final class Backpressure {
   private final Queue<Task> parked = new ArrayDeque<>();
   private final AtomicInteger fullSeconds = new AtomicInteger();
   private volatile boolean waiting;
+  private volatile boolean isPaused;
 
   /** Why the table cannot be written; null while it can. */
   private volatile @Nullable StoreException tableFailure;
@@ -42,7 +45,26 @@ public final class Backpressure {
 
   /** Whether changes have to wait. */
   public boolean isFull() {
-    return isFull.getAsBoolean();
+    return isPaused || isFull.getAsBoolean();
+  }
+
+  /** Lets changes wait until {@link #resume}, although there is room. */
+  public void pause() {
+    isPaused = true;
+  }
+
+  public boolean isPaused() {
+    return isPaused;
+  }
+
+  /** Ends the pause, if there is one. For the thread that began it. */
+  public void resume() {
+    if (isPaused) {
+      synchronized (parked) { // a change that has seen the pause is parked before the release
+        isPaused = false;
+      }
+      release();
+    }
   }
 
   /** Parks a change if it has to wait; false when it may continue. */

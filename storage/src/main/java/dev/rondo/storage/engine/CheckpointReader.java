@@ -104,7 +104,7 @@ public final class CheckpointReader implements AutoCloseable {
     while (step()) {
       int database = databases.logical(RowKey.database(rows.rowKey()));
       Key physical = database < 0 || database == Key.HIDDEN_DATABASE ? null : rows.key();
-      Entry read = physical == null ? null : read(physical);
+      Entry read = physical == null ? null : read(physical, rows.value());
       if (physical != null && read != null) {
         key = physical.inDatabase(database);
         entry = read;
@@ -120,8 +120,23 @@ public final class CheckpointReader implements AutoCloseable {
     return more;
   }
 
-  private @Nullable Entry read(Key physical) {
-    byte[] value = rows.value();
+  /**
+   * Looks up a row, also one of the hidden database, without moving.
+   *
+   * @return null if it is missing or unreadable
+   */
+  public @Nullable Entry find(Key logical) {
+    for (int id = 0; id < DatabaseMap.IDS; id++) {
+      if (databases.logical(id) == logical.database()) {
+        Key physical = logical.inDatabase(id);
+        byte[] value = table.get(Family.ROWS, RowKey.encode(physical));
+        return value == null ? null : read(physical, value);
+      }
+    }
+    return null;
+  }
+
+  private @Nullable Entry read(Key physical, byte[] value) {
     StoredRow row = contents.decode(physical, value, true);
     if (row.body() != null) {
       TableRows.Whole whole = contents.withBody(physical, row);

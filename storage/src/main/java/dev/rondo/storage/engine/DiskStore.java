@@ -10,7 +10,6 @@ import dev.rondo.storage.commit.BatchSink;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.expiry.ExpiryRules;
-import dev.rondo.storage.files.Directories;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.pages.TreeDraft;
 import dev.rondo.storage.rows.Result;
@@ -31,8 +30,6 @@ import dev.rondo.storage.store.StoreStatistics;
 import dev.rondo.storage.store.StoreTransaction;
 import dev.rondo.storage.threads.StoreThreads;
 import dev.rondo.storage.writeback.GrowthThrottle;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.BitSet;
@@ -215,13 +212,17 @@ public final class DiskStore implements Store {
   public <T extends @Nullable Object> void transactExclusively(
       StoreTransaction<T> work, Completion<T> done) {
     if (!failsClosed(done)) {
-      threads.execute(
+      StoreThreads.Task task =
           onThread(
               done,
               () -> {
                 background.makeRoomForFlushes();
                 return rows.transactExclusively(work);
-              }));
+              });
+      // a flush needs no room, so it waits only for a pause
+      if (!backpressure.isPaused() || !backpressure.park(task)) {
+        threads.execute(task);
+      }
     }
   }
 
@@ -563,21 +564,12 @@ public final class DiskStore implements Store {
 
   @Override
   public void checkpoint(Path target) {
-    try {
-      Files.createDirectory(target);
-      try {
-        parts.writer.writeAllThen(
-            () -> {
-              parts.table.checkpoint(target.resolve("db"));
-              parts.bodies.checkpoint(target);
-            });
-      } catch (StoreException e) {
-        Directories.delete(target);
-        throw e;
-      }
-    } catch (IOException e) {
-      throw StoreException.io("cannot create " + target, e);
-    }
+    checkpoint(target, CheckpointMoment.NOW);
+  }
+
+  /** As {@link #checkpoint(Path)}, of a point in time that the caller chooses. */
+  public void checkpoint(Path target, CheckpointMoment moment) {
+    new CheckpointWriter(parts).write(target, moment);
   }
 
   /** Whether a file of a checkpoint is the same in all later ones that have it. */

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -219,19 +220,27 @@ public final class TableWriter implements AutoCloseable {
 
   /** As {@link #writeAll}, and then runs a task before the table changes again. */
   public void writeAllThen(Runnable task) {
+    writeThen(Runnable::run, task);
+  }
+
+  /**
+   * As {@link #writeAllThen}, up to a point in time that the caller chooses.
+   *
+   * @param choice runs its argument once, at that point; the argument does not wait for the disk
+   */
+  public void writeThen(Consumer<Runnable> choice, Runnable task) {
     tableLock.lock();
     try {
       if (memory.generations().beingWritten() != null) {
         writeGeneration();
       }
+      choice.accept(generations::end);
       writeGeneration();
       task.run();
-    } catch (StoreException e) {
-      if (memory.generations().beingWritten() != null) {
-        schedule(0); // tries again, and reports it
-      }
-      throw e;
     } finally {
+      if (memory.generations().beingWritten() != null) {
+        schedule(0); // writes it, or reports why that fails
+      }
       tableLock.unlock();
     }
   }

@@ -92,7 +92,7 @@ class MarksAndLedgersTest implements ExpiryRules.ExpiryListener {
   }
 
   @Test
-  void ledgerOutlastsAFlushAndARestartAndIsInNoBackup(@TempDir Path copies) {
+  void ledgerOutlastsAFlushAndARestartAndIsFoundOnlyByItsName(@TempDir Path copies) {
     try (TestStore store = TestStore.open(directory)) {
       store.set(KEY, "v");
       store.set(LEDGER, "committed");
@@ -104,6 +104,8 @@ class MarksAndLedgersTest implements ExpiryRules.ExpiryListener {
     }
     try (CheckpointReader reader = CheckpointReader.open(copies.resolve("copy"), copies)) {
       assertThat(reader.next()).isFalse();
+      assertThat(reader.find(LEDGER).stringValue()).asString().isEqualTo("committed");
+      assertThat(reader.find(KEY)).isNull();
     }
   }
 }

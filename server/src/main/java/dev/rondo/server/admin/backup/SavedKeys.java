@@ -1,5 +1,6 @@
 package dev.rondo.server.admin.backup;
 
+import dev.rondo.cluster.transaction.SavedTransactions;
 import dev.rondo.storage.engine.CheckpointReader;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.RangeDifference;
@@ -18,11 +19,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Iterates over the keys of several nodes' checkpoints together, in ring order. Each key's versions
  * are merged as replicas merge them, without data that any of the nodes had flushed, and without
- * rows of slots that their node did not own. Expired entries and tombstones are included.
+ * rows of slots that their node did not own. Committed transactions are applied to the keys that
+ * still had their write intents. Expired entries and tombstones are included.
  *
  * <p>Not thread-safe. A returned entry stays usable until this is closed.
  */
@@ -30,6 +33,7 @@ public final class SavedKeys implements AutoCloseable {
   private final List<CheckpointReader> readers = new ArrayList<>();
   private final List<CheckpointReader> atRow = new ArrayList<>();
   private final Map<CheckpointReader, BitSet> owned = new HashMap<>();
+  private final SavedTransactions transactions = new SavedTransactions(this::find);
   private Iterator<Map.Entry<Key, Entry>> here = List.<Map.Entry<Key, Entry>>of().iterator();
 
   private SavedKeys() {}
@@ -76,7 +80,7 @@ public final class SavedKeys implements AutoCloseable {
     for (CheckpointReader reader : List.copyOf(atRow)) {
       boolean more = true;
       while (more && position(reader) == position) {
-        if (isOwned(reader) && !isFlushed(reader.key(), reader.entry())) {
+        if (isOwned(reader, reader.key()) && !isFlushed(reader.key(), reader.entry())) {
           merged.merge(reader.key(), reader.entry(), SavedKeys::merge);
         }
         more = reader.next();
@@ -85,7 +89,15 @@ public final class SavedKeys implements AutoCloseable {
         atRow.remove(reader);
       }
     }
+    merged.replaceAll(transactions::finished);
     return merged;
+  }
+
+  private Optional<Entry> find(Key key) {
+    return readers.stream()
+        .filter(reader -> isOwned(reader, key))
+        .flatMap(reader -> Stream.ofNullable(reader.find(key)))
+        .reduce(SavedKeys::merge);
   }
 
   /** How many keys of single nodes could not be read so far, and were skipped. */
@@ -93,8 +105,8 @@ public final class SavedKeys implements AutoCloseable {
     return readers.stream().mapToInt(CheckpointReader::unreadable).sum();
   }
 
-  private boolean isOwned(CheckpointReader reader) {
-    return Objects.requireNonNull(owned.get(reader)).get(reader.key().slot());
+  private boolean isOwned(CheckpointReader reader, Key key) {
+    return Objects.requireNonNull(owned.get(reader)).get(key.slot());
   }
 
   private static long position(CheckpointReader reader) {

@@ -1,0 +1,44 @@
+package dev.rondo.cluster.replica;
+
+import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.keyspace.WritePermit;
+import dev.rondo.cluster.vectorclock.Deletions;
+import dev.rondo.cluster.vectorclock.Versioning;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.ReservedActors;
+import dev.rondo.storage.version.VectorClock;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.Objects;
+import java.util.stream.IntStream;
+
+/** Updates a row that is in no store, such as one of a backup, as its leaseholder would. Pure. */
+public final class DetachedRow {
+  private DetachedRow() {}
+
+  /**
+   * The row after an update; a tombstone if that deletes it.
+   *
+   * @param row has had a leased write
+   * @param nowMillis the time at which the update runs
+   */
+  public static Entry updated(Key key, Entry row, Update<Boolean> update, long nowMillis) {
+    HybridClock clock = new HybridClock(InstantSource.fixed(Instant.ofEpochMilli(nowMillis)));
+    Versioning versioning = new Versioning(leaseOf(row.clock()), clock, Deletions.KEEP_TOMBSTONE);
+    RowWrite<Boolean> write =
+        new VersionedUpdate<>(
+            versioning, key, update, nowMillis, false, false, WritePermit.WITHOUT_LEASE, null);
+    return Objects.requireNonNullElse(write.apply(row).entry(), row);
+  }
+
+  private static long leaseOf(VectorClock clock) {
+    return IntStream.range(0, clock.size())
+        .mapToObj(clock::actor)
+        .filter(ReservedActors::isLease)
+        .max(Comparator.comparingLong(clock::counterOf))
+        .orElseThrow();
+  }
+}

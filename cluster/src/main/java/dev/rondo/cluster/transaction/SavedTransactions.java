@@ -1,0 +1,71 @@
+package dev.rondo.cluster.transaction;
+
+import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.keyspace.UsedKey;
+import dev.rondo.cluster.replica.DetachedRow;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.Mark;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finishes the transactions that were in flight when a snapshot of a cluster was taken. As in a
+ * running cluster, the ledger decides each of them. Not thread-safe.
+ */
+public final class SavedTransactions {
+  /**
+   * @param remaining its keys that were not asked for yet
+   */
+  private record Committed(long nowMillis, Map<Key, UsedKey> remaining) {}
+
+  private final Function<Key, Optional<Entry>> rows;
+
+  /** At most the transactions that were in flight. */
+  private final Map<Mark, Committed> known = new HashMap<>();
+
+  /**
+   * @param rows finds a row of the snapshot, merged from all replicas
+   */
+  public SavedTransactions(Function<Key, Optional<Entry>> rows) {
+    this.rows = rows;
+  }
+
+  /**
+   * A row of the snapshot with the effects of the transaction that has marked it, if that was
+   * committed. To be called once for each key.
+   */
+  public Entry finished(Key key, Entry row) {
+    Mark mark = row.version().intent();
+    if (mark == null) {
+      return row;
+    }
+    Committed committed = known.computeIfAbsent(mark, this::read);
+    UsedKey used = committed.remaining().remove(key);
+    if (used == null) {
+      return row;
+    }
+    Entry result = row;
+    for (Update<Boolean> update : used.rebasedOn(row.clock()).updates()) {
+      result = DetachedRow.updated(key, result, update, committed.nowMillis());
+    }
+    return result;
+  }
+
+  /** A transaction that was not committed changes no key. */
+  private Committed read(Mark mark) {
+    @Nullable Entry ledger =
+        rows.apply(Ledger.keyOf(mark.ledgerSlot())).filter(row -> !row.isTombstone()).orElse(null);
+    byte[] encoded = new Ledger(ledger).entryOf(mark);
+    Map<Key, UsedKey> keys = new HashMap<>();
+    if (encoded.length == 0) {
+      return new Committed(0, keys);
+    }
+    LedgerEntry entry = LedgerEntry.decode(encoded);
+    entry.keys().forEach(used -> keys.put(used.key(), used));
+    return new Committed(entry.nowMillis(), keys);
+  }
+}
