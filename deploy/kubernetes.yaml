@@ -167,4 +167,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 50Gi}
-# Written by "scripts/chart generate" from deploy/chart: a82af44c79633358
+# Written by "scripts/chart generate" from deploy/chart: 8a5c5f275dc8fc75

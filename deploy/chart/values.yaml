@@ -61,6 +61,8 @@ affinity: {}
 # An account that may read and scale this StatefulSet. Without it, only deploy/scale-in removes nodes.
 serviceAccount:
   enabled: true
+  # For example the role with which the nodes upload backups.
+  annotations: {}
 
 disruptionBudget:
   enabled: true
@@ -93,8 +95,17 @@ autoscaling:
     stabilizationWindowSeconds: 1800
     policies: [{type: Pods, value: 1, periodSeconds: 900}]
 
+# With s3.url or claim, a CronJob makes backups.
 backups:
-  # A PersistentVolumeClaim that all nodes can mount (ReadWriteMany). With it, a CronJob makes backups.
+  s3:
+    # s3://BUCKET/PREFIX
+    url: ""
+    # The URL of a server other than Amazon S3.
+    endpoint: ""
+    region: ""
+    # A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Without it, the nodes use their role.
+    secret: ""
+  # A PersistentVolumeClaim that all nodes can mount (ReadWriteMany).
   claim: ""
   schedule: "0 3 * * *"
   keep: 7

@@ -5,6 +5,9 @@ kind: ServiceAccount
 metadata:
   name: {{ $name }}
   labels: {app: {{ $name }}}
+  {{- with .Values.serviceAccount.annotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
 ---
 # A node reads the number of pods to tell its removal from a restart, and raises it if the ring misses a pod.
 apiVersion: rbac.authorization.k8s.io/v1

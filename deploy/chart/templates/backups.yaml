@@ -1,4 +1,7 @@
-{{- if .Values.backups.claim }}
+{{- if or .Values.backups.claim .Values.backups.s3.url }}
+{{- if and .Values.backups.claim .Values.backups.s3.url }}
+{{- fail "set either backups.claim or backups.s3.url" }}
+{{- end }}
 # The job only asks for the backup. Each node writes its own part.
 apiVersion: batch/v1
 kind: CronJob

@@ -13,7 +13,7 @@ spec:
     - from:
         - podSelector:
             matchLabels: {app: {{ .Release.Name }}}
-    {{- if .Values.backups.claim }}
+    {{- if or .Values.backups.claim .Values.backups.s3.url }}
     - from:
         - podSelector:
             matchLabels: {app: {{ .Release.Name }}-backup}

@@ -97,6 +97,19 @@ spec:
             {{- if .Values.backups.claim }}
             - {name: RONDO_BACKUP_DIR, value: /backup}
             {{- end }}
+            {{- with .Values.backups.s3 }}
+            {{- if .url }}
+            - {name: RONDO_BACKUP_DIR, value: {{ quote .url }}}
+            - {name: RONDO_BACKUP_S3_ENDPOINT, value: {{ quote .endpoint }}}
+            - {name: RONDO_BACKUP_S3_REGION, value: {{ quote .region }}}
+            {{- if .secret }}
+            - name: AWS_ACCESS_KEY_ID
+              valueFrom: {secretKeyRef: {name: {{ .secret }}, key: AWS_ACCESS_KEY_ID}}
+            - name: AWS_SECRET_ACCESS_KEY
+              valueFrom: {secretKeyRef: {name: {{ .secret }}, key: AWS_SECRET_ACCESS_KEY}}
+            {{- end }}
+            {{- end }}
+            {{- end }}
             {{- range $setting, $value := .Values.settings }}
             - {name: RONDO_{{ $setting | upper | replace "-" "_" }}, value: {{ quote $value }}}
             {{- end }}

@@ -69,7 +69,15 @@ class PackageTest {
   void aNodeRunsFromTheArchive() {
     shell("tar -xzf rondo-*.tar.gz && mv rondo-*/ rondo");
     assertThat(shell("ls rondo").lines())
-        .containsExactly("LICENSE", "bin", "doc", "lib", "rondo.conf", "rondo.service");
+        .containsExactly(
+            "LICENSE",
+            "bin",
+            "doc",
+            "lib",
+            "rondo-backup.service",
+            "rondo-backup.timer",
+            "rondo.conf",
+            "rondo.service");
 
     String started =
         shell(
@@ -95,6 +103,8 @@ class PackageTest {
         .contains(
             " ./usr/bin/rondo -> ../lib/rondo/bin/rondo\n",
             " ./usr/lib/systemd/system/rondo.service\n",
+            " ./usr/lib/systemd/system/rondo-backup.service\n",
+            " ./usr/lib/systemd/system/rondo-backup.timer\n",
             " ./var/lib/rondo/\n");
     assertThat(shell("dpkg-deb --info rondo_*.deb conffiles")).isEqualTo("/etc/rondo/rondo.conf\n");
     assertThat(shell("dpkg-deb --fsys-tarfile rondo_*.deb | tar -xO ./etc/rondo/rondo.conf"))
