@@ -53,6 +53,7 @@
     <rondo.simulation.jvm>-XX:+UseParallelGC -Xmn512m -Xms1g -XX:MetaspaceSize=256m -XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:LoopOptsCount=5 -XX:TypeProfileLevel=0 -XX:Tier4InvocationThreshold=40000 -XX:Tier4MinInvocationThreshold=2000 -XX:Tier4CompileThreshold=100000 -XX:Tier4BackEdgeThreshold=200000</rondo.simulation.jvm>
 
     <!-- libraries -->
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <jspecify.version>1.0.0</jspecify.version>
     <logback.version>1.5.38</logback.version>
     <luajava.version>4.0.2</luajava.version>
@@ -166,6 +167,13 @@
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-bom</artifactId>
         <version>${micrometer.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>bom</artifactId>
+        <version>${aws-sdk.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -7,6 +7,8 @@ import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.compat.support.ThinkTime;
 import dev.rondo.storage.Effort;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -137,6 +139,32 @@ class BackupTest {
       assertThat(there.get("only here")).isEqualTo("v");
       assertThat(there.get("both")).isEqualTo("newer");
       lost.close();
+    }
+  }
+
+  @Test
+  void aNodeWithoutConfigIsBackedUpAndRestoredWithItsSettings() throws IOException {
+    RondoProcess.requirePackaged();
+    Path file = Files.writeString(backups.resolve("redis.conf"), "rename-command CONFIG \"\"\n");
+    try (RondoProcess node =
+            RondoProcess.start("--config", file.toString(), "--backup-dir", backups.toString());
+        Jedis jedis = connect(node.port())) {
+      String port = Integer.toString(node.port());
+      long started = jedis.lastsave();
+      jedis.set("session", "v");
+      assertThat(
+              RondoProcess.command(LIMIT, "config", "set", "--port", port, "timeout", "777")
+                  .output())
+          .contains("OK");
+      Awaitility.await().atMost(LIMIT).until(() -> Long.parseLong(jedis.time().get(0)) > started);
+      backup(node);
+      assertThat(jedis.lastsave()).isGreaterThan(started);
+
+      jedis.flushAll();
+      RondoProcess.command(LIMIT, "config", "unset", "--port", port, "timeout");
+      assertThat(restore(node, "--settings").output()).contains("1 were written", "1 settings");
+      assertThat(RondoProcess.command(LIMIT, "config", "list", "--port", port).output())
+          .contains("timeout 777");
     }
   }
 

@@ -241,10 +241,7 @@ public final class RondoProcess extends ServerProcess {
   public static Process begin(Path output, String... words) {
 
     try {
-      return new ProcessBuilder(cli("1g", words))
-          .redirectErrorStream(true)
-          .redirectOutput(output.toFile())
-          .start();
+      return builder(cli("1g", words)).redirectOutput(output.toFile()).start();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -112,6 +112,7 @@ abstract class ServerProcess implements RedisUnderTest {
     // as scripts/rondo does
     builder.environment().put("MALLOC_ARENA_MAX", "2");
     builder.environment().put("MALLOC_MMAP_THRESHOLD_", "1048576");
+    ObjectStore.isolate(builder.environment());
     return builder;
   }
 

@@ -46,7 +46,21 @@ public final class StorageSettings {
           "backup-dir",
           text(),
           "",
-          "Directory below which BACKUP WRITE may write; empty for none.");
+          "Where this node writes backups: a directory, or s3://BUCKET/PREFIX; empty for none.");
+
+  public static final Setting<String> BACKUP_S3_ENDPOINT =
+      fixed(
+          "backup-s3-endpoint",
+          text(),
+          "",
+          "URL of the S3-compatible server for backups; empty for Amazon S3.");
+
+  public static final Setting<String> BACKUP_S3_REGION =
+      fixed(
+          "backup-s3-region",
+          text(),
+          "",
+          "Region of the bucket for backups; empty for AWS_REGION or the AWS profile's.");
 
   public static final Setting<Integer> DATABASES =
       fixed("databases", integer(1, MAX_DATABASES), 16, "Number of logical databases.");
@@ -198,6 +212,8 @@ public final class StorageSettings {
           DIR,
           ACCEPT_LOST_DATA,
           BACKUP_DIR,
+          BACKUP_S3_ENDPOINT,
+          BACKUP_S3_REGION,
           DATABASES,
           APPENDFSYNC,
           APPENDONLY,

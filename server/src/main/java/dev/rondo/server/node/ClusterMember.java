@@ -366,6 +366,11 @@ final class ClusterMember implements OtherNodes {
             report.ringNodes().stream().map(id -> Manifest.nodeId(id.actor())).toList());
   }
 
+  @Override
+  public boolean isRecovering() {
+    return node.state().isRecovering();
+  }
+
   /** A node outside the ring may have rows that no other node has yet. */
   @Override
   public BitSet ownedSlots() {

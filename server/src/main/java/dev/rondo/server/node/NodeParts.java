@@ -69,6 +69,9 @@ record NodeParts(
             maxMemory(base, others, clients.pause(), metrics.server()),
             WholeFile.maxmemory(base.directory()),
             others::refusesData);
+    NodeLogbook nodeLogbook =
+        new NodeLogbook(
+            base.config(), base.background(), logbook, clients.users().users(), others, dataLimits);
     NodeParts parts =
         new NodeParts(
             base,
@@ -77,14 +80,9 @@ record NodeParts(
             metrics,
             new BigKeys(),
             dataLimits,
-            Snapshots.open(base, others),
-            new NodeLogbook(
-                base.config(),
-                base.background(),
-                logbook,
-                clients.users().users(),
-                others,
-                dataLimits),
+            Snapshots.open(
+                base, new BackupSource(base, others, clients.users().users(), nodeLogbook)),
+            nodeLogbook,
             new NodeCapacity(base.config(), base.store(), metrics.load()));
     parts.listenToKeys();
     return parts;

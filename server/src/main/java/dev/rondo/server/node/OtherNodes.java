@@ -111,6 +111,11 @@ interface OtherNodes extends Drain.Successors, UsersConfig.Others, NodeLogbook.O
   /** How a backup describes this node and its cluster. */
   Manifest.Origin backupOrigin();
 
+  /** Whether this node's disk may have gone back in time, and it has not caught up yet. */
+  default boolean isRecovering() {
+    return false;
+  }
+
   /** The slots whose rows a backup of this node restores. */
   default BitSet ownedSlots() {
     return OwnedSlots.all();

@@ -1,5 +1,6 @@
 package dev.rondo.server.admin.backup;
 
+import java.nio.file.FileSystemException;
 import org.jspecify.annotations.Nullable;
 
 /** A backup cannot be written, or not be read; the message is for the operator. */
@@ -12,5 +13,12 @@ public final class BackupException extends RuntimeException {
 
   public BackupException(String message, @Nullable Throwable cause) {
     super(message, cause);
+  }
+
+  /** The message of a file system's failure is often only a path, so its type is added. */
+  public static BackupException of(Exception cause) {
+    String type =
+        cause instanceof FileSystemException ? cause.getClass().getSimpleName() + ": " : "";
+    return new BackupException(type + cause.getMessage(), cause);
   }
 }

@@ -3,6 +3,9 @@ package dev.rondo.server.admin.backup;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** The names of backups: their moment in UTC, {@code 20240131T235959999Z}, so that names ascend. */
@@ -16,6 +19,15 @@ public final class BackupName {
   /** The name of a backup that is begun at a moment. */
   public static String of(Instant moment) {
     return FORMAT.format(moment);
+  }
+
+  /** The time of a backup in whole seconds; empty if its directory was renamed. */
+  static Optional<Instant> timeOf(String name) {
+    try {
+      return Optional.of(FORMAT.parse(name, Instant::from).truncatedTo(ChronoUnit.SECONDS));
+    } catch (DateTimeParseException renamed) {
+      return Optional.empty();
+    }
   }
 
   /** Whether a text is the name of a backup. */

@@ -1,135 +1,169 @@
 package dev.rondo.server.admin.backup;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
-/**
- * The parts of one backup, wherever they are.
- *
- * @param name the backup's
- * @param parts one for each node, at least one
- */
-public record BackupSet(String name, List<Part> parts) {
+/** What some repositories have of one backup. Only its manifests and its summary are read. */
+public final class BackupSet {
+  /** The fields of {@link #describe}, in the order for a table. */
+  public static final List<String> FIELDS =
+      List.of("name", "time", "status", "parts", "bytes", "keys");
+
   /** One node's part. */
-  public record Part(Path directory, Manifest manifest) {
-    /** The file with the payload of FUNCTION DUMP. */
-    public Path functions() {
-      return directory.resolve(BackupWriter.FUNCTIONS);
+  public record Part(Repository repository, String location, Manifest manifest) {
+    /**
+     * Empty if the part has been deleted.
+     *
+     * @throws BackupException if its manifest is corrupt or of a newer version
+     */
+    static Optional<Part> read(Repository repository, String location) throws IOException {
+      String file = location + "/" + Manifest.FILE;
+      return repository
+          .read(file)
+          .map(text -> new Part(repository, location, Manifest.decode(text, file)));
+    }
+
+    public String node() {
+      return manifest.origin().node();
     }
   }
 
-  public BackupSet {
-    parts = List.copyOf(parts);
+  private final String name;
+
+  /** By node. */
+  private final Map<String, Part> parts = new TreeMap<>();
+
+  /** Of all parts, also of those whose manifests cannot be decoded. */
+  private final List<String> locations = new ArrayList<>();
+
+  private final Set<String> searchedForSummary = new HashSet<>();
+  private @Nullable Summary summary;
+  private @Nullable BackupException damage;
+
+  private BackupSet(String name) {
+    this.name = name;
+  }
+
+  /** All backups, the latest first. */
+  public static List<BackupSet> all(List<Repository> repositories) throws IOException {
+    Map<String, BackupSet> found = new HashMap<>();
+    for (Repository repository : repositories) {
+      for (String location : repository.parts()) {
+        found
+            .computeIfAbsent(lastSegment(parentOf(location)), BackupSet::new)
+            .add(repository, location);
+      }
+    }
+    return found.values().stream()
+        .sorted(Comparator.comparing(BackupSet::name).reversed())
+        .toList();
+  }
+
+  private static String parentOf(String location) {
+    return location.substring(0, Math.max(0, location.lastIndexOf('/')));
+  }
+
+  static String lastSegment(String location) {
+    return location.substring(location.lastIndexOf('/') + 1);
+  }
+
+  private void add(Repository repository, String location) throws IOException {
+    locations.add(location);
+    String file = parentOf(location) + "/" + Summary.FILE;
+    try {
+      if (summary == null && searchedForSummary.add(file)) {
+        summary = repository.read(file).map(text -> Summary.decode(text, file)).orElse(null);
+      }
+      Part.read(repository, location).ifPresent(part -> parts.putIfAbsent(part.node(), part));
+    } catch (BackupException e) {
+      damage = e;
+    }
+  }
+
+  public String name() {
+    return name;
+  }
+
+  /** At most one for each node. */
+  public List<Part> parts() {
+    return List.copyOf(parts.values());
+  }
+
+  List<String> locations() {
+    return List.copyOf(locations);
+  }
+
+  /** Why a manifest or the summary cannot be decoded; empty if all can. */
+  public Optional<BackupException> damage() {
+    return Optional.ofNullable(damage);
   }
 
   /**
-   * Finds the parts of a backup.
-   *
-   * @param directories each a directory that backups were written to, or that of one backup, or of
-   *     one node's part in it
-   * @param name the backup wanted; empty for the latest there is
-   * @throws BackupException when there is none, or a part of it is damaged
+   * Whether the backup was written to its end. Its other parts may be in other repositories. A
+   * backup without a summary needs a part of every node.
    */
-  public static BackupSet find(List<Path> directories, String name) {
-    Map<String, List<Path>> found = new TreeMap<>();
-    for (Path directory : directories) {
-      for (Path manifest : manifestsBelow(directory)) {
-        Path part = manifest.resolveSibling(".").normalize();
-        String backup = part.resolveSibling(".").normalize().getFileName().toString();
-        found.computeIfAbsent(backup, any -> new ArrayList<>()).add(part);
-      }
-    }
-    if (found.isEmpty()) {
-      throw new BackupException(
-          "there is no complete backup in " + directories + ": no part has a " + Manifest.FILE);
-    }
-    String wanted = name.isEmpty() ? ((TreeMap<String, List<Path>>) found).lastKey() : name;
-    List<Path> directoriesOfParts = found.get(wanted);
-    if (directoriesOfParts == null) {
-      throw new BackupException("there is no backup " + wanted + ", but " + found.keySet());
-    }
-    Map<String, Part> parts = new TreeMap<>();
-    for (Path directory : directoriesOfParts) {
-      Manifest manifest = read(directory.resolve(Manifest.FILE));
-      parts.putIfAbsent(manifest.origin().node(), new Part(directory, manifest));
-    }
-    return new BackupSet(wanted, List.copyOf(parts.values()));
+  public boolean isComplete() {
+    return damage == null && !parts.isEmpty() && (hasSummary() || missingNodes().isEmpty());
   }
 
-  private static List<Path> manifestsBelow(Path directory) {
-    Path root = directory.toAbsolutePath().normalize();
-    if (!Files.isDirectory(root)) {
-      throw new BackupException("there is no directory " + root);
-    }
-    // RocksDB's file of that name stands one deeper and has a number
-    try (Stream<Path> tree = Files.walk(root, 3)) {
-      return tree.filter(file -> file.getFileName().toString().equals(Manifest.FILE))
-          .filter(file -> !file.toString().contains(".unfinished"))
-          .sorted()
-          .toList();
-    } catch (IOException e) {
-      throw new BackupException("cannot read " + root + ": " + e.getMessage(), e);
-    }
+  boolean hasSummary() {
+    return summary != null;
   }
 
-  private static Manifest read(Path file) {
-    try {
-      return Manifest.decode(Files.readString(file), file.toString());
-    } catch (IOException e) {
-      throw new BackupException("cannot read " + file + ": " + e.getMessage(), e);
-    }
+  /** The ids of all nodes that the backup names. */
+  Set<String> nodes() {
+    Set<String> nodes = new TreeSet<>(summary == null ? List.of() : summary.nodes());
+    locations.forEach(location -> nodes.add(lastSegment(location)));
+    parts.values().forEach(part -> nodes.addAll(part.manifest().origin().ring()));
+    return nodes;
   }
 
-  /** The latest part: its functions and its ring are those of the backup. */
-  public Part latest() {
-    return parts.stream()
+  /** The latest part: its functions, its settings and its ring are those of the backup. */
+  Part latest() {
+    return parts.values().stream()
         .max(
             Comparator.comparingLong((Part part) -> part.manifest().origin().epoch())
                 .thenComparingLong(part -> part.manifest().takenMillis()))
         .orElseThrow();
   }
 
-  /** The ids of the ring's nodes that have no part in this backup. */
+  /** The ids of the ring's nodes that have no part here. */
   public List<String> missingNodes() {
-    return latest()
-        .manifest()
-        .missingFrom(parts.stream().map(part -> part.manifest().origin().node()).toList());
+    return latest().manifest().missingFrom(List.copyOf(parts.keySet()));
   }
 
-  /** Whether every key lies on a node that has a part in this backup. */
+  /** Whether every key lies on a node that has a part here. */
   public boolean coversAllKeys() {
     return missingNodes().size() < latest().manifest().origin().replicas();
   }
 
-  /**
-   * Reads all files and compares them with their manifests.
-   *
-   * @throws BackupException which names the first file that is missing or damaged
-   */
-  public void verify() {
-    for (Part part : parts) {
-      part.manifest().files().forEach((path, file) -> verify(part.directory().resolve(path), file));
+  /** The {@link #FIELDS} that are known, as strings and numbers. */
+  public Map<String, Object> describe() {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("name", name);
+    BackupName.timeOf(name).ifPresent(time -> fields.put("time", time.toString()));
+    fields.put("status", damage != null ? "damaged" : isComplete() ? "complete" : "incomplete");
+    fields.put("parts", parts.size() + "/" + nodes().size());
+    Summary known = summary;
+    fields.put(
+        "bytes",
+        known != null
+            ? known.bytes()
+            : parts.values().stream().mapToLong(part -> part.manifest().bytes()).sum());
+    if (known != null && known.keys() != null) {
+      fields.put("keys", known.keys());
     }
-  }
-
-  private static void verify(Path path, Manifest.FileEntry file) {
-    try {
-      if (!Files.exists(path)) {
-        throw new BackupException("the backup is damaged: " + path + " is missing");
-      }
-      if (Files.size(path) != file.bytes() || !Digests.sha256(path).equals(file.sha256())) {
-        throw new BackupException(
-            "the backup is damaged: " + path + " is not what was written there");
-      }
-    } catch (IOException e) {
-      throw new BackupException("cannot read " + path + ": " + e.getMessage(), e);
-    }
+    return fields;
   }
 }

@@ -2,62 +2,107 @@ package dev.rondo.server.admin.backup;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
 import java.util.HexFormat;
 
-/** SHA-256 of bytes and files, as {@code sha256sum} shows it. */
+/** Checksums of bytes and files. A SHA-256 is as {@code sha256sum} shows it. */
 final class Digests {
-  private static final int BUFFER_BYTES = 1 << 20;
+  private static final String SHA_256 = "SHA-256";
+  private static final int BUFFER_BYTES = 256 << 10;
 
   private Digests() {}
 
   static String sha256(byte[] bytes) {
-    return HexFormat.of().formatHex(digest().digest(bytes));
+    return HexFormat.of().formatHex(digest(SHA_256).digest(bytes));
   }
 
-  static String sha256(Path file) throws IOException {
-    MessageDigest digest = digest();
-    try (InputStream in = Files.newInputStream(file)) {
+  /** Of the first bytes of a file. */
+  static String sha256(Path file, long bytes) throws IOException {
+    return HexFormat.of().formatHex(read(file, bytes, SHA_256, OutputStream.nullOutputStream()));
+  }
+
+  /** The header {@code Content-MD5}. */
+  static String contentMd5(byte[] bytes) {
+    return Base64.getEncoder().encodeToString(digest("MD5").digest(bytes));
+  }
+
+  /** The header {@code Content-MD5} for the first bytes of a file. */
+  static String contentMd5(Path file, long bytes) throws IOException {
+    return Base64.getEncoder()
+        .encodeToString(read(file, bytes, "MD5", OutputStream.nullOutputStream()));
+  }
+
+  /** Copies the first bytes of a file to a new one, fsyncs that, and returns their SHA-256. */
+  static String copy(Path from, Path to, long bytes) throws IOException {
+    try (FileChannel out =
+        FileChannel.open(to, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+      byte[] digest = read(from, bytes, SHA_256, Channels.newOutputStream(out));
+      out.force(true);
+      return HexFormat.of().formatHex(digest);
+    }
+  }
+
+  private static byte[] read(Path file, long bytes, String algorithm, OutputStream copy)
+      throws IOException {
+    MessageDigest digest = digest(algorithm);
+    try (InputStream in = new Prefix(file, bytes)) {
       byte[] buffer = new byte[BUFFER_BYTES];
       for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
         digest.update(buffer, 0, read);
+        copy.write(buffer, 0, read);
       }
     }
-    return HexFormat.of().formatHex(digest.digest());
+    return digest.digest();
   }
 
-  /**
-   * Copies a file to one that does not exist yet, forces that to disk, and returns the digest of
-   * the copied bytes.
-   */
-  static String copy(Path from, Path to) throws IOException {
-    MessageDigest digest = digest();
-    try (FileChannel in = FileChannel.open(from, StandardOpenOption.READ);
-        FileChannel out =
-            FileChannel.open(to, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
-      while (in.read(buffer.clear()) >= 0) {
-        digest.update(buffer.flip().duplicate());
-        while (buffer.hasRemaining()) {
-          out.write(buffer);
-        }
-      }
-      out.force(true);
-    }
-    return HexFormat.of().formatHex(digest.digest());
-  }
-
-  private static MessageDigest digest() {
+  private static MessageDigest digest(String algorithm) {
     try {
-      return MessageDigest.getInstance("SHA-256");
+      return MessageDigest.getInstance(algorithm);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("every Java has " + algorithm, e);
+    }
+  }
+
+  /** The first bytes of a file. The last file of the body log grows while it is backed up. */
+  static final class Prefix extends InputStream {
+    private final InputStream in;
+    private long remaining;
+
+    Prefix(Path file, long bytes) throws IOException {
+      this.in = Files.newInputStream(file);
+      this.remaining = bytes;
+    }
+
+    @Override
+    public int read() throws IOException {
+      byte[] one = new byte[1];
+      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+      if (remaining == 0) {
+        return -1;
+      }
+      int read = in.read(into, offset, (int) Math.min(length, remaining));
+      if (read < 0) {
+        throw new IOException("a file was truncated while it was read");
+      }
+      remaining -= read;
+      return read;
+    }
+
+    @Override
+    public void close() throws IOException {
+      in.close();
     }
   }
 }

@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** When this node last wrote its part of a backup. A file keeps that over restarts. Thread-safe. */
+/**
+ * When this node last took part in a successful backup. A file keeps that over restarts.
+ * Thread-safe.
+ */
 public final class LastBackup {
   private static final Logger LOG = LoggerFactory.getLogger(LastBackup.class);
 
@@ -37,7 +40,9 @@ public final class LastBackup {
     return millis;
   }
 
-  /** A part was written. That remains a success if the data directory has no room for its time. */
+  /**
+   * A backup has succeeded. That remains a success if the data directory has no room for its time.
+   */
   public void written() {
     Instant now = clock.instant();
     millis = now.toEpochMilli();

@@ -1,112 +1,195 @@
 package dev.rondo.server.admin.backup;
 
-import dev.rondo.server.admin.backup.Manifest.Origin;
+import dev.rondo.cluster.Completions;
+import dev.rondo.server.admin.backup.BackupWriter.Written;
 import dev.rondo.storage.Completion;
-import java.nio.file.Path;
+import dev.rondo.storage.Done;
+import dev.rondo.storage.engine.CheckpointMoment;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes this node's parts of backups, one at a time, and only below the configured directory. Any
- * thread may call.
+ * This node's share of backups. It changes its repository for one request at a time. Any thread may
+ * call; a method throws a {@link BackupException} if it has started nothing.
  */
 public final class NodeBackups {
+  /** One writes, and one lists. */
+  public static final int THREADS = 2;
+
   private static final Logger LOG = LoggerFactory.getLogger(NodeBackups.class);
 
-  private final String allowed;
+  private final BackupTarget target;
   private final BackupWriter writer;
-  private final Supplier<Origin> origin;
   private final Executor executor;
-  private final AtomicBoolean busy = new AtomicBoolean();
-  private volatile Runnable listener = () -> {};
+  private final Runnable completed;
+  private final AtomicBoolean isWriting = new AtomicBoolean();
+  private final AtomicBoolean isListing = new AtomicBoolean();
+  private volatile @Nullable SnapshotSteps steps;
 
   /**
-   * @param allowed the setting {@code backup-dir}: backups are written there or below; empty for
-   *     none
-   * @param origin the present identity of the node
-   * @param executor writes them; used for nothing else
+   * @param executor has {@link #THREADS} that are used for nothing else
+   * @param completed is notified of each successful backup
    */
   public NodeBackups(
-      String allowed, BackupWriter writer, Supplier<Origin> origin, Executor executor) {
-    this.allowed = allowed;
+      BackupTarget target, BackupWriter writer, Executor executor, Runnable completed) {
+    this.target = target;
     this.writer = writer;
-    this.origin = origin;
     this.executor = executor;
-  }
-
-  /** Sets the listener that is notified of each complete part, on the executor's thread. */
-  public void whenWritten(Runnable newListener) {
-    listener = newListener;
+    this.completed = completed;
   }
 
   /**
-   * What to write.
+   * The options of a request.
    *
-   * @param directory where to, relative to the allowed directory or absolute; empty for that itself
-   * @param name of the backup, see {@link BackupName}
-   * @param full see {@link BackupWriter#write}
-   * @param keep see {@link BackupWriter#write}
+   * @param directory see {@link BackupTarget#resolve}
+   * @param full whether to copy all files although the previous backup has them
+   * @param keep how many backups to keep; 0 to delete none
    */
-  public record Wanted(String directory, String name, boolean full, int keep) {}
+  public record Options(String directory, boolean full, int keep) {}
+
+  private interface Work<T> {
+    T run(Repository repository) throws IOException;
+  }
+
+  /** Writes a part without regard to other nodes. */
+  public void write(String name, Options options, Completion<Written> done) {
+    change(
+        name,
+        options,
+        repository -> {
+          Written written = writePart(repository, name, CheckpointMoment.NOW, options);
+          if (options.keep() > 0) {
+            new Retention(repository, written.node()).keepOwnParts(options.keep());
+          }
+          completed.run();
+          return written;
+        },
+        done);
+  }
+
+  /** Whether this node has to stay out of a snapshot, because its rows may be stale. */
+  public boolean isRecovering() {
+    return writer.source().isRecovering();
+  }
 
   /**
-   * Starts to write a part.
+   * Begins this node's part of a snapshot of the cluster.
    *
-   * @param done called on the executor's thread
-   * @throws BackupException when nothing was started
+   * @param done completes without a part when the node is ready for the first {@link #step}
    */
-  public void start(Wanted wanted, Completion<BackupWriter.Written> done) {
-    Path base = base(wanted.directory());
-    if (!BackupName.isName(wanted.name())) {
+  public void prepare(String name, Options options, Completion<Optional<Written>> done) {
+    SnapshotSteps run = new SnapshotSteps(name, done);
+    change(
+        name,
+        options,
+        repository -> {
+          steps = run;
+          return writePart(repository, name, run, options);
+        },
+        Completions.of(run::succeed, run::fail));
+  }
+
+  /**
+   * Continues a part that was prepared.
+   *
+   * @param done has the part after the last step
+   */
+  public void step(String name, SnapshotSteps.Step step, Completion<Optional<Written>> done) {
+    SnapshotSteps run = steps;
+    if (run == null || !run.offer(name, step, done)) {
+      throw new BackupException(
+          "the backup " + name + " was not prepared, or its time has run out");
+    }
+  }
+
+  private Written writePart(
+      Repository repository, String name, CheckpointMoment moment, Options options)
+      throws IOException {
+    Written written = writer.write(repository, name, moment, options.full());
+    LOG.info(
+        "backup {}: {} bytes in {} files, of which {} bytes were copied",
+        written.location(),
+        written.bytes(),
+        written.files(),
+        written.copiedBytes());
+    return written;
+  }
+
+  /** Records that all parts of a backup are stored, and then deletes old backups. */
+  public void commit(String name, Summary summary, Options options, Completion<Done> done) {
+    change(
+        name,
+        options,
+        repository -> {
+          String self = writer.source().origin().node();
+          String backup = repository.locationOf(name);
+          if (BackupSet.Part.read(repository, backup + "/" + self).isEmpty()) {
+            throw new BackupException("this node has no part in " + backup);
+          }
+          repository.write(backup + "/" + Summary.FILE, summary.encode());
+          completed.run();
+          if (options.keep() > 0) {
+            new Retention(repository, self).keepComplete(name, options.keep());
+          }
+          return Done.DONE;
+        },
+        done);
+  }
+
+  /** Completes with {@link BackupSet#describe} of each backup, the latest first. */
+  public void list(Options options, Completion<List<Map<String, Object>>> done) {
+    start(
+        isListing,
+        "the backups are being listed already",
+        options,
+        repository -> BackupSet.all(List.of(repository)).stream().map(BackupSet::describe).toList(),
+        done);
+  }
+
+  private <T> void change(String name, Options options, Work<T> work, Completion<T> done) {
+    if (!BackupName.isName(name)) {
       throw new BackupException(
           "the name of a backup must be a timestamp, such as 20240131T235959999Z");
     }
+    start(isWriting, "a backup is being written already", options, work, done);
+  }
+
+  private <T> void start(
+      AtomicBoolean busy, String refusal, Options options, Work<T> work, Completion<T> done) {
+    String location = target.resolve(options.directory());
     if (!busy.compareAndSet(false, true)) {
-      throw new BackupException("a backup is being written already");
+      throw new BackupException(refusal);
     }
     try {
-      executor.execute(() -> run(base, wanted, done));
+      executor.execute(() -> run(location, work, Completions.after(() -> busy.set(false), done)));
     } catch (RejectedExecutionException e) {
       busy.set(false);
       throw new BackupException("the node is stopping", e);
     }
   }
 
-  private Path base(String directory) {
-    if (allowed.isEmpty()) {
-      throw new BackupException("this node writes no backups: its setting backup-dir is empty");
-    }
-    Path root = Path.of(allowed).toAbsolutePath().normalize();
-    Path base = root.resolve(directory).normalize();
-    if (!base.startsWith(root)) {
-      throw new BackupException(
-          "backups of this node go to " + root + " or below, as its setting backup-dir says");
-    }
-    return base;
-  }
-
-  private void run(Path base, Wanted wanted, Completion<BackupWriter.Written> done) {
-    BackupWriter.Written written;
-    try {
-      written = writer.write(base, wanted.name(), origin.get(), wanted.full(), wanted.keep());
+  private <T> void run(String location, Work<T> work, Completion<T> done) {
+    T result;
+    try (Repository repository = Repository.open(location, target.endpoint())) {
+      result = work.run(repository);
+    } catch (IOException | BackupException e) {
+      BackupException failure = BackupException.of(e);
+      LOG.warn("a backup request for {} failed: {}", location, failure.getMessage());
+      done.failure(failure);
+      return;
     } catch (RuntimeException e) {
-      LOG.error("a backup failed", e);
-      busy.set(false);
+      LOG.error("a backup request for {} failed", location, e);
       done.failure(e);
       return;
     }
-    LOG.info(
-        "backup {}: {} bytes in {} files, of which {} bytes were copied",
-        written.directory(),
-        written.bytes(),
-        written.files(),
-        written.copiedBytes());
-    listener.run();
-    busy.set(false);
-    done.success(written);
+    done.success(result);
   }
 }

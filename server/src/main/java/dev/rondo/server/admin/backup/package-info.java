@@ -1,20 +1,23 @@
 /**
- * Backups of running nodes, and their restoration.
+ * Backups of running nodes, and their restoration. {@code server/BACKUP.md} specifies the protocol
+ * and the format.
  *
- * <p><b>Writing</b>, on each node: {@link dev.rondo.server.admin.backup.NodeBackups} asks {@link
- * dev.rondo.server.admin.backup.BackupWriter} for a checkpoint of the store (hard links), which is
- * copied to {@code <backup-dir>/<name>/<node>}. Files that the node's last backup has are linked
- * instead. A {@link dev.rondo.server.admin.backup.Manifest} lists all files with their checksums,
- * and {@link dev.rondo.server.admin.backup.OwnedSlots} the slots to restore. {@code
- * server/BACKUP.md} specifies the format.
+ * <pre>
+ *   on each node
+ *     NodeBackups      runs the requests of rondo backup
+ *       +- SnapshotSteps   makes the checkpoints of all nodes one snapshot
+ *       +- BackupWriter    stores a checkpoint as this node's part, with a Manifest
+ *       +- Retention       deletes old backups
+ *   on both sides
+ *     Repository       a directory, or S3-compatible storage
+ *     BackupSet        the parts and the Summary of one backup
+ *   on the command line
+ *     OpenBackup       fetches and verifies the parts
+ *       +- SavedKeys       merges the versions of each key, and finishes transactions
+ *     Restore          sends live keys to a RestoreTarget
+ * </pre>
  *
- * <p><b>Reading</b>, on the command line: {@link dev.rondo.server.admin.backup.BackupSet} finds and
- * verifies the parts of a backup, {@link dev.rondo.server.admin.backup.SavedKeys} reads them all in
- * the order of the ring and merges the versions of each key, and {@link
- * dev.rondo.server.admin.backup.Restore} sends live keys to a {@link
- * dev.rondo.server.admin.backup.RestoreTarget}.
- *
- * <p>In this module it may use {@code bulk} and {@code process}.
+ * <p>In this module it may use {@code bulk}, {@code json} and {@code process}.
  */
 @NullMarked
 package dev.rondo.server.admin.backup;

@@ -4,18 +4,13 @@ import static dev.rondo.server.command.table.CommandFlag.ADMIN;
 import static dev.rondo.server.command.table.CommandFlag.DENYOOM;
 import static dev.rondo.server.command.table.CommandFlag.LOADING;
 import static dev.rondo.server.command.table.CommandFlag.NOSCRIPT;
-import static dev.rondo.server.command.table.CommandFlag.NO_MULTI;
 import static dev.rondo.server.command.table.CommandFlag.STALE;
 import static dev.rondo.server.command.table.CommandFlag.WRITE;
 import static dev.rondo.server.command.table.CommandGroup.RONDO;
 
-import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Update;
-import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.admin.backup.BackupException;
-import dev.rondo.server.admin.backup.BackupWriter;
 import dev.rondo.server.admin.backup.NodeBackups;
 import dev.rondo.server.admin.backup.SavedParts;
 import dev.rondo.server.command.CommandException;
@@ -27,7 +22,6 @@ import dev.rondo.server.command.table.HelpReply;
 import dev.rondo.server.command.table.KeySpec;
 import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.server.redis.syntax.Numbers;
-import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.ElementEdits;
@@ -39,9 +33,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * BACKUP, a command of Rondo's own: WRITE writes this node's part of a backup, PUT stores a key of
- * a backup as an ordinary write, so that a backup can be restored into any cluster. Meant for
- * {@code rondo backup} and {@code rondo restore}.
+ * BACKUP, a command of Rondo's own for {@code rondo backup} and {@code rondo restore}. PUT stores a
+ * key of a backup as an ordinary write, so that a backup can be restored into any cluster. {@link
+ * BackupWriteCommands} has the subcommands that write backups.
  */
 public final class BackupCommands {
   private final NodeBackups backups;
@@ -59,12 +53,6 @@ public final class BackupCommands {
         CommandSpec.container(
                 "backup",
                 RONDO,
-                CommandSpec.named("backup|write", -3, RONDO, this::write)
-                    .flags(ADMIN, NOSCRIPT, NO_MULTI)
-                    .complexity("O(N) with N bytes of data that the last backup misses")
-                    .summary(
-                        "Writes this node's part of a backup to its disk, and replies "
-                            + "when it is complete."),
                 restoring("backup|put", -4, "OW", BackupCommands::put)
                     .complexity("O(N) with N bytes in the value")
                     .summary("Restores a key from a backup, unless it has a newer write."),
@@ -76,6 +64,7 @@ public final class BackupCommands {
                 CommandSpec.named("backup|help", 2, RONDO, help())
                     .flags(LOADING, STALE)
                     .summary("Explains the subcommands."))
+            .with(new BackupWriteCommands(backups).subcommands().toArray(CommandSpec[]::new))
             .complexity("Depends on the subcommand")
             .summary("Writes backups and restores them."));
   }
@@ -93,63 +82,20 @@ public final class BackupCommands {
         "WRITE <name> [DIRECTORY <path>] [KEEP <count>] [FULL]",
         "    Write this node's part of a backup, below the directory that backup-dir names.",
         "    KEEP deletes this node's older backups; FULL copies files instead of linking them.",
+        "PREPARE <name> [DIRECTORY <path>] [FULL]",
+        "    Begin this node's part of a snapshot of the cluster.",
+        "STEP <name> HOLD|CUT|WRITE|CANCEL",
+        "    Pause all changes, fix the contents of the part, write it, or abandon it.",
+        "COMMIT <name> <summary> [DIRECTORY <path>] [KEEP <count>]",
+        "    Record that a backup is complete. KEEP deletes the cluster's older backups.",
+        "LIST [DIRECTORY <path>]",
+        "    List the backups, the latest first.",
         "APPEND <key> <row> <count>",
         "    Add a part to a large value of which so many elements were restored.",
         "FINISH <key> <unix-time-milliseconds>",
         "    End the restore of a large value, and set its expiry.",
         "PUT <key> <row> [REPLACE]",
         "    Restore a key from a backup. Without REPLACE a newer write is kept.");
-  }
-
-  private void write(Invocation call) {
-    try {
-      backups.start(wanted(call), answering(call));
-    } catch (BackupException e) {
-      throw refused(e);
-    }
-  }
-
-  private static NodeBackups.Wanted wanted(Invocation call) {
-    String directory = "";
-    int keep = 0;
-    boolean full = false;
-    for (Arguments in = new Arguments(call.arguments(), 3); in.hasNext(); ) {
-      switch (in.nextWord()) {
-        case "DIRECTORY" -> directory = in.nextText();
-        case "KEEP" ->
-            keep =
-                Numbers.within(1, Integer.MAX_VALUE, in.nextLong(), "ERR KEEP must be 1 or more");
-        case "FULL" -> full = true;
-        default -> throw CommandException.syntaxError();
-      }
-    }
-    return new NodeBackups.Wanted(directory, call.text(2), full, keep);
-  }
-
-  private static Completion<BackupWriter.Written> answering(Invocation call) {
-    return Completions.of(
-        written -> call.reply(out -> show(written, out)),
-        cause -> call.fail(cause instanceof BackupException e ? refused(e) : cause));
-  }
-
-  private static CommandException refused(BackupException e) {
-    return new CommandException("ERR " + e.getMessage());
-  }
-
-  private static void show(BackupWriter.Written written, ReplyWriter out) {
-    out.map(6);
-    out.bulk("directory");
-    out.bulk(written.directory().toString());
-    out.bulk("files");
-    out.integer(written.files());
-    out.bulk("bytes");
-    out.integer(written.bytes());
-    out.bulk("copied-files");
-    out.integer(written.copiedFiles());
-    out.bulk("copied-bytes");
-    out.integer(written.copiedBytes());
-    out.bulk("took-millis");
-    out.integer(written.tookMillis());
   }
 
   private static void put(Invocation call) {

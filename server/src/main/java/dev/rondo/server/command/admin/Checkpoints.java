@@ -42,8 +42,8 @@ public final class Checkpoints {
    * The status of checkpointing.
    *
    * @param inProgress whether one is being written
-   * @param lastSavedMillis when the last checkpoint completed, in milliseconds since 1970;
-   *     initially the node's start time
+   * @param lastSavedMillis when the last checkpoint or backup completed, in milliseconds since
+   *     1970; initially the node's start time
    * @param lastSucceeded false when the last attempt failed
    * @param lastTookMillis how long the last attempt took, -1 before the first
    * @param startedMillis when the current checkpoint started, -1 if none is in progress
@@ -94,6 +94,24 @@ public final class Checkpoints {
 
   public synchronized Status status() {
     return status;
+  }
+
+  /**
+   * Moves the time of the last save after a backup. Not during BGSAVE, whose client takes a change
+   * of LASTSAVE for its end.
+   */
+  public synchronized void backedUp() {
+    if (!status.inProgress()) {
+      status =
+          new Status(
+              false,
+              clock.millis(),
+              status.lastSucceeded(),
+              status.lastTookMillis(),
+              status.startedMillis(),
+              status.saves(),
+              status.failuresInARow());
+    }
   }
 
   /** Counts saves and failures from zero again, as CONFIG RESETSTAT does. */

@@ -24,6 +24,8 @@ public final class Audit {
           "config|set",
           "config|share",
           "config|unshare",
+          "settings|share",
+          "settings|unshare",
           "acl|setuser",
           "acl|deluser",
           "acl|load",

@@ -52,7 +52,7 @@ final class ClusterQueries {
         .anyMatch(node -> id.equals(node.get("id")));
   }
 
-  private boolean isCluster() throws IOException, InterruptedException {
+  boolean isCluster() throws IOException, InterruptedException {
     Map<String, String> info = colonFields(ask(List.of("INFO", "cluster")).toString());
     return "1".equals(info.get(CLUSTER_ENABLED)) || "1".equals(info.get(AS_ONE_SERVER));
   }
@@ -97,7 +97,7 @@ final class ClusterQueries {
         .toList();
   }
 
-  private static NodeOptions.Address address(Map<String, Object> member) {
+  static NodeOptions.Address address(Map<String, Object> member) {
     return new NodeOptions.Address(text(member, "ip"), Integer.parseInt(text(member, "port")));
   }
 

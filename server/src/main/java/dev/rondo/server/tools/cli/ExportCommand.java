@@ -1,5 +1,6 @@
 package dev.rondo.server.tools.cli;
 
+import dev.rondo.server.admin.backup.OpenBackup;
 import dev.rondo.server.redis.rdb.DumpWriter;
 import dev.rondo.server.support.json.Json;
 import dev.rondo.server.tools.migration.DumpExport;
@@ -8,7 +9,6 @@ import dev.rondo.server.tools.migration.Migration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,7 +17,6 @@ import java.util.function.DoubleConsumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -43,19 +42,7 @@ final class ExportCommand implements Callable<Integer> {
       })
   private String target = "";
 
-  @Option(
-      names = "--from",
-      paramLabel = "DIR",
-      description =
-          "For a dump file: reads a backup instead of the running nodes. May be repeated.")
-  private List<Path> from = new ArrayList<>();
-
-  @Option(
-      names = "--name",
-      defaultValue = "",
-      description = "Name of the backup. Default: the latest one")
-  private String name = "";
-
+  @Mixin private BackupOptions backups = new BackupOptions();
   @Mixin private MigrationOptions options = new MigrationOptions();
   @Mixin private RedisOptions redis = new RedisOptions();
   @Mixin private NodeOptions node = new NodeOptions();
@@ -70,13 +57,13 @@ final class ExportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    if (!name.isEmpty() && from.isEmpty()) {
+    if (backups.hasName() && !backups.isGiven()) {
       throw new ParameterException(spec.commandLine(), "--name needs --from");
     }
     // without the ending, HOST:PORT would silently become a file name
     if (!RedisUrl.isUrl(target) && target.endsWith(".rdb")) {
       return toFile(Path.of(target));
-    } else if (!from.isEmpty()) {
+    } else if (backups.isGiven()) {
       throw new ParameterException(spec.commandLine(), "a backup is exported to a FILE.rdb");
     }
     RedisUrl url;
@@ -101,13 +88,15 @@ final class ExportCommand implements Callable<Integer> {
     try (DumpWriter file = new DumpWriter(path)) {
       DoubleConsumer progress =
           fraction -> display.show("exporting", fraction, file.keys() + " keys", "");
-      if (from.isEmpty()) {
+      if (!backups.isGiven()) {
         display.say(
             "rondo: note: keys that clients create or rename during the export may be missing;"
                 + " for a snapshot, export a backup with --from");
         new DumpExport(node.server(MigrationOptions.TIMEOUT), choices, file).run(progress);
       } else {
-        BackupDump.write(from, name, choices.selection(), file, progress);
+        try (OpenBackup backup = backups.open(spec.commandLine().getErr())) {
+          BackupDump.write(backup, choices.selection(), file, progress);
+        }
       }
       file.commit();
       keys = file.keys();

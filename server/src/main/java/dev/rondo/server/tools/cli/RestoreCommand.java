@@ -1,15 +1,14 @@
 package dev.rondo.server.tools.cli;
 
-import dev.rondo.server.admin.backup.BackupSet;
+import dev.rondo.server.admin.backup.OpenBackup;
 import dev.rondo.server.admin.backup.Restore;
 import dev.rondo.server.admin.backup.RestoreTarget;
 import dev.rondo.server.admin.backup.SavedKeys;
+import dev.rondo.server.admin.backup.SavedSettings;
 import dev.rondo.server.redis.bulk.Pace;
 import dev.rondo.server.support.json.Json;
-import dev.rondo.storage.files.Directories;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -17,9 +16,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -39,14 +37,7 @@ import picocli.CommandLine.Spec;
 final class RestoreCommand implements Callable<Integer> {
   @Mixin private NodeOptions node = new NodeOptions();
 
-  @Option(
-      names = "--from",
-      paramLabel = "DIR",
-      description = {
-        "Directory with backups; may be repeated if the parts are in several places.",
-        "All parts must be on this machine."
-      })
-  private List<Path> from = new ArrayList<>();
+  @Mixin private BackupOptions backups = new BackupOptions();
 
   @Option(
       names = "--data-dir",
@@ -56,12 +47,6 @@ final class RestoreCommand implements Callable<Integer> {
         "has. Keys that were deleted since the node stopped return."
       })
   private List<Path> dataDirectories = new ArrayList<>();
-
-  @Option(
-      names = "--name",
-      defaultValue = "",
-      description = "Name of the backup. Default: the latest one")
-  private String name = "";
 
   @Option(
       names = "--to",
@@ -76,10 +61,11 @@ final class RestoreCommand implements Callable<Integer> {
   @Option(names = "--replace", description = "Allows a target with keys; the backup replaces them.")
   private boolean replace;
 
-  @Option(
-      names = "--partial",
-      description = "Continues although parts are missing, so that keys may be missing.")
-  private boolean partial;
+  @Option(names = "--users", description = "Also restores the users, with their passwords.")
+  private boolean users;
+
+  @Option(names = "--settings", description = "Also restores the cluster-wide settings.")
+  private boolean settings;
 
   @Option(names = "--check", description = "Only verifies the backup and counts its keys.")
   private boolean check;
@@ -101,44 +87,39 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  /**
-   * The data to restore.
-   *
-   * @param kind for messages
-   * @param name the name of the backup, or the directory of the data
-   * @param directories each node's data
-   * @param functions the file with functions to load; null for none
-   */
-  private record Source(
-      String kind, String name, List<Path> directories, @Nullable Path functions) {}
-
   @Override
-  public Integer call() throws Exception {
-    if (from.isEmpty() == dataDirectories.isEmpty()) {
+  public Integer call() throws IOException, InterruptedException {
+    if (backups.isGiven() != dataDirectories.isEmpty()) {
       throw new ParameterException(spec.commandLine(), "use either --from or --data-dir");
     }
-    Source source = from.isEmpty() ? dataOfNodes() : backup();
-    Path logs = Files.createTempDirectory("rondo-restore");
-    try (SavedKeys keys = SavedKeys.open(source.directories(), logs)) {
-      report(source, check ? count(keys) : restore(source, keys));
-      warnOfUnreadable(keys.unreadable());
-    } finally {
-      Directories.delete(logs);
+    try (OpenBackup source =
+        backups.isGiven()
+            ? backups.open(spec.commandLine().getErr())
+            : OpenBackup.ofData(dataDirectories, backups.workDirectory())) {
+      SavedSettings saved = savedSettings(source);
+      report(source, check ? count(source.keys()) : restore(source, saved), saved);
+      warnOfUnreadable(source.keys().unreadable());
     }
     return 0;
   }
 
-  private Source dataOfNodes() {
-    String names = dataDirectories.stream().map(Path::toString).collect(Collectors.joining(" "));
-    return new Source("data in", names, dataDirectories, null);
+  /** The users and settings that were requested. */
+  private SavedSettings savedSettings(OpenBackup source) throws IOException {
+    if (!users && !settings) {
+      return SavedSettings.of(List.of(), Map.of());
+    }
+    SavedSettings all =
+        source
+            .settings()
+            .orElseThrow(
+                () ->
+                    new IOException(
+                        title(source) + " has no users and settings; omit --users and --settings"));
+    return SavedSettings.of(users ? all.users() : List.of(), settings ? all.settings() : Map.of());
   }
 
-  private Source backup() throws IOException {
-    BackupSet backup = BackupSet.find(from, name);
-    requireAllKeys(backup);
-    backup.verify();
-    List<Path> directories = backup.parts().stream().map(BackupSet.Part::directory).toList();
-    return new Source("backup", backup.name(), directories, backup.latest().functions());
+  private String title(OpenBackup source) {
+    return (backups.isGiven() ? "backup " : "data in ") + source.name();
   }
 
   private void warnOfUnreadable(int keys) {
@@ -152,21 +133,6 @@ final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private void requireAllKeys(BackupSet backup) throws IOException {
-    List<String> missing = backup.missingNodes();
-    if (missing.isEmpty()) {
-      return;
-    }
-    String what =
-        "backup %s has no part of %d nodes of the ring: %s"
-            .formatted(backup.name(), missing.size(), String.join(" ", missing));
-    if (!backup.coversAllKeys() && !partial) {
-      throw new IOException(
-          what + ". Keys may be missing. Name more directories, or use --partial");
-    }
-    spec.commandLine().getErr().println("rondo: warning: " + what);
-  }
-
   private Restore.Outcome count(SavedKeys keys) throws IOException {
     return new Restore(
             new RestoreTarget.None(),
@@ -176,8 +142,9 @@ final class RestoreCommand implements Callable<Integer> {
         .run(keys);
   }
 
-  private Restore.Outcome restore(Source source, SavedKeys keys)
+  private Restore.Outcome restore(OpenBackup source, SavedSettings saved)
       throws IOException, InterruptedException {
+    SavedKeys keys = source.keys();
     NodeOptions.Address address = target();
     Duration timeout = Duration.ofMillis(batchTimeoutMillis);
     ProgressLine display = ProgressLine.on(spec.commandLine().getErr());
@@ -202,9 +169,12 @@ final class RestoreCommand implements Callable<Integer> {
                           "%,d keys, %,d MB".formatted(done, bytes >> 20),
                           ""))
               .run(keys);
-      if (source.functions() != null) {
-        target.functions(Files.readAllBytes(source.functions()));
+      Optional<byte[]> functions = source.functions();
+      if (functions.isPresent()) {
+        target.functions(functions.get());
       }
+      target.settings(saved.settings());
+      target.users(saved.users());
       return outcome;
     } finally {
       display.end();
@@ -224,38 +194,50 @@ final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private void report(Source source, Restore.Outcome outcome) {
+  private void report(OpenBackup source, Restore.Outcome outcome, SavedSettings saved) {
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("name", source.name());
-      fields.put("parts", source.directories().size());
+      fields.put("parts", source.parts());
       fields.put("keys", outcome.keys());
       fields.put("written", outcome.written());
       fields.put("kept", check ? 0 : outcome.kept());
       fields.put("dead", outcome.dead());
       fields.put("bytes", outcome.bytes());
+      fields.put("users", saved.users().size());
+      fields.put("settings", saved.settings().size());
       out.println(Json.of(fields));
     } else if (check) {
       out.println(
-          "%s %s is sound: %d parts, %d keys, %d deleted or expired"
-              .formatted(
-                  source.kind(),
-                  source.name(),
-                  source.directories().size(),
-                  outcome.keys(),
-                  outcome.dead()));
+          "%s is sound: %d parts, %d keys, %d deleted or expired"
+              .formatted(title(source), source.parts(), outcome.keys(), outcome.dead()));
     } else {
       out.println(
-          "%s %s restored: %d keys, of which %d were written and %d are later in the target; %d"
-                  .formatted(
-                      source.kind(),
-                      source.name(),
-                      outcome.keys(),
-                      outcome.written(),
-                      outcome.kept(),
-                      outcome.dead())
-              + " deleted or expired");
+          "%s%s: %d keys, of which %d were written and %d are later in the target; %d deleted or expired"
+              .formatted(
+                  title(source),
+                  outcome.written() > 0 ? " restored" : " restored NO keys",
+                  outcome.keys(),
+                  outcome.written(),
+                  outcome.kept(),
+                  outcome.dead()));
+      if (users || settings) {
+        out.println(
+            "%d users and %d settings restored"
+                .formatted(saved.users().size(), saved.settings().size()));
+      }
     }
+    if (!check && outcome.written() == 0) {
+      warnOfNothingWritten(outcome);
+    }
+  }
+
+  private void warnOfNothingWritten(Restore.Outcome outcome) {
+    String reason =
+        outcome.keys() == 0
+            ? "the backup has no live key. 'rondo backup list' shows others for --name"
+            : "the target has a later version of each; --replace overwrites them";
+    spec.commandLine().getErr().println("rondo: warning: no key was written, because " + reason);
   }
 }

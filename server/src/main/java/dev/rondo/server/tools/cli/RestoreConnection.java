@@ -1,5 +1,6 @@
 package dev.rondo.server.tools.cli;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.server.admin.backup.RestoreTarget;
@@ -11,7 +12,10 @@ import dev.rondo.server.redis.client.ServerAddress;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 
 /** Writes the keys of a backup to a node, as BACKUP commands. */
 final class RestoreConnection implements RestoreTarget, AutoCloseable {
@@ -21,6 +25,7 @@ final class RestoreConnection implements RestoreTarget, AutoCloseable {
 
   private final Server server;
   private final BatchWriter writer;
+  private final String user;
   private final boolean replace;
   private long written;
 
@@ -32,6 +37,7 @@ final class RestoreConnection implements RestoreTarget, AutoCloseable {
     this.server = Server.open(address);
     this.writer =
         new BatchWriter(server, new RetryPolicy(address.timeoutMillis(), InstantSource.system()));
+    this.user = address.user().isEmpty() ? "default" : address.user();
     this.replace = replace;
   }
 
@@ -50,6 +56,40 @@ final class RestoreConnection implements RestoreTarget, AutoCloseable {
     server
         .connection(0, 0)
         .ask(List.of(List.of(word("FUNCTION"), word("RESTORE"), payload, REPLACE)));
+  }
+
+  /** Gives settings to all nodes of the target. */
+  void settings(Map<String, String> values) throws IOException, InterruptedException {
+    List<String> words = new ArrayList<>();
+    values.forEach((name, value) -> words.addAll(List.of(name, value)));
+    if (!words.isEmpty()) {
+      var unused =
+          SharedSettingsRequest.ask(
+              SharedSettingsRequest.over(server.connection(0, 0)), "SHARE", words);
+    }
+  }
+
+  /**
+   * Creates or replaces users. The user of this connection comes last, because it may lose the
+   * permission to do that.
+   *
+   * @param lines as ACL LIST shows them
+   */
+  void users(List<String> lines) throws IOException, InterruptedException {
+    List<List<byte[]>> requests =
+        lines.stream()
+            .sorted(Comparator.comparing(line -> line.startsWith("user " + user + " ")))
+            .map(RestoreConnection::setUser)
+            .toList();
+    server.connection(0, 0).ask(requests);
+  }
+
+  private static List<byte[]> setUser(String line) {
+    List<String> words = new ArrayList<>(List.of(line.split(" ")));
+    words.add(2, "reset");
+    words.set(0, "SETUSER");
+    words.add(0, "ACL");
+    return words.stream().map(word -> word.getBytes(ISO_8859_1)).toList();
   }
 
   @Override

@@ -2,9 +2,11 @@ package dev.rondo.server.command.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.server.admin.backup.BackupTarget;
 import dev.rondo.server.admin.backup.BackupWriter;
-import dev.rondo.server.admin.backup.Manifest.Origin;
+import dev.rondo.server.admin.backup.FakeSource;
 import dev.rondo.server.admin.backup.NodeBackups;
+import dev.rondo.server.admin.backup.S3Endpoint;
 import dev.rondo.server.admin.backup.SavedParts;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandHarness;
@@ -22,7 +24,6 @@ import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -45,14 +46,14 @@ final class BackupCommandsTest {
             clock ->
                 new BackupCommands(
                         new NodeBackups(
-                            directory.resolve("backups").toString(),
+                            new BackupTarget(
+                                directory.resolve("backups").toString(), S3Endpoint.DEFAULT),
                             new BackupWriter(
                                 directory.resolve("staging"),
-                                target -> assertThat(target.toFile().mkdir()).isTrue(),
-                                () -> new byte[0],
+                                new FakeSource("000000000000000a", "a"),
                                 clock),
-                            () -> new Origin("", "000000000000000a", 0, 1, List.of("a")),
-                            Runnable::run))
+                            Runnable::run,
+                            () -> {}))
                     .rows());
   }
 

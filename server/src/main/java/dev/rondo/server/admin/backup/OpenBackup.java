@@ -1,0 +1,137 @@
+package dev.rondo.server.admin.backup;
+
+import dev.rondo.server.admin.backup.Manifest.FileEntry;
+import dev.rondo.storage.files.Directories;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** The contents of a backup whose files are on this machine and have been verified. */
+public final class OpenBackup implements AutoCloseable {
+  /** Receives the progress of opening a backup. */
+  public interface Progress {
+    /**
+     * Is called after each file.
+     *
+     * @param activity "fetching" or "verifying"
+     */
+    void at(String activity, long bytes, long allBytes);
+  }
+
+  private final String name;
+  private final Path scratch;
+  private final List<Path> directories = new ArrayList<>();
+  private @Nullable Path latest;
+  private @Nullable SavedKeys keys;
+
+  private OpenBackup(String name, Path workDirectory) throws IOException {
+    this.name = name;
+    this.scratch = Files.createTempDirectory(workDirectory, "rondo-restore");
+  }
+
+  /**
+   * Fetches all parts, and compares their files with their manifests.
+   *
+   * @param workDirectory has the downloads until this is closed
+   * @throws BackupException which names the first file that is missing or corrupt
+   */
+  public static OpenBackup of(BackupSet backup, Path workDirectory, Progress progress)
+      throws IOException {
+    OpenBackup open = new OpenBackup(backup.name(), workDirectory);
+    try {
+      open.fetch(backup, progress);
+      return open;
+    } catch (IOException | RuntimeException e) {
+      open.close();
+      throw e;
+    }
+  }
+
+  /** The keys in the data directories of stopped nodes, without functions and settings. */
+  public static OpenBackup ofData(List<Path> directories, Path workDirectory) throws IOException {
+    String name = String.join(" ", directories.stream().map(Path::toString).toList());
+    OpenBackup open = new OpenBackup(name, workDirectory);
+    open.directories.addAll(directories);
+    return open;
+  }
+
+  private void fetch(BackupSet backup, Progress progress) throws IOException {
+    List<BackupSet.Part> parts = backup.parts();
+    long allBytes = parts.stream().mapToLong(part -> part.manifest().bytes()).sum();
+    AtomicLong fetched = new AtomicLong();
+    for (BackupSet.Part part : parts) {
+      directories.add(
+          part.repository()
+              .fetch(
+                  part,
+                  scratch,
+                  bytes -> progress.at("fetching", fetched.addAndGet(bytes), allBytes)));
+    }
+    long verified = 0;
+    for (int i = 0; i < parts.size(); i++) {
+      for (Map.Entry<String, FileEntry> file : parts.get(i).manifest().files().entrySet()) {
+        String where = parts.get(i).location() + "/" + file.getKey();
+        verify(directories.get(i).resolve(file.getKey()), file.getValue(), where);
+        verified += file.getValue().bytes();
+        progress.at("verifying", verified, allBytes);
+      }
+    }
+    latest = directories.get(parts.indexOf(backup.latest()));
+  }
+
+  private static void verify(Path path, FileEntry file, String where) throws IOException {
+    if (!Files.exists(path)) {
+      throw new BackupException("the backup is damaged: " + where + " is missing");
+    }
+    if (Files.size(path) != file.bytes()
+        || !Digests.sha256(path, file.bytes()).equals(file.sha256())) {
+      throw new BackupException(
+          "the backup is damaged: " + where + " is not what was written there");
+    }
+  }
+
+  public String name() {
+    return name;
+  }
+
+  public int parts() {
+    return directories.size();
+  }
+
+  /** The keys, which can be read once. */
+  public SavedKeys keys() {
+    if (keys == null) {
+      keys = SavedKeys.open(directories, scratch);
+    }
+    return keys;
+  }
+
+  /** The payload of FUNCTION DUMP; empty for data directories. */
+  public Optional<byte[]> functions() throws IOException {
+    return latest == null
+        ? Optional.empty()
+        : Optional.of(Files.readAllBytes(latest.resolve(BackupWriter.FUNCTIONS)));
+  }
+
+  /** Empty for data directories, and for a backup of the previous release. */
+  public Optional<SavedSettings> settings() throws IOException {
+    Path file = latest == null ? null : latest.resolve(SavedSettings.FILE);
+    return file == null || !Files.exists(file)
+        ? Optional.empty()
+        : Optional.of(SavedSettings.decode(Files.readString(file), file.toString()));
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (keys != null) {
+      keys.close();
+    }
+    Directories.delete(scratch);
+  }
+}

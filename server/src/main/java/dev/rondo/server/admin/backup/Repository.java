@@ -1,0 +1,87 @@
+package dev.rondo.server.admin.backup;
+
+import dev.rondo.server.admin.backup.Manifest.FileEntry;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongConsumer;
+
+/**
+ * Where backups are kept: a directory, or a prefix in a bucket. A <i>location</i> is a path or a
+ * URL. That of a part ends with {@code /<name>/<node>}.
+ */
+public interface Repository extends AutoCloseable {
+  /**
+   * Opens the repository at a path or an {@code s3://} URL.
+   *
+   * @throws BackupException if the URL is malformed
+   */
+  static Repository open(String location, S3Endpoint endpoint) {
+    return isUrl(location)
+        ? new S3Repository(S3Location.parse(location), endpoint)
+        : new DirectoryRepository(Path.of(location));
+  }
+
+  static boolean isUrl(String location) {
+    return S3Location.isOne(location);
+  }
+
+  /** A part that is being written. It does not exist unless it is finished before it is closed. */
+  interface NewPart extends AutoCloseable {
+    /** Takes over an unchanged file of the node's previous part; false if that is not possible. */
+    boolean reuse(BackupSet.Part previous, String path, FileEntry file) throws IOException;
+
+    /**
+     * Stores the beginning of a file, which may still grow, and returns the SHA-256 of these bytes.
+     */
+    String copy(Path from, String path, long bytes) throws IOException;
+
+    void finish(Manifest manifest) throws IOException;
+
+    @Override
+    void close() throws IOException;
+  }
+
+  String location();
+
+  /** The location of a backup, which need not exist. */
+  String locationOf(String name);
+
+  /**
+   * Begins a node's part of a backup.
+   *
+   * @param full whether to distrust all files that are stored already
+   */
+  NewPart create(String name, String node, boolean full) throws IOException;
+
+  /** The locations of all parts that have a manifest, ascending. */
+  List<String> parts() throws IOException;
+
+  /** The locations of one node's parts, ascending. */
+  List<String> partsOf(String node) throws IOException;
+
+  /** Reads a manifest or a summary; empty if it is missing. */
+  Optional<String> read(String location) throws IOException;
+
+  /** Writes a summary, atomically and durably. */
+  void write(String location, String text) throws IOException;
+
+  /** Deletes a part, and the summary of its backup. */
+  void delete(String part) throws IOException;
+
+  /** Deletes the files of a node, except those with these checksums, if parts share them. */
+  void deleteFilesExcept(String node, Set<String> checksums) throws IOException;
+
+  /**
+   * Returns a local directory with the files of a part. They are not verified yet.
+   *
+   * @param scratch an existing directory for downloads
+   * @param progress receives the size of each file that is available
+   */
+  Path fetch(BackupSet.Part part, Path scratch, LongConsumer progress) throws IOException;
+
+  @Override
+  void close();
+}

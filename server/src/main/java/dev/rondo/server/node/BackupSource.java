@@ -1,0 +1,50 @@
+package dev.rondo.server.node;
+
+import dev.rondo.server.admin.backup.BackupWriter;
+import dev.rondo.server.admin.backup.Manifest;
+import dev.rondo.server.admin.backup.OwnedSlots;
+import dev.rondo.server.admin.backup.SavedSettings;
+import dev.rondo.server.admin.logbook.NodeLogbook;
+import dev.rondo.server.config.ClusterSettings;
+import dev.rondo.server.edge.acl.User;
+import dev.rondo.server.edge.acl.Users;
+import dev.rondo.server.feature.functions.Library;
+import dev.rondo.server.redis.rdb.FunctionPayload;
+import dev.rondo.storage.engine.CheckpointMoment;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+
+/** What a backup saves of this node. */
+record BackupSource(NodeBase base, OtherNodes others, Users users, NodeLogbook logbook)
+    implements BackupWriter.Source {
+  @Override
+  public void checkpoint(Path target, CheckpointMoment moment) {
+    OwnedSlots.addedTo(directory -> base.store().checkpoint(directory, moment), others::ownedSlots)
+        .accept(target);
+  }
+
+  @Override
+  public byte[] functions() {
+    return FunctionPayload.dump(base.data().libraries().all().stream().map(Library::body).toList());
+  }
+
+  @Override
+  public SavedSettings settings() {
+    Map<String, String> shared = new HashMap<>(logbook.shared());
+    if (base.config().get(ClusterSettings.KEEP_TOGETHER)) { // the ring has this one
+      shared.put(ClusterSettings.KEEP_TOGETHER.name(), "yes");
+    }
+    return SavedSettings.of(users.all().stream().map(User::line).toList(), shared);
+  }
+
+  @Override
+  public Manifest.Origin origin() {
+    return others.backupOrigin();
+  }
+
+  @Override
+  public boolean isRecovering() {
+    return others.isRecovering();
+  }
+}

@@ -1,0 +1,57 @@
+package dev.rondo.server.tools.cli;
+
+import dev.rondo.server.admin.backup.BackupSet;
+import dev.rondo.server.redis.client.RedisValue;
+import dev.rondo.server.support.json.Json;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code rondo backup list}. */
+@Command(
+    name = "list",
+    description = {
+      "Lists backups with their time, completeness, size and key count, the latest first.",
+      "Without --from it lists those in the backup-dir of a running node."
+    },
+    sortOptions = false)
+final class BackupListCommand implements Callable<Integer> {
+  @Mixin private NodeOptions node = new NodeOptions();
+  @Mixin private RepositoryOptions repositories = new RepositoryOptions();
+
+  @Option(names = "--json", description = "Prints JSON, on one line.")
+  private boolean json;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    List<Map<String, Object>> rows =
+        repositories.isGiven()
+            ? repositories.read(all -> all.stream().map(BackupSet::describe).toList())
+            : askNode();
+    PrintWriter out = spec.commandLine().getOut();
+    if (json) {
+      out.println(Json.of(rows));
+    } else {
+      TextTable.of(BackupSet.FIELDS, rows).forEach(out::println);
+    }
+    return 0;
+  }
+
+  private List<Map<String, Object>> askNode() throws IOException, InterruptedException {
+    List<Map<String, Object>> rows = new ArrayList<>();
+    for (RedisValue backup : node.ask(List.of(List.of("BACKUP", "LIST"))).get(0).items()) {
+      rows.add(ClusterQueries.plain(backup));
+    }
+    return rows;
+  }
+}

@@ -1,0 +1,118 @@
+package dev.rondo.server.tools.cli;
+
+import dev.rondo.server.admin.backup.BackupException;
+import dev.rondo.server.admin.backup.BackupSet;
+import dev.rondo.server.admin.backup.OpenBackup;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options that choose a backup to read. */
+final class BackupOptions {
+  @Mixin private RepositoryOptions repositories = new RepositoryOptions();
+
+  @Option(
+      names = "--name",
+      defaultValue = "",
+      description = "Name of the backup. Default: the latest complete one")
+  private String name = "";
+
+  @Option(
+      names = "--partial",
+      description = "Continues although parts are missing, so that keys may be missing.")
+  private boolean partial;
+
+  @Option(
+      names = "--work-dir",
+      paramLabel = "DIR",
+      defaultValue = "${sys:java.io.tmpdir}",
+      description = "Directory for downloads from S3. Default: ${DEFAULT-VALUE}")
+  private Path workDirectory = Path.of("");
+
+  boolean isGiven() {
+    return repositories.isGiven();
+  }
+
+  boolean hasName() {
+    return !name.isEmpty();
+  }
+
+  Path workDirectory() {
+    return workDirectory;
+  }
+
+  /**
+   * Fetches and verifies the backup.
+   *
+   * @param err receives warnings and the progress
+   */
+  OpenBackup open(PrintWriter err) throws IOException, InterruptedException {
+    ProgressLine display = ProgressLine.on(err);
+    try {
+      return repositories.read(
+          all -> {
+            BackupSet backup = choose(all, err);
+            requireAllKeys(backup, err);
+            return OpenBackup.of(
+                backup,
+                workDirectory,
+                (activity, bytes, allBytes) ->
+                    display.show(
+                        activity,
+                        (double) bytes / allBytes,
+                        "%,d of %,d MB".formatted(bytes >> 20, allBytes >> 20),
+                        ""));
+          });
+    } finally {
+      display.end();
+    }
+  }
+
+  private BackupSet choose(List<BackupSet> all, PrintWriter err) {
+    if (all.isEmpty()) {
+      throw new BackupException(
+          "there is no complete backup in " + repositories + ": no part has a MANIFEST");
+    }
+    if (!name.isEmpty()) {
+      return all.stream()
+          .filter(backup -> backup.name().equals(name))
+          .findFirst()
+          .orElseThrow(
+              () ->
+                  new BackupException(
+                      "there is no backup %s, but %s"
+                          .formatted(name, all.stream().map(BackupSet::name).toList())));
+    }
+    // a damaged backup may have been complete, so it is not passed over
+    BackupSet chosen =
+        all.stream()
+            .filter(backup -> backup.isComplete() || backup.damage().isPresent())
+            .findFirst()
+            .orElse(all.get(0));
+    for (BackupSet later : all.subList(0, all.indexOf(chosen))) {
+      err.println("rondo: warning: skipping the incomplete backup " + later.name());
+    }
+    return chosen;
+  }
+
+  private void requireAllKeys(BackupSet backup, PrintWriter err) {
+    if (backup.damage().isPresent()) {
+      throw backup.damage().get();
+    }
+    List<String> missing = backup.missingNodes();
+    if (missing.isEmpty()) {
+      return;
+    }
+    String what =
+        "backup %s has no part of %d nodes of the ring: %s"
+            .formatted(backup.name(), missing.size(), String.join(" ", missing));
+    if (!backup.coversAllKeys() && !partial) {
+      throw new BackupException(
+          what + ". Keys may be missing. Name more directories, or use --partial");
+    }
+    err.println("rondo: warning: " + what);
+  }
+}

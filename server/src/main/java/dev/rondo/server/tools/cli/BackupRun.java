@@ -1,0 +1,204 @@
+package dev.rondo.server.tools.cli;
+
+import dev.rondo.server.admin.backup.BackupName;
+import dev.rondo.server.admin.backup.Summary;
+import dev.rondo.server.redis.bulk.Server;
+import dev.rondo.server.redis.client.RedisValue;
+import dev.rondo.server.redis.client.ServerErrorException;
+import dev.rondo.server.tools.cli.ClusterSnapshot.Outcome;
+import dev.rondo.server.tools.cli.NodeOptions.Address;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Makes one backup: takes a snapshot, lets the nodes store it, and records that it is complete. */
+final class BackupRun {
+  private static final int MAX_ATTEMPTS = 5;
+
+  /** Between two attempts, so that no request waits for both. */
+  private static final long PAUSE_MILLIS = 1000;
+
+  private static final Duration COUNT_LIMIT = Duration.ofSeconds(30);
+
+  /**
+   * What a run has written.
+   *
+   * @param consistent whether the parts are one snapshot
+   * @param nodes the fields of each node's part, or why it has none
+   */
+  public record Result(
+      String name, boolean complete, boolean consistent, List<Map<String, Object>> nodes) {}
+
+  private final NodeOptions node;
+  private final ClusterQueries queries;
+  private final List<String> options;
+  private final List<String> keep;
+  private final Duration limit;
+  private final Consumer<String> warnings;
+
+  /**
+   * @param options DIRECTORY and FULL, as arguments of BACKUP
+   * @param keep KEEP and its count, or nothing
+   * @param limit how long a node may take
+   */
+  BackupRun(
+      NodeOptions node,
+      List<String> options,
+      List<String> keep,
+      Duration limit,
+      Consumer<String> warnings) {
+    this.node = node;
+    this.queries = new ClusterQueries(node);
+    this.options = options;
+    this.keep = keep;
+    this.limit = limit;
+    this.warnings = warnings;
+  }
+
+  /** Backs up a single node, or the named member of a cluster without the others. */
+  Result ofNode() throws IOException, InterruptedException {
+    if (isSingleNode()) {
+      return ofAllNodes();
+    }
+    warnings.accept("this backs up one node; --all-nodes takes a snapshot of the cluster");
+    try (ClusterSnapshot part = connect(List.of(node.address()))) {
+      List<Map<String, Object>> rows = rowsOf(part, part.writeIndependently(keep));
+      return new Result(
+          part.name(), part.failures().isEmpty() && part.absent().isEmpty(), false, rows);
+    }
+  }
+
+  private boolean isSingleNode() throws IOException, InterruptedException {
+    try {
+      return !queries.isCluster();
+    } catch (ServerErrorException e) {
+      if (e.code().equals("NOPERM")) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  Result ofAllNodes() throws IOException, InterruptedException {
+    Long keys = countKeys();
+    for (int attempt = 1; ; attempt++) {
+      Map<Address, String> down = new LinkedHashMap<>();
+      try (ClusterSnapshot snapshot = connect(liveNodes(down))) {
+        snapshot.absent().putAll(down);
+        Outcome outcome = snapshot.take();
+        if (outcome != Outcome.MISSED || attempt == MAX_ATTEMPTS) {
+          return finish(snapshot, outcome, keys);
+        }
+      }
+      Thread.sleep(PAUSE_MILLIS);
+    }
+  }
+
+  /** The count only describes the backup, so a failure does not prevent that. */
+  private @Nullable Long countKeys() {
+    try (Server server = Server.open(node.server(COUNT_LIMIT))) {
+      return server.sizes(database -> true).values().stream().mapToLong(Long::longValue).sum();
+    } catch (IOException e) {
+      warnings.accept("the keys cannot be counted: " + e.getMessage());
+      return null;
+    }
+  }
+
+  private List<Address> liveNodes(Map<Address, String> down)
+      throws IOException, InterruptedException {
+    if (isSingleNode()) {
+      return List.of(node.address());
+    }
+    List<Address> live = new ArrayList<>();
+    for (Map<String, Object> member : queries.members()) {
+      if ("live".equals(member.get("status"))) {
+        live.add(ClusterQueries.address(member));
+      } else if (!"left".equals(member.get("state"))) {
+        down.put(ClusterQueries.address(member), "not reachable: " + member.get("status"));
+      }
+    }
+    return live;
+  }
+
+  private ClusterSnapshot connect(List<Address> nodes) {
+    ClusterSnapshot snapshot =
+        new ClusterSnapshot(BackupName.of(InstantSource.system().instant()), options);
+    nodes.forEach(address -> snapshot.connect(node, address, limit));
+    return snapshot;
+  }
+
+  private Result finish(ClusterSnapshot snapshot, Outcome outcome, @Nullable Long keys)
+      throws IOException, InterruptedException {
+    Map<Address, RedisValue> parts = Map.of();
+    if (outcome == Outcome.TAKEN) {
+      parts = snapshot.write();
+    } else if (outcome == Outcome.UNSUPPORTED) {
+      warnings.accept(
+          "a node runs an older release, or the user may not run BACKUP PREPARE. The parts are not"
+              + " one snapshot, and no old backup is deleted");
+      parts = snapshot.writeIndependently(List.of());
+    }
+    boolean hasAllKeys = !parts.isEmpty() && snapshot.failures().isEmpty() && isMajority(snapshot);
+    if (hasAllKeys && outcome == Outcome.TAKEN) {
+      snapshot.commit(summaryOf(parts, keys).encode(), keep);
+    }
+    return new Result(
+        snapshot.name(),
+        hasAllKeys && snapshot.failures().isEmpty(),
+        outcome == Outcome.TAKEN,
+        rowsOf(snapshot, parts));
+  }
+
+  private boolean isMajority(ClusterSnapshot snapshot) throws IOException, InterruptedException {
+    if (snapshot.absent().isEmpty()) {
+      return true;
+    }
+    boolean isMajority = queries.areMajorityOfAllSlots(snapshot.participants());
+    if (isMajority) {
+      warnings.accept("unreachable nodes have no part; most replicas of each key have one");
+    }
+    return isMajority;
+  }
+
+  private static Summary summaryOf(Map<Address, RedisValue> parts, @Nullable Long keys)
+      throws IOException {
+    List<String> nodes = new ArrayList<>();
+    long bytes = 0;
+    for (RedisValue part : parts.values()) {
+      nodes.add(ClusterQueries.field(part.fields(), "node").toString());
+      bytes += ClusterQueries.field(part.fields(), "bytes").number();
+    }
+    return Summary.of(nodes, bytes, keys);
+  }
+
+  private static List<Map<String, Object>> rowsOf(
+      ClusterSnapshot snapshot, Map<Address, RedisValue> parts) throws IOException {
+    List<Map<String, Object>> rows = new ArrayList<>();
+    for (Address address : snapshot.participants()) {
+      IOException failure = snapshot.failures().get(address);
+      RedisValue part = parts.get(address);
+      String result = part == null ? "cancelled" : "ok";
+      Map<String, Object> row =
+          row(address, failure == null ? result : String.valueOf(failure.getMessage()));
+      if (part != null) {
+        row.putAll(ClusterQueries.plain(part));
+      }
+      rows.add(row);
+    }
+    snapshot.absent().forEach((address, reason) -> rows.add(row(address, reason)));
+    return rows;
+  }
+
+  private static Map<String, Object> row(Address address, String result) {
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("address", address.toString());
+    row.put("result", result);
+    return row;
+  }
+}

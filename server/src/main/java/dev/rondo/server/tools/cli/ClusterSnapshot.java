@@ -1,0 +1,213 @@
+package dev.rondo.server.tools.cli;
+
+import dev.rondo.server.redis.client.RedisConnection;
+import dev.rondo.server.redis.client.RedisValue;
+import dev.rondo.server.redis.client.ServerErrorException;
+import dev.rondo.server.tools.cli.NodeOptions.Address;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * One attempt to make nodes write their parts of one snapshot. Each step is sent to all nodes, and
+ * the next one only after all have replied: {@code server/BACKUP.md}.
+ */
+final class ClusterSnapshot implements AutoCloseable {
+  /** A node that does not answer within this time takes no part. */
+  private static final Duration PROBE_LIMIT = Duration.ofSeconds(5);
+
+  private static final Duration STEP_LIMIT = Duration.ofSeconds(60);
+
+  /** How {@link #take} has ended. */
+  enum Outcome {
+    TAKEN,
+    /** Nothing was written, and another attempt may succeed. */
+    MISSED,
+    /** A node refuses backups, or is writing another one. */
+    REFUSED,
+    /** A node runs the previous release, or the user may send only BACKUP WRITE. */
+    UNSUPPORTED
+  }
+
+  /** Connections are opened in advance, because nodes wait only briefly for each step. */
+  private record Participant(RedisConnection steps, RedisConnection writing) {
+    void close() {
+      steps.close();
+      writing.close();
+    }
+  }
+
+  private final String name;
+  private final List<String> options;
+  private final Map<Address, Participant> participants = new LinkedHashMap<>();
+  private final Map<Address, String> absent = new LinkedHashMap<>();
+  private final Map<Address, IOException> failures = new LinkedHashMap<>();
+
+  /**
+   * @param options the arguments of BACKUP WRITE that follow the name, without KEEP
+   */
+  ClusterSnapshot(String name, List<String> options) {
+    this.name = name;
+    this.options = options;
+  }
+
+  /**
+   * Adds a node, unless it is unreachable.
+   *
+   * @param limit how long it may take to write its part
+   */
+  void connect(NodeOptions node, Address address, Duration limit) {
+    List<RedisConnection> opened = new ArrayList<>();
+    try {
+      try (RedisConnection probe = node.connect(address, PROBE_LIMIT)) {
+        probe.send("PING");
+        probe.flush();
+        var unused = probe.read(); // NOPERM is an answer, too
+      }
+      opened.add(node.connect(address, STEP_LIMIT));
+      opened.add(node.connect(address, limit));
+      participants.put(address, new Participant(opened.get(0), opened.get(1)));
+    } catch (IOException e) {
+      opened.forEach(RedisConnection::close);
+      absent.put(address, "not reachable: " + e.getMessage());
+    }
+  }
+
+  String name() {
+    return name;
+  }
+
+  List<Address> participants() {
+    return List.copyOf(participants.keySet());
+  }
+
+  /** The nodes that take no part, with the reasons. */
+  Map<Address, String> absent() {
+    return absent;
+  }
+
+  /** The participants that have failed. */
+  Map<Address, IOException> failures() {
+    return failures;
+  }
+
+  /** Fixes the contents of all parts. */
+  Outcome take() {
+    askAll(false, request("PREPARE", options.stream()));
+    for (Address address : participants()) {
+      if (failures.get(address) instanceof ServerErrorException e && e.code().equals("LOADING")) {
+        absent.put(address, e.getMessage());
+        failures.remove(address);
+        participants.computeIfPresent(
+            address,
+            (any, participant) -> {
+              participant.close();
+              return null;
+            });
+      }
+    }
+    if (!failures.isEmpty()) {
+      cancel();
+      return outcomeOfPrepare();
+    }
+    for (String step : List.of("HOLD", "CUT")) {
+      askAll(false, request("STEP", Stream.of(step)));
+      if (!failures.isEmpty()) {
+        cancel();
+        return Outcome.MISSED;
+      }
+    }
+    return Outcome.TAKEN;
+  }
+
+  private Outcome outcomeOfPrepare() {
+    if (failures.values().stream().allMatch(ClusterSnapshot::isUnsupported)) {
+      return Outcome.UNSUPPORTED;
+    }
+    return failures.values().stream().anyMatch(ServerErrorException.class::isInstance)
+        ? Outcome.REFUSED
+        : Outcome.MISSED;
+  }
+
+  private static boolean isUnsupported(IOException failure) {
+    return failure instanceof ServerErrorException e
+        && (e.code().equals("NOPERM")
+            || String.valueOf(e.getMessage()).contains("unknown subcommand"));
+  }
+
+  /** Each node replies with an error once it has abandoned its part. */
+  private void cancel() {
+    Map<Address, IOException> causes = new LinkedHashMap<>(failures);
+    askAll(false, request("STEP", Stream.of("CANCEL")));
+    failures.clear();
+    failures.putAll(causes);
+  }
+
+  /** Makes the nodes write the parts that were taken, and returns the replies of those that did. */
+  Map<Address, RedisValue> write() {
+    return askAll(true, request("STEP", Stream.of("WRITE")));
+  }
+
+  /** As {@link #write}, but each node chooses its own point in time. */
+  Map<Address, RedisValue> writeIndependently(List<String> keep) {
+    failures.clear();
+    return askAll(true, request("WRITE", Stream.concat(options.stream(), keep.stream())));
+  }
+
+  /** One node after the other, because they may delete from the same repository. */
+  void commit(String summary, List<String> keep) {
+    String[] request =
+        request("COMMIT", Stream.of(List.of(summary), options, keep).flatMap(List::stream));
+    participants.forEach(
+        (address, participant) -> {
+          try {
+            var unused = participant.writing().call(request);
+          } catch (IOException e) {
+            failures.put(address, e);
+          }
+        });
+  }
+
+  private String[] request(String subcommand, Stream<String> arguments) {
+    return Stream.concat(Stream.of("BACKUP", subcommand, name), arguments).toArray(String[]::new);
+  }
+
+  /** Sends a request to all participants that have not failed, and then reads their replies. */
+  private Map<Address, RedisValue> askAll(boolean takesLong, String[] request) {
+    Map<Address, RedisConnection> asked = new LinkedHashMap<>();
+    participants.forEach(
+        (address, participant) -> {
+          RedisConnection connection = takesLong ? participant.writing() : participant.steps();
+          try {
+            if (!failures.containsKey(address)) {
+              connection.send(request);
+              connection.flush();
+              asked.put(address, connection);
+            }
+          } catch (IOException e) {
+            failures.put(address, e);
+          }
+        });
+    Map<Address, RedisValue> replies = new LinkedHashMap<>();
+    asked.forEach(
+        (address, connection) -> {
+          try {
+            RedisValue reply = connection.read();
+            connection.throwIfError(reply);
+            replies.put(address, reply);
+          } catch (IOException e) {
+            failures.put(address, e);
+          }
+        });
+    return replies;
+  }
+
+  @Override
+  public void close() {
+    participants.values().forEach(Participant::close);
+  }
+}

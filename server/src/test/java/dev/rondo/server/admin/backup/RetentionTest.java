@@ -1,0 +1,93 @@
+package dev.rondo.server.admin.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.server.command.CommandHarness.SettableClock;
+import dev.rondo.storage.engine.CheckpointMoment;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes have one letter here, and backups are named by their day. */
+final class RetentionTest {
+  @TempDir private Path directory;
+
+  private Repository repository() {
+    return new DirectoryRepository(directory.resolve("backups"));
+  }
+
+  private static String name(int day) {
+    return "202401%02dT000000000Z".formatted(day);
+  }
+
+  private void writeParts(int day, String ring, String nodes) throws IOException {
+    for (String node : List.of(nodes.split(""))) {
+      new BackupWriter(
+              directory.resolve("staging"),
+              new FakeSource(node, ring.split("")),
+              new SettableClock())
+          .write(repository(), name(day), CheckpointMoment.NOW, false);
+    }
+  }
+
+  private void complete(int day, String ring, String nodes) throws IOException {
+    writeParts(day, ring, nodes);
+    Summary summary = Summary.of(List.of(nodes.split("")), 70, 5L);
+    repository().write(repository().locationOf(name(day)) + "/COMPLETE", summary.encode());
+  }
+
+  private List<Integer> days() throws IOException {
+    return BackupSet.all(List.of(repository())).stream()
+        .map(backup -> Integer.parseInt(backup.name().substring(6, 8)))
+        .toList();
+  }
+
+  @Test
+  void failedRunsDoNotCount() throws IOException {
+    writeParts(1, "abc", "a");
+    complete(2, "abc", "abc");
+    writeParts(3, "abc", "a");
+    writeParts(4, "abc", "ab");
+    complete(5, "abc", "ab");
+    new Retention(repository(), "a").keepComplete(name(5), 2);
+    assertThat(days()).containsExactly(5, 4, 3, 2);
+
+    List<BackupSet> all = BackupSet.all(List.of(repository()));
+    assertThat(all.get(0).describe().values())
+        .containsExactly(name(5), "2024-01-05T00:00:00Z", "complete", "2/3", 70L, 5L);
+    assertThat(all.get(1).describe()).containsEntry("status", "incomplete");
+  }
+
+  @Test
+  void thePartsOfDepartedNodesAreDeleted() throws IOException {
+    writeParts(1, "xyz", "xyz"); // by the previous release
+    complete(2, "xbc", "xbc");
+    complete(3, "abc", "abc");
+    new Retention(repository(), "a").keepComplete(name(3), 1);
+    assertThat(directory.resolve("backups").toFile().list()).containsExactly(name(3));
+  }
+
+  @Test
+  void otherClustersKeepTheirBackups() throws IOException {
+    complete(1, "xyz", "xyz");
+    complete(2, "abc", "abc");
+    complete(3, "xyz", "xyz");
+    complete(4, "abc", "abc");
+    new Retention(repository(), "a").keepComplete(name(4), 1);
+    assertThat(days()).containsExactly(4, 3, 1);
+  }
+
+  @Test
+  void aNodeOnItsOwnSparesCompleteBackups() throws IOException {
+    complete(1, "ab", "ab");
+    writeParts(2, "ab", "a");
+    writeParts(3, "ab", "ab");
+    writeParts(4, "ab", "a");
+    writeParts(5, "ab", "a");
+    new Retention(repository(), "a").keepOwnParts(1);
+    assertThat(days()).containsExactly(5, 3, 1);
+    assertThat(repository().partsOf("a")).hasSize(3);
+  }
+}
