@@ -93,7 +93,7 @@ class MigrationDifferentialTest {
       try (RunningCopy copy = begin("import", RedisDeployment.url(redis.entry()), rondo)) {
         traffic.sendUntil(copy::isFollowing);
         if (kind == Kind.SENTINEL) {
-          redis.failOver(traffic);
+          redis.failOver(traffic, random.nextBoolean());
         }
         try (RandomTraffic last = new RandomTraffic(random, redis.masters(), redis.databases())) {
           cutOver(copy, last, random);

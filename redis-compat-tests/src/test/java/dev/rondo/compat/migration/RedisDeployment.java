@@ -114,7 +114,7 @@ final class RedisDeployment implements AutoCloseable {
   }
 
   /** Lets the Sentinel promote the replica, while the old master gets writes that are then lost. */
-  void failOver(RandomTraffic toOldMaster) {
+  void failOver(RandomTraffic toOldMaster, boolean killsOldMaster) {
     RedisProcess replica = processes.get(1);
     toOldMaster.sendUntil(() -> replies(entry(), "SENTINEL FAILOVER " + MASTER_NAME, "+OK"));
     toOldMaster.sendUntil(
@@ -123,6 +123,9 @@ final class RedisDeployment implements AutoCloseable {
                 entry(),
                 "SENTINEL GET-MASTER-ADDR-BY-NAME " + MASTER_NAME,
                 "\n" + replica.port() + "\r"));
+    if (killsOldMaster) {
+      masters.get(0).kill9();
+    }
     masters = List.of(replica);
   }
 

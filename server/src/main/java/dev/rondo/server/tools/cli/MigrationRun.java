@@ -91,6 +91,9 @@ final class MigrationRun implements Callable<Integer> {
   }
 
   private void show(Progress progress) {
+    if (progress.phase() == Phase.ENDED) {
+      return;
+    }
     String figures = "%,d keys copied".formatted(progress.copied());
     display.show(
         progress.phase().name().toLowerCase(Locale.ROOT),

@@ -8,7 +8,6 @@ import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -123,12 +122,12 @@ final class FileMigration implements MigrationTask {
 
   /** Writes the keys that differ, and returns those that still do. */
   private List<Key> repairBatch(KeyWriter writer, KeyComparison comparison) throws IOException {
-    batch.keySet().retainAll(differing(comparison, 0));
+    batch.keySet().retainAll(Set.copyOf(differing(comparison, 0)));
     for (Item item : batch.values()) {
       write(item, writer);
     }
     writer.drain();
-    List<Key> different = List.copyOf(differing(comparison, EXPIRING_MILLIS));
+    List<Key> different = differing(comparison, EXPIRING_MILLIS);
     batch.clear();
     batchBytes = 0;
     if (progress().done() > comparedBytes) {
@@ -138,14 +137,16 @@ final class FileMigration implements MigrationTask {
     return different;
   }
 
-  private Set<Key> differing(KeyComparison comparison, long marginMillis) throws IOException {
-    comparison.begin(job.clock().millis() + marginMillis);
-    for (Item item : batch.values()) {
-      if (!job.problems().isRefused(item.key())) {
-        comparison.expect(item.key(), item.payload(), item.expireAtMillis());
-      }
-    }
-    return new LinkedHashSet<>(comparison.differing());
+  private List<Key> differing(KeyComparison comparison, long marginMillis) throws IOException {
+    batch.keySet().removeIf(job.problems()::isRefused);
+    KeyComparison.Source items =
+        receiver -> {
+          for (Item item : batch.values()) {
+            receiver.accept(item.key(), item.payload(), item.expireAtMillis());
+          }
+        };
+    return comparison.differing(
+        List.copyOf(batch.keySet()), items, job.clock().millis() + marginMillis);
   }
 
   /** Does nothing: the migration ends at the end of the file. */

@@ -14,7 +14,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -34,10 +34,11 @@ final class KeyComparison implements Closeable {
   private final RdbPayload common;
   private final long toleranceMillis;
 
-  /** The keys of the source that are not compared yet, by their names in the target. */
-  private final Map<Key, @Nullable Seen> expected = new LinkedHashMap<>();
-
-  private long horizonMillis;
+  /** Gives values of the source. */
+  interface Source {
+    /** Passes each of the keys that are compared to the receiver. */
+    void read(ValueReader.Receiver receiver) throws IOException;
+  }
 
   /** What is compared of a key. */
   private record Seen(long digest, long expireAtMillis) {}
@@ -61,31 +62,27 @@ final class KeyComparison implements Closeable {
     return target;
   }
 
-  /** Begins a batch, in which keys and fields that expire by this time count as absent. */
-  void begin(long expiredByMillis) {
-    expected.clear();
-    horizonMillis = expiredByMillis;
-  }
-
-  /** Adds a key of the source to the batch; the payload is null if it does not exist. */
-  void expect(Key key, byte @Nullable [] payload, long expireAtMillis) {
-    expected.put(selection.inTarget(key), see(payload, expireAtMillis));
-  }
-
-  /** The keys of the batch that differ, as the source names them. */
-  List<Key> differing() throws IOException {
+  /**
+   * Returns the keys that differ. All keys are as the source names them.
+   *
+   * @param horizonMillis keys and fields that expire by this time count as absent
+   */
+  List<Key> differing(List<Key> keys, Source source, long horizonMillis) throws IOException {
+    ValueReader.Reading actual = reader.begin(keys.stream().map(selection::inTarget).toList());
+    Map<Key, @Nullable Seen> expected = new HashMap<>();
+    source.read((key, payload, expiry) -> expected.put(key, see(payload, expiry, horizonMillis)));
     List<Key> differing = new ArrayList<>();
-    reader.read(
-        List.copyOf(expected.keySet()),
-        (key, payload, expireAtMillis) -> {
-          if (!areEqual(expected.get(key), see(payload, expireAtMillis))) {
-            differing.add(selection.inSource(key));
+    actual.complete(
+        (inTarget, payload, expiry) -> {
+          Key key = selection.inSource(inTarget);
+          if (!areEqual(expected.get(key), see(payload, expiry, horizonMillis))) {
+            differing.add(key);
           }
         });
     return differing;
   }
 
-  private @Nullable Seen see(byte @Nullable [] payload, long expireAtMillis) {
+  private @Nullable Seen see(byte @Nullable [] payload, long expireAtMillis, long horizonMillis) {
     if (payload == null || expireAtMillis <= horizonMillis) {
       return null;
     }

@@ -33,6 +33,9 @@ final class LiveMigration implements MigrationTask {
   private static final long CHECK_MILLIS = 1_000;
   private static final long FEED_WAIT_MILLIS = 5_000;
 
+  /** For the time left: reading a value takes about so much longer than looking up a name. */
+  private static final long VALUE_COST = 8;
+
   /** How often a key may break the connection before it is skipped. */
   private static final int MAX_FAILURES = 3;
 
@@ -292,11 +295,11 @@ final class LiveMigration implements MigrationTask {
       targetScan = ofTarget;
       mustScan = false;
       if (ofTarget == null) {
-        counts.begin(Phase.COPYING, ofSource.size());
+        counts.begin(Phase.COPYING, VALUE_COST * ofSource.size());
       } else {
-        counts.begin(Phase.COMPARING, ofSource.size() + ofTarget.size());
+        counts.begin(Phase.COMPARING, VALUE_COST * ofSource.size() + ofTarget.size());
         uncompared.clear();
-        isComparedAtEnd = isFinishing;
+        isComparedAtEnd = isFinishing && !feed.isComplete();
       }
     }
 
@@ -325,7 +328,7 @@ final class LiveMigration implements MigrationTask {
       } else {
         changes.addAll(differing(withoutPending(own)));
       }
-      counts.done(page.size());
+      counts.done(VALUE_COST * page.size());
     }
 
     /** Copying a key that the source does not have deletes it. */

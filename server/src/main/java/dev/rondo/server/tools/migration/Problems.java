@@ -59,7 +59,7 @@ public final class Problems {
   }
 
   synchronized boolean isRefused(Key key) {
-    return refused.containsKey(key.toString());
+    return !refused.isEmpty() && refused.containsKey(key.toString());
   }
 
   /** Keys that are missing in the target, as {@code database/key}, with reasons. */

@@ -4,8 +4,8 @@ package dev.rondo.server.tools.migration;
  * The progress of a migration.
  *
  * @param phase what is done now
- * @param done keys that this phase has dealt with; bytes of a dump file
- * @param total how many there are, about
+ * @param done the work that this phase has done, in its own unit
+ * @param total all of its work, about
  * @param copied keys that were written to the target, repeatedly changed ones each time
  * @param bytes that were read from the source
  * @param waiting changed keys that are not copied yet

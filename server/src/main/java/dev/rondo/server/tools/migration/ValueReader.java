@@ -60,6 +60,12 @@ final class ValueReader {
     void accept(Key key, byte @Nullable [] payload, long expireAtMillis) throws IOException;
   }
 
+  /** A read whose requests are in flight. */
+  interface Reading {
+    /** Returns how many bytes were read. */
+    long complete(Receiver receiver) throws IOException;
+  }
+
   ValueReader(Server server) {
     this.server = server;
     this.reportsExactExpiry = server.info().reportsExactExpiry();
@@ -71,15 +77,24 @@ final class ValueReader {
    * @return how many bytes were read
    */
   long read(List<Key> keys, Receiver receiver) throws IOException {
+    return begin(keys).complete(receiver);
+  }
+
+  /** Sends the first requests of a {@link #read}, so that the server works in the meantime. */
+  Reading begin(List<Key> keys) throws IOException {
     List<Key> all = server.info().isRondo() ? acrossSlots(keys) : keys;
-    long bytes = 0;
-    for (int from = 0, to; from < all.size(); from = to) {
-      to = (int) Math.min(all.size(), from + askedKeys());
-      long read = readAsked(all.subList(from, to), receiver);
-      meanBytes = Math.max(1, read / (to - from));
-      bytes += read;
-    }
-    return bytes;
+    List<Key> first = ask(all);
+    return receiver -> {
+      long bytes = 0;
+      int done = 0;
+      for (List<Key> asked = first; !asked.isEmpty(); asked = ask(all.subList(done, all.size()))) {
+        long read = receive(asked, receiver);
+        meanBytes = Math.max(1, read / asked.size());
+        bytes += read;
+        done += asked.size();
+      }
+      return bytes;
+    };
   }
 
   /** Rondo overlaps only reads of different slots, and its SCAN returns one slot after another. */
@@ -96,12 +111,13 @@ final class ValueReader {
     return turns.stream().flatMap(List::stream).toList();
   }
 
-  private long askedKeys() {
-    return Math.max(1, Math.min(MAX_ASKED_KEYS, ASKED_BYTES / meanBytes));
-  }
-
-  /** All expiries come first: two commands in a row for one key would not overlap. */
-  private long readAsked(List<Key> keys, Receiver receiver) throws IOException {
+  /**
+   * Asks for as many keys as fit the limits, and returns those. All expiries come first: two
+   * commands in a row for one key would not overlap.
+   */
+  private List<Key> ask(List<Key> wanted) throws IOException {
+    long most = Math.max(1, Math.min(MAX_ASKED_KEYS, ASKED_BYTES / meanBytes));
+    List<Key> keys = wanted.subList(0, (int) Math.min(wanted.size(), most));
     for (Key key : keys) {
       if (!reportsExactExpiry) {
         server.send(key, TIME);
@@ -112,6 +128,10 @@ final class ValueReader {
       server.send(key, DUMP, key.bytes());
     }
     server.flush();
+    return keys;
+  }
+
+  private long receive(List<Key> keys, Receiver receiver) throws IOException {
     long[] expiries = new long[keys.size()];
     for (int i = 0; i < expiries.length; i++) {
       long nowMillis = reportsExactExpiry ? 0 : millis(reply(keys.get(i)));

@@ -44,9 +44,12 @@ final class Verifier implements Closeable {
 
   /** Those keys that are not the same in both servers. */
   List<Key> differing(List<Key> keys) throws IOException {
-    comparison.begin(job.clock().millis());
-    job.pace().sent(reader.read(keys, comparison::expect));
-    return comparison.differing();
+    long[] bytes = {0};
+    List<Key> differing =
+        comparison.differing(
+            keys, receiver -> bytes[0] = reader.read(keys, receiver), job.clock().millis());
+    job.pace().sent(bytes[0]); // not earlier: the target must not wait with its replies
+    return differing;
   }
 
   /** Those keys that the source does not have. */
