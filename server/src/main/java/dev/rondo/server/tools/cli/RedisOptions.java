@@ -50,9 +50,9 @@ final class RedisOptions {
 
   @Option(
       names = "--sentinel-password",
-      defaultValue = "${env:RONDO_SENTINEL_AUTH:-}",
+      defaultValue = "${env:REDIS_SENTINEL_AUTH:-}",
       description =
-          "With --sentinel-master: the Sentinels' password. Default: RONDO_SENTINEL_AUTH, or none")
+          "With --sentinel-master: the Sentinels' password. Default: REDIS_SENTINEL_AUTH, or none")
   private String sentinelPassword = "";
 
   /** The server that a URL names, directly or through a Sentinel. */
