@@ -97,6 +97,7 @@ disk_over_data() { # what
 
 scenario_churn() {
   local writer minute
+  redis-cli -p "$rondo_port" config set flush-undo-time 0 >/dev/null # retained data would count as disk use
   redis-cli -p "$rondo_port" flushall >/dev/null
   filled[$rondo_port]=""
   run_java EachKey other $((keys / 10)) "$bytes" SET RANDOM | redis-cli -p "$rondo_port" -n 1 --pipe >/dev/null

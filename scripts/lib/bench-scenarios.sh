@@ -268,6 +268,7 @@ scenario_queues() {
 
 scenario_soak() {
   local minute rate
+  redis-cli -p "$rondo_port" config set flush-undo-time 0 >/dev/null # retained data would count as disk use
   redis-cli -p "$rondo_port" flushall >/dev/null
   filled[$rondo_port]=""
   printf '%6s %10s %10s %10s %10s\n' minute visits/s sessions 'memory MB' 'disk MB'

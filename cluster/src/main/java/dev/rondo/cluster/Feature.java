@@ -26,6 +26,9 @@ public enum Feature {
 
   /** FLUSHDB holds requests on all members while it runs, and members finish an interrupted one. */
   FLUSH_BARRIER(10),
+
+  /** Nodes retain flushed rows, note later removals in vector clocks, and can undo a flush. */
+  FLUSH_UNDO(10),
   ;
 
   private final int version;

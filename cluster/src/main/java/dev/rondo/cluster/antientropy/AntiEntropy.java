@@ -148,7 +148,14 @@ public final class AntiEntropy {
             RepairClient.Purpose.ANTI_ENTROPY);
     this.parts =
         new RepairParts(store, local, new LeafPages(store), client, scheduler, settings, null);
-    this.purge = new Purge(store, scheduler, local::nowMillis, settings.settleAgeMillis(), marked);
+    this.purge =
+        new Purge(
+            store,
+            local.undoWindow(),
+            scheduler,
+            local::nowMillis,
+            settings.settleAgeMillis(),
+            marked);
     this.promises =
         new Promises(
             state,

@@ -3,6 +3,7 @@ package dev.rondo.cluster.antientropy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.replica.UndoWindow;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -32,6 +33,7 @@ final class Purge {
   private static final int MAX_SLOTS = 64;
 
   private final Store store;
+  private final UndoWindow undoWindow;
   private final Scheduler scheduler;
   private final LongSupplier wallMillis;
   private final long expiryMarginMillis;
@@ -51,12 +53,14 @@ final class Purge {
    */
   Purge(
       Store store,
+      UndoWindow undoWindow,
       Scheduler scheduler,
       LongSupplier wallMillis,
       long expiryMarginMillis,
       Consumer<Key> marked) {
     this.marked = marked;
     this.store = store;
+    this.undoWindow = undoWindow;
     this.scheduler = scheduler;
     this.wallMillis = wallMillis;
     this.expiryMarginMillis = expiryMarginMillis;
@@ -150,6 +154,7 @@ final class Purge {
     return entry.isTombstone()
         && !entry.isMarked()
         && !mayHaveJustExpired
+        && !undoWindow.isOpen(key.database()) // an undo must not restore what was deleted since
         && entry.clock().latest() <= store.settledUpTo(key.slot());
   }
 

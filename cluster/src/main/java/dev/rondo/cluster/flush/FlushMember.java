@@ -12,6 +12,7 @@ import dev.rondo.cluster.replica.FlushBarrier;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.FlushMessages.ApplyFlush;
 import dev.rondo.cluster.transport.FlushMessages.AskFlushState;
+import dev.rondo.cluster.transport.FlushMessages.DrainForFlush;
 import dev.rondo.cluster.transport.FlushMessages.EndFlush;
 import dev.rondo.cluster.transport.FlushMessages.FlushState;
 import dev.rondo.cluster.transport.FlushMessages.HoldForFlush;
@@ -35,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's part in flushes. From the first step of one until its end, the node <i>holds</i> its
+ * This node's part in flushes. From the second step of one until its end, the node <i>holds</i> its
  * clients' requests. If the end does not come, the node is <i>in doubt</i>: it asks the others, and
  * applies each flush that one of them has applied. Thread-safe.
  */
@@ -46,7 +47,7 @@ public final class FlushMember {
   static final long HOLD_MILLIS = 1000;
 
   /** A coordinator gives up unless all members hold within this time. */
-  static final long FIRST_STEP_MILLIS = HOLD_MILLIS / 2;
+  static final long HOLD_STEP_MILLIS = HOLD_MILLIS / 2;
 
   /** How long after the last flush its file is cleared. */
   private static final long QUIET_MILLIS = 10_000;
@@ -55,7 +56,7 @@ public final class FlushMember {
   private static final long RECHECK_MILLIS = 2;
 
   /** The name of a flush. */
-  private record Flush(NodeId coordinator, long number) {}
+  record Flush(NodeId coordinator, long number) {}
 
   private final FlushPeers peers;
   private final Replica local;
@@ -63,6 +64,7 @@ public final class FlushMember {
   private final int databases;
   private final FlushFile file;
   private final FlushSweep sweep;
+  private final FlushDrain drain;
   private final FlushInquiry inquiry;
   private final FlushBarrier barrier = new Barrier();
 
@@ -99,7 +101,9 @@ public final class FlushMember {
       Timers timers,
       Supplier<List<NodeId>> members,
       StateFile file,
+      FlushDrain drain,
       int databases) {
+    this.drain = drain;
     this.peers = new FlushPeers(state, requests, timers, members);
     this.local = local;
     this.timers = timers;
@@ -117,7 +121,7 @@ public final class FlushMember {
   private void resume() {
     hasRestarted = true;
     isInDoubt = true;
-    inquiry.restart(FIRST_STEP_MILLIS); // until every hold of that flush has begun
+    inquiry.restart(HOLD_STEP_MILLIS); // until every hold of that flush has begun
     for (int database = 0; database < databases; database++) {
       long time = local.store().flushedUpTo(database);
       if (time >= openSince) {
@@ -155,6 +159,7 @@ public final class FlushMember {
   /** Registers the messages that this class handles. */
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
     table
+        .on(DrainForFlush.class, this::reply)
         .on(HoldForFlush.class, this::reply)
         .on(ApplyFlush.class, this::reply)
         .on(EndFlush.class, this::reply)
@@ -173,15 +178,22 @@ public final class FlushMember {
 
   void answer(NodeId from, Message.Request request, Completion<FlushState> done) {
     Completion<Done> then = Completions.map(done, ended -> state(request.id()));
-    if (request instanceof HoldForFlush hold) {
-      file.open(hold(new Flush(from, hold.flush())), () -> then.success(Done.DONE));
+    Runnable next = () -> then.success(Done.DONE);
+    if (request instanceof DrainForFlush drained) {
+      drain.awaitCommits(new Flush(from, drained.flush()), next);
+    } else if (request instanceof HoldForFlush hold) {
+      Flush flush = new Flush(from, hold.flush());
+      long since = hold(flush);
+      drain.awaitWrites(flush, () -> file.open(since, next));
     } else if (request instanceof ApplyFlush apply) {
       applyIfHeld(new Flush(from, apply.flush()), apply, then);
     } else {
       if (request instanceof EndFlush end) {
-        end(new Flush(from, end.flush()));
+        Flush flush = new Flush(from, end.flush());
+        end(flush);
+        drain.end(flush);
       }
-      then.success(Done.DONE);
+      next.run();
     }
   }
 
@@ -284,6 +296,7 @@ public final class FlushMember {
       inquiry.tick();
     }
     sweep.tick();
+    drain.tick();
   }
 
   /** Also begins to apply the flushes that the other member has, and this node lacks. */

@@ -4,6 +4,7 @@ import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.FlushMessages.ApplyFlush;
+import dev.rondo.cluster.transport.FlushMessages.DrainForFlush;
 import dev.rondo.cluster.transport.FlushMessages.EndFlush;
 import dev.rondo.cluster.transport.FlushMessages.FlushState;
 import dev.rondo.cluster.transport.FlushMessages.HoldForFlush;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One flush at its coordinator. It needs every member, and has one flush time for all of them. */
 final class FlushRun {
-  /** How often the first step is tried while all members are live, but some are slow. */
+  /** How often the first two steps are tried while all members are live, but some are slow. */
   private static final int MAX_ATTEMPTS = 3;
 
   /** Emptying a database waits for the disk. */
@@ -56,10 +57,21 @@ final class FlushRun {
     }
     attempts++;
     number = local.nextHybridTime();
-    long deadlineNanos = peers.timers().deadlineIn(FlushMember.FIRST_STEP_MILLIS);
     ask(
         members,
-        FlushMember.FIRST_STEP_MILLIS,
+        FlushDrain.COMMITS_MILLIS + FlushMember.HOLD_STEP_MILLIS,
+        id -> new DrainForFlush(id, number),
+        answers ->
+            answers.failures().keySet().stream()
+                .findFirst()
+                .ifPresentOrElse(this::abort, this::hold));
+  }
+
+  private void hold() {
+    long deadlineNanos = peers.timers().deadlineIn(FlushMember.HOLD_STEP_MILLIS);
+    ask(
+        members,
+        FlushMember.HOLD_STEP_MILLIS,
         id -> new HoldForFlush(id, number),
         answers -> {
           // after the deadline, one hold may have run out before another began
@@ -116,7 +128,7 @@ final class FlushRun {
   private void end(Runnable next) {
     ask(
         members,
-        FlushMember.FIRST_STEP_MILLIS,
+        FlushMember.HOLD_STEP_MILLIS,
         id -> new EndFlush(id, number),
         answers -> next.run());
   }

@@ -44,10 +44,24 @@ public record Change<T extends @Nullable Object>(T result, Effect effect, List<K
   /** What can happen to a key. */
   public sealed interface Effect {}
 
-  /** The key does not change. */
-  public record Keep() implements Effect {
-    private static final Keep INSTANCE = new Keep();
+  /**
+   * The key does not change.
+   *
+   * @param missed the removal of elements that do not exist, which the undo of a flush must not
+   *     restore; null for none
+   */
+  public record Keep(@Nullable Edit missed) implements Effect {
+    private static final Keep INSTANCE = new Keep(null);
   }
+
+  /**
+   * The key's row is removed without a tombstone, so that the next change can {@link Adopt} its
+   * elements. Only where they {@link Transaction.View#canMove can move}.
+   */
+  public record Release() implements Effect {}
+
+  /** An edit by the undo of a flush, which also sets the expiry. It counts as no later write. */
+  public record Restore(Edit edit, long expireAtMillis) implements Effect {}
 
   /** The key is deleted. */
   public record Delete() implements Effect {
@@ -163,6 +177,18 @@ public record Change<T extends @Nullable Object>(T result, Effect effect, List<K
   public static <T extends @Nullable Object> Change<T> edit(
       T result, DataType type, ElementEdits edits) {
     return edits.isEmpty() ? keep(result) : new Change<>(result, new Edit(type, edits));
+  }
+
+  /**
+   * Removes the elements that a client has named.
+   *
+   * @param edits also remove the elements that do not exist
+   * @param findsAny whether one of them exists; if not, the key does not change
+   */
+  public static <T extends @Nullable Object> Change<T> remove(
+      T result, DataType type, ElementEdits edits, boolean findsAny) {
+    Edit edit = new Edit(type, edits);
+    return new Change<>(result, findsAny ? edit : new Keep(edit));
   }
 
   /** Makes the key a collection without an expiry. */

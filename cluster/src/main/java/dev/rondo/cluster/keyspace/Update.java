@@ -24,6 +24,15 @@ public interface Update<T extends @Nullable Object> {
    */
   Change<T> apply(@Nullable Entry current, long nowMillis);
 
+  /**
+   * As {@link #apply}, for an update that also uses a deleted or expired row.
+   *
+   * @param stored the row; null when there is none
+   */
+  default Change<T> applyToRow(@Nullable Entry stored, @Nullable Entry current, long nowMillis) {
+    return apply(current, nowMillis);
+  }
+
   /** Whether the contents are used; if not, the entry may be passed unloaded. */
   default boolean needsElements() {
     return true;

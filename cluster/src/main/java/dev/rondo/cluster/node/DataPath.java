@@ -2,6 +2,7 @@ package dev.rondo.cluster.node;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.flush.FlushDrain;
 import dev.rondo.cluster.flush.FlushMember;
 import dev.rondo.cluster.forward.Fences;
 import dev.rondo.cluster.forward.ForwardHandler;
@@ -27,6 +28,7 @@ import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.ReadMessages;
+import dev.rondo.cluster.undo.ClusterUndo;
 import dev.rondo.storage.Completion;
 import java.util.BitSet;
 import java.util.List;
@@ -40,6 +42,7 @@ final class DataPath {
   final ReplicatedKeyspace keyspace;
   final HintDelivery hintDelivery;
   final FlushMember flushes;
+  final ClusterUndo undo;
   private final UnconfirmedKeys unconfirmed;
 
   private final Fences fences;
@@ -104,7 +107,21 @@ final class DataPath {
             timers,
             node.rings()::members,
             world.flushFile(),
+            new FlushDrain(
+                keyspace.transactions().openCommits(),
+                () -> keyspace.isDoneBefore(Long.MAX_VALUE),
+                timers),
             node.settings().databases());
+    this.undo =
+        new ClusterUndo(
+            state,
+            local,
+            requests,
+            timers,
+            world.iterations(),
+            keyspace,
+            node.settings().databases());
+    local.undoWindow().follow(ClusterUndo.viewOf(state));
     this.reads = new ReadService(state, local, leases);
     this.writes =
         new WriteService(
@@ -145,6 +162,7 @@ final class DataPath {
     writes.addHandlers(table);
     leases.addHandlers(table);
     flushes.addHandlers(table);
+    undo.addHandlers(table);
     table
         .on(
             ReadMessages.ReadConfirmed.class,

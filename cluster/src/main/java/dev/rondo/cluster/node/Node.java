@@ -47,6 +47,7 @@ import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.Transport;
 import dev.rondo.cluster.transport.WriteMessages;
+import dev.rondo.cluster.undo.FlushUndo;
 import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.store.Store;
 import java.util.List;
@@ -547,6 +548,11 @@ public final class Node implements Inbox {
   /** Empties databases on all members. */
   public FlushMember flushes() {
     return data.flushes;
+  }
+
+  /** Undoes flushes. */
+  public FlushUndo undo() {
+    return data.undo;
   }
 
   /** The clocks of all machines. */

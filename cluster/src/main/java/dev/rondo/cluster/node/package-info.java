@@ -12,7 +12,7 @@
  * {@code gossip}, {@code hintedhandoff}, {@code keyspace}, {@code lease}, {@code lifecycle}, {@code
  * movement}, {@code peer}, {@code quorum}, {@code recovery}, {@code relay}, {@code replica}, {@code
  * replication}, {@code request}, {@code ring}, {@code ringchange}, {@code time}, {@code
- * transaction} and {@code transport}.
+ * transaction}, {@code transport} and {@code undo}.
  */
 @NullMarked
 package dev.rondo.cluster.node;

@@ -8,6 +8,7 @@ import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.cluster.transport.RecoveryMessages;
 import dev.rondo.cluster.transport.RelayMessages;
 import dev.rondo.cluster.transport.RingMessages;
+import dev.rondo.cluster.transport.UndoMessages;
 
 /** Which requests a recovering node refuses: all but those that cannot count its copy. */
 public final class Gate {
@@ -25,10 +26,12 @@ public final class Gate {
         || request instanceof ForwardMessages.ForwardRenewal
         || request instanceof RelayMessages.Relay // its message meets the gate of its last node
         || request instanceof ClockMessages.Clock
+        || request instanceof FlushMessages.DrainForFlush
         || request instanceof FlushMessages.HoldForFlush
         || request instanceof FlushMessages.ApplyFlush
         || request instanceof FlushMessages.EndFlush
         || request instanceof FlushMessages.AskFlushState
+        || request instanceof UndoMessages.Undo // rows of an earlier flush are not affected
         || request instanceof RingMessages.TopologyUpdate);
   }
 }

@@ -43,6 +43,7 @@ public final class Replica {
   private final RecentDeltas recent = new RecentDeltas(RECENT_BYTES);
 
   private final Claims claims;
+  private final UndoWindow undoWindow;
   private final Merges merges;
   private final VersionWriter writes;
   private final Keyspace keyspace;
@@ -77,9 +78,15 @@ public final class Replica {
       ClockPruning pruning) {
     this.store = store;
     this.clock = clock;
-
+    this.undoWindow = new UndoWindow(store, clock, deletions == Deletions.PURGE);
     this.versioning =
-        new Versioning(store.actor(), hybridClock, deletions, pruning, this::notesDeletions);
+        new Versioning(
+            store.actor(),
+            hybridClock,
+            deletions,
+            pruning,
+            this::notesDeletions,
+            undoWindow::isOpen);
     this.claims = new Claims(() -> new Claims.Age(hybridClock.next(), store.actor()));
     this.lost = new RowRecovery(this, store, hybridClock);
     this.merges = new Merges(this, store, clock, recent);
@@ -128,6 +135,11 @@ public final class Replica {
    */
   public long lastFlush(int database) {
     return Math.max(store.flushedUpTo(database), reportedFlushes.getOrDefault(database, 0L));
+  }
+
+  /** Whether flushes can be undone. */
+  public UndoWindow undoWindow() {
+    return undoWindow;
   }
 
   /** The keys that commands and scripts have claimed: other writes to them wait. */

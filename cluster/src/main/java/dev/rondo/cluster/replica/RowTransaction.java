@@ -133,9 +133,14 @@ final class RowTransaction<T extends @Nullable Object>
     }
 
     void flush(int database, long upTo) {
+      flush(database, upTo, upTo);
+    }
+
+    /** See {@link UndoWindow#flush}. */
+    void flush(int database, long upTo, long time) {
       written.replaceAll((key, entry) -> key.database() == database ? Optional.empty() : entry);
       flushed = notifies;
-      rows.flush(database, upTo);
+      replica.undoWindow().flush(rows, database, upTo, time);
     }
 
     void noteFlush(int database, long upTo) {

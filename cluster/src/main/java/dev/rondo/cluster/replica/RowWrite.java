@@ -162,9 +162,20 @@ public abstract class RowWrite<T extends @Nullable Object> implements Mutation<T
     return before != null && after != null && after.isWriteBackOf(before);
   }
 
+  /** Whether its only change is a note for the undo of a flush. */
+  boolean onlyNotes() {
+    return false;
+  }
+
+  /** Whether the row gets a note that an undo of a flush must not restore something. */
+  public boolean addsNotes() {
+    return false;
+  }
+
   /** Whether listeners have to learn of the write. The removal of an expired entry counts. */
   final boolean isVisible() {
-    return changes() && (!isWriteBack() || (isExpired(before) && !isExpired(written())));
+    return changes()
+        && (!(isWriteBack() || onlyNotes()) || (isExpired(before) && !isExpired(written())));
   }
 
   /** Whether the row is written or purged. */

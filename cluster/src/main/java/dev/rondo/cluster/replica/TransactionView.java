@@ -47,6 +47,9 @@ final class TransactionView implements Transaction.View {
   /** Why the whole work has to be abandoned: a claimed or marked key, or the end of the lease. */
   private @Nullable RuntimeException obstacle;
 
+  /** The time of the flushes since the last update, so that FLUSHALL is one flush; 0 for none. */
+  private long flushTime;
+
   /** Null unless another attempt of the transaction may have run. */
   private @Nullable RepeatedTransaction repeated;
 
@@ -211,6 +214,7 @@ final class TransactionView implements Transaction.View {
     if (repeated != null) {
       repeated.updates(key);
     }
+    flushTime = 0;
     VersionedUpdate<R> write = versioned(key, update);
     check(key, false);
     R result;
@@ -240,18 +244,21 @@ final class TransactionView implements Transaction.View {
 
   @Override
   public void flush(int database, long upTo) {
-    long time = upTo;
+    if (upTo == 0 && flushTime == 0) {
+      flushTime = replica.nextHybridTime();
+    }
+    long time = upTo == 0 ? flushTime : upTo;
     if (changed != null) {
       changed.guard().beforeFlush();
-      time = upTo == 0 ? replica.nextHybridTime() : upTo;
       changed.flushed(database, time);
     }
     replica.observe(time);
-    attempt.flush(database, time);
+    attempt.flush(database, changed == null ? upTo : time, time);
   }
 
   @Override
   public void swap(int one, int other) {
+    flushTime = 0;
     attempt.swap(one, other);
   }
 

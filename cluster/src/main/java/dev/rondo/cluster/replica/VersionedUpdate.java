@@ -40,6 +40,8 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
 
   private boolean effective;
   private boolean writesBack;
+  private boolean addsNotes;
+  private boolean onlyNotes;
   private boolean keepsRefusal;
   private boolean isRepetition;
   private boolean stopsAtMark;
@@ -101,16 +103,50 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     requireUnmarked(stored);
     doubt.check(stored, nowMillis);
     Entry current = stored != null && stored.isLive(nowMillis) ? stored : null;
-    Change<T> change = change(current);
+    Change<T> change = change(stored, current);
     doubt.check(update, current, change, nowMillis);
     Outcome<T> outcome = outcome(stored, current, change);
-    checkBallot(stored, outcome.entry());
     boolean removesExpired = current == null ? effective : change.effect() instanceof Change.Edit;
     expiredFields = stored != null && removesExpired ? stored.expiredFields(nowMillis) : 0;
     if (observed) {
       events = ChangeEvents.of(current, change, outcome.entry(), nowMillis);
     }
+    if (isUndoable()) {
+      outcome = withNotes(stored, change.effect(), outcome);
+    }
+    checkBallot(stored, outcome.entry());
     return outcome;
+  }
+
+  private boolean isUndoable() {
+    return versioning.isUndoable().test(key.database());
+  }
+
+  /** Notes what the effect removes, even if the key or the element is absent since a flush. */
+  private Outcome<T> withNotes(@Nullable Entry stored, Change.Effect effect, Outcome<T> outcome) {
+    Entry written = outcome.entry();
+    VectorClock seen = Entry.clockOf(written == null ? stored : written);
+    addsNotes = !Removals.noted(seen, effect, stored, nowMillis).equals(seen);
+    if (!addsNotes) {
+      return outcome;
+    }
+    if (written == null) {
+      written = unchanged(stored);
+      effective = true;
+      onlyNotes = true;
+    }
+    VectorClock noted = Removals.noted(written.clock(), effect, stored, nowMillis);
+    return Outcome.put(outcome.result(), written.with(noted));
+  }
+
+  /** A version that only carries notes. WATCH and repeated commands see no change in it. */
+  private Entry unchanged(@Nullable Entry stored) {
+    if (stored == null) {
+      return permit.isLeased()
+          ? withIntent(null, new Change.SetMark(null, permit.flushedUpTo(key)))
+          : tombstone(StoredRow.ABSENT.entry());
+    }
+    return versioning.deletions() == Deletions.PURGE ? stored : writtenBack(stored);
   }
 
   /** The update is a part of a transaction whose first attempt may have run. */
@@ -150,11 +186,13 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   }
 
   @SuppressWarnings("NullAway") // a refusal has no result
-  private Change<T> change(@Nullable Entry current) {
+  private Change<T> change(@Nullable Entry stored, @Nullable Entry current) {
     writesBack = false;
+    addsNotes = false;
+    onlyNotes = false;
     refusal = null;
     try {
-      return update.apply(current, nowMillis);
+      return update.applyToRow(stored, current, nowMillis);
     } catch (RefusedException refused) {
       if (!keepsRefusal) {
         throw refused;
@@ -177,7 +215,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     if (view == null) {
       return null;
     }
-    Change<T> change = change(view);
+    Change<T> change = change(view, view);
     if (!(change.effect() instanceof Change.Edit edit) || edit.type() != DataType.HASH) {
       return null;
     }
@@ -189,7 +227,9 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     }
     effective = true;
     expiredFields = 0;
-    Entry written = withContents(head, next, edited);
+    Entry written =
+        withContents(
+            head, isUndoable() ? Removals.noted(next, edit, head, nowMillis) : next, edited);
     checkBallot(head, written);
     return Outcome.put(change.result(), written);
   }
@@ -230,6 +270,9 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
       checkOtherAttempt(stored, current, current);
       return keep(stored, change.result());
     }
+    if (effect instanceof Change.Release) {
+      return Outcome.purge(change.result());
+    }
     Entry written = written(stored, current, effect);
     checkOtherAttempt(stored, current, written);
     if (effect instanceof Change.Delete && versioning.notesDeletions().getAsBoolean()) {
@@ -260,6 +303,16 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   }
 
   @Override
+  boolean onlyNotes() {
+    return onlyNotes;
+  }
+
+  @Override
+  public boolean addsNotes() {
+    return addsNotes;
+  }
+
+  @Override
   int expiredFields() {
     return expiredFields;
   }
@@ -277,6 +330,9 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     }
     if (effect instanceof Change.Edit edit) {
       return edited(stored, current, edit);
+    }
+    if (effect instanceof Change.Restore restore) {
+      return restored(edited(stored, current, restore.edit()), restore.expireAtMillis());
     }
     if (effect instanceof Change.PutCollection put) {
       return newContents(
@@ -321,14 +377,22 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
       return marked(null, new Change.SetMark(null, permit.flushedUpTo(key)), result);
     }
     writesBack = true;
+    return Outcome.put(result, writtenBack(stored));
+  }
+
+  private Entry writtenBack(Entry stored) {
     VectorClock next = stored.version().writtenBack(versioning.actor(), timeAfter(stored));
     boolean ends = stored.isExpired(nowMillis) && !stored.isMarked();
-    return Outcome.put(result, (ends ? stored.asTombstone() : stored).with(next));
+    return (ends ? stored.asTombstone() : stored).with(next);
   }
 
   private Outcome<T> marked(@Nullable Entry stored, Change.SetMark set, T result) {
     effective = false;
     writesBack = true;
+    return Outcome.put(result, withIntent(stored, set));
+  }
+
+  private Entry withIntent(@Nullable Entry stored, Change.SetMark set) {
     Entry row = stored == null ? StoredRow.ABSENT.entry() : stored;
     VectorClock seen = row.clock();
     if (stored == null) {
@@ -337,14 +401,14 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     }
     VectorClock next =
         seen.version().withIntent(versioning.actor(), timeAfter(row.with(seen)), set.mark());
-    return Outcome.put(result, (row.isExpired(nowMillis) ? row.asTombstone() : row).with(next));
+    return (row.isExpired(nowMillis) ? row.asTombstone() : row).with(next);
   }
 
   private Outcome<T> delete(@Nullable Entry stored, T result) {
     if (stored == null) {
       return keep(null, result);
     }
-    if (versioning.deletions() == Deletions.PURGE) {
+    if (versioning.deletions() == Deletions.PURGE && !isUndoable()) {
       return Outcome.purge(result);
     }
     return stored.isTombstone() ? keep(stored, result) : Outcome.put(result, tombstone(stored));
@@ -445,6 +509,18 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
       requireFitsFrame(larger);
     }
     return left.isEmpty() ? null : withContents(current, next, left);
+  }
+
+  private static @Nullable Entry restored(@Nullable Entry edited, long expireAtMillis) {
+    return edited == null || edited.expireAtMillis() == expireAtMillis
+        ? edited
+        : new Entry(
+            edited.type(),
+            edited.clock(),
+            expireAtMillis,
+            edited.latestHybridTime(),
+            edited.createdMillis(),
+            edited.elements());
   }
 
   private static Entry withContents(Entry current, VectorClock next, Elements contents) {

@@ -43,7 +43,8 @@ final class ScratchKey {
   private final @Nullable Version before;
   private final VectorClock changes;
   private final long endMillis;
-  private final boolean notesDeletion;
+  private final boolean isUndoable;
+  private boolean notesDeletion;
 
   /** The row that was read, if that is not live. */
   private final @Nullable Entry tombstone;
@@ -60,8 +61,11 @@ final class ScratchKey {
   /**
    * @param held the key's row; the copy closes it
    * @param notesDeletion whether a deletion is a change even if the key was absent
+   * @param isUndoable whether an undo of a flush may add to the key, unless it is replaced
    */
-  ScratchKey(StoreTransaction.Held held, long nowMillis, boolean notesDeletion) {
+  ScratchKey(
+      StoreTransaction.Held held, long nowMillis, boolean notesDeletion, boolean isUndoable) {
+    this.isUndoable = isUndoable;
     this.notesDeletion = notesDeletion;
     Entry stored = held.entry();
     this.nowMillis = nowMillis;
@@ -176,22 +180,38 @@ final class ScratchKey {
    * Makes a change.
    *
    * @param after what the key holds then; null or a tombstone for nothing
+   * @param addsNotes whether the undo of a flush has to know of it
    */
-  void change(Change.Effect effect, @Nullable Entry after) {
+  void change(Change.Effect effect, @Nullable Entry after, boolean addsNotes) {
     Entry current = entry;
     entry = after == null || after.isTombstone() ? null : EditedElements.fitting(after);
     if (entry == null) {
       deleted = true;
+      notesDeletion |= addsNotes || (isUndoable && contents != null);
       contents = null;
       expiry = null;
     } else if (effect instanceof Change.Expire) {
       expiry = effect;
-    } else if (effect instanceof Change.Edit edit && isOf(current, edit.type())) {
+    } else if (effect instanceof Change.Edit edit
+        && (isOf(current, edit.type()) || (isUndoable && current == null && continues(edit)))) {
       contents = joined(contents, edit);
     } else {
       contents = replacement(effect);
       expiry = null;
     }
+  }
+
+  /** Removes elements that do not exist, so that the undo of a flush does not restore them. */
+  void missed(Change.Edit removal) {
+    if (!deleted && continues(removal)) {
+      contents = joined(contents, removal);
+    }
+  }
+
+  /** Whether an edit can be added to the earlier changes without replacing the key. */
+  private boolean continues(Change.Edit later) {
+    return contents == null
+        || (contents instanceof Change.Edit edit && edit.type() == later.type());
   }
 
   private static boolean isOf(@Nullable Entry current, DataType type) {

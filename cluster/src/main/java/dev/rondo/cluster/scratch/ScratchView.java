@@ -260,7 +260,12 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
   private ScratchKey copy(Key key, boolean needsElements) {
     ScratchKey copy = keys.get(key);
     if (copy == null) {
-      copy = new ScratchKey(source.read(key, needsElements), nowMillis, versions.notesDeletions());
+      copy =
+          new ScratchKey(
+              source.read(key, needsElements),
+              nowMillis,
+              versions.notesDeletions(),
+              versions.undoWindow().isOpen(key.database()));
       keys.put(key, copy);
       if (repeated != null) {
         repeated.uses(key);
@@ -318,11 +323,14 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
     Observed<T> observed = new Observed<>(update, copy);
     var applied = versions.writes().version(actor, key, copy.stored(), observed, nowMillis, events);
     Change.Effect effect = observed.effect;
-    if (effect != null && !(effect instanceof Change.Keep)) {
-
+    if (effect instanceof Change.Keep keep) {
+      if (keep.missed() != null && applied.addsNotes()) {
+        copy.missed(keep.missed());
+      }
+    } else if (effect != null) {
       boolean existed = copy.entry() != null;
       long before = copy.isChanged() ? copy.weightBytes() : 0;
-      copy.change(effect, applied.written());
+      copy.change(effect, applied.written(), applied.addsNotes());
       memory.take(copy.weightBytes() - before);
       boolean exists = copy.entry() != null;
       if (existed != exists) {

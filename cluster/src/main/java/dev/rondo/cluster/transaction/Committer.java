@@ -6,6 +6,7 @@ import dev.rondo.cluster.clone.CloneDelivery;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.keyspace.OpenCommits;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.peer.ClusterState;
@@ -44,6 +45,7 @@ final class Committer {
   private final Resolver resolver;
   private final CloneDelivery clones;
   private final TransactionCounts counts;
+  private final OpenCommits open = new OpenCommits();
 
   Committer(
       ClusterState state,
@@ -60,6 +62,10 @@ final class Committer {
     this.resolver = resolver;
     this.clones = clones;
     this.counts = counts;
+  }
+
+  OpenCommits open() {
+    return open;
   }
 
   /** Checks that the keys are as they were read, and changes nothing. */
@@ -91,7 +97,7 @@ final class Committer {
   /** Makes the changes. Fails with an {@link UnknownOutcomeException} unless nothing was done. */
   void commit(Result result, Fence fence, Completion<Done> done) {
     // abandoned work sets no marks, at which readers would wait
-    fence.await(Completions.then(done, open -> write(result, fence, done)));
+    fence.await(Completions.then(done, isOpen -> write(result, fence, done)));
   }
 
   private void write(Result result, Fence fence, Completion<Done> done) {
@@ -143,7 +149,10 @@ final class Committer {
           counts.commits.increment();
           result.attempt().client.endTurn();
         };
-    new Commit(state, local, holders, resolver, result, level, used).start(fence, committed, done);
+    open.begin(
+        () ->
+            new Commit(state, local, holders, resolver, result, level, used)
+                .start(fence, committed, Completions.after(open::end, done)));
   }
 
   private void writeOneByOne(

@@ -14,6 +14,7 @@ import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.MarkedException;
+import dev.rondo.cluster.keyspace.OpenCommits;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.WriteOrder;
 import dev.rondo.cluster.peer.ClusterState;
@@ -218,6 +219,10 @@ public final class Transactions implements OpenTransaction.Factory {
   /** The last transaction that this node has failed to end in the last minute; null for none. */
   public @Nullable StuckTransaction stuck() {
     return resolver.stuck();
+  }
+
+  public OpenCommits openCommits() {
+    return committer.open();
   }
 
   public TransactionCounts counts() {

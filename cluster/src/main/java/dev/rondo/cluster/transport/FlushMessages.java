@@ -9,6 +9,15 @@ import java.util.List;
  * each request. A flush is named by its coordinator and a number.
  */
 public interface FlushMessages {
+  /** Makes the receiver pause new two-phase commits, and answer when the open ones have ended. */
+  record DrainForFlush(long id, long flush) implements Request {
+    static final Kind<DrainForFlush, MessageReader> KIND =
+        new Kind<>(
+            75,
+            (m, out) -> out.varint(m.id).varint(m.flush),
+            in -> new DrainForFlush(in.varint(), in.varint()));
+  }
+
   /** Makes the receiver hold its clients' requests. */
   record HoldForFlush(long id, long flush) implements Request {
     static final Kind<HoldForFlush, MessageReader> KIND =

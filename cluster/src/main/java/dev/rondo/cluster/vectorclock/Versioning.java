@@ -4,6 +4,7 @@ import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.ReservedActors;
 import dev.rondo.storage.version.VectorClock;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 
 /**
  * What this node needs to create versions.
@@ -15,16 +16,18 @@ import java.util.function.BooleanSupplier;
  *     the time of writes
  * @param notesDeletions whether a deletion is recorded even if the key is absent, because another
  *     cluster may have it
+ * @param isUndoable whether a flush of a database can be undone, so that removals are noted
  */
 public record Versioning(
     long actor,
     HybridClock clock,
     Deletions deletions,
     ClockPruning pruning,
-    BooleanSupplier notesDeletions) {
+    BooleanSupplier notesDeletions,
+    IntPredicate isUndoable) {
 
   public Versioning(long actor, HybridClock clock, Deletions deletions) {
-    this(actor, clock, deletions, ClockPruning.DEFAULT, () -> false);
+    this(actor, clock, deletions, ClockPruning.DEFAULT, () -> false, database -> false);
   }
 
   /**
@@ -52,6 +55,6 @@ public record Versioning(
   public Versioning as(long otherActor) {
     return otherActor == actor
         ? this
-        : new Versioning(otherActor, clock, deletions, pruning, notesDeletions);
+        : new Versioning(otherActor, clock, deletions, pruning, notesDeletions, isUndoable);
   }
 }

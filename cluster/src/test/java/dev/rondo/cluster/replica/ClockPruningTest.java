@@ -56,7 +56,8 @@ class ClockPruningTest {
               new HybridClock(() -> Instant.ofEpochMilli(now[0])),
               Deletions.KEEP_TOMBSTONE,
               pruning,
-              () -> false);
+              () -> false,
+              database -> false);
     }
 
     void change(Change<Boolean> change, long now) {

@@ -50,7 +50,8 @@ public final class Versions {
       long nowMillis) {
     HybridClock clock = new HybridClock(InstantSource.fixed(Instant.ofEpochMilli(nowMillis)));
     return new VersionedUpdate<Boolean>(
-            new Versioning(actor, clock, Deletions.KEEP_TOMBSTONE, pruning, () -> false),
+            new Versioning(
+                actor, clock, Deletions.KEEP_TOMBSTONE, pruning, () -> false, database -> false),
             Updates.KEY,
             (current, now) -> change,
             nowMillis,

@@ -124,6 +124,15 @@ public final class StorageSettings {
           "With less free disk than this, in bytes, commands that add data are refused; reads"
               + " and deletions work.");
 
+  public static final Setting<Integer> FLUSH_UNDO_TIME =
+      changeable(
+          "flush-undo-time",
+          integer(0, 7 * 24 * 3600),
+          1800,
+          "Seconds for which FLUSHALL and FLUSHDB can be undone with rondo undo-flush. The flushed"
+              + " data stays on the disk for that time. 0 turns this off. Use the same value on"
+              + " all nodes.");
+
   public static final Setting<Integer> READ_THREADS =
       fixed("read-threads", integer(1, 256), 4, "Threads for reads from the disk.");
 
@@ -224,6 +233,7 @@ public final class StorageSettings {
           MIN_REPLICAS_MAX_LAG,
           SAVE,
           MIN_FREE_DISK,
+          FLUSH_UNDO_TIME,
           READ_THREADS,
           NODE_MEMORY,
           CONSISTENCY_READ,

@@ -22,6 +22,7 @@ import dev.rondo.cluster.ringchange.RingAdmin;
 import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.cluster.time.ClusterClock;
 import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.undo.FlushUndo;
 import dev.rondo.server.admin.backup.Manifest;
 import dev.rondo.server.admin.backup.OwnedSlots;
 import dev.rondo.server.admin.logbook.EventList;
@@ -237,6 +238,11 @@ final class ClusterMember implements OtherNodes {
   @Override
   public Keyspace keyspace() {
     return keyspace;
+  }
+
+  @Override
+  public FlushUndo undo() {
+    return node.undo();
   }
 
   @Override

@@ -24,6 +24,7 @@ import dev.rondo.server.command.admin.ServerCommands;
 import dev.rondo.server.command.admin.SharedSettings;
 import dev.rondo.server.command.admin.ShutdownCommand;
 import dev.rondo.server.command.admin.SlowlogCommands;
+import dev.rondo.server.command.admin.UndoCommands;
 import dev.rondo.server.command.bitmaps.BitmapCommands;
 import dev.rondo.server.command.cluster.ClusterCommands;
 import dev.rondo.server.command.cluster.RebalanceCommands;
@@ -248,7 +249,8 @@ final class CommandCatalog {
         new PersistenceCommands(parts.snapshots().checkpoints()).rows(),
         new ServerCommands(clock, ClusterSettings.isCluster(config)).rows(),
         new ShutdownCommand(shutdown).rows(),
-        new SlowlogCommands(metrics.slowLog()).rows());
+        new SlowlogCommands(metrics.slowLog()).rows(),
+        new UndoCommands(others.undo(), parts.logbook().flushes()).rows());
   }
 
   private Encodings encodings() {

@@ -21,6 +21,7 @@ import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.HybridClock;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.function.Consumer;
 
 /**
  * What a node keeps in its data directory.
@@ -64,6 +65,13 @@ record NodeData(DiskStore store, Replica replica, ExpiredKeys expired, Libraries
             store.actor());
 
     return new NodeData(store, replica, expired, libraries);
+  }
+
+  /** From now on, flushes can be undone for the configured time. */
+  void retainFlushes(Config config) {
+    Consumer<Integer> retain = seconds -> store.flushedRows().retainFor(seconds * 1000L);
+    retain.accept(config.get(StorageSettings.FLUSH_UNDO_TIME));
+    config.onChange(StorageSettings.FLUSH_UNDO_TIME, retain);
   }
 
   private static OnLoss onLoss(Config config) {

@@ -65,7 +65,8 @@ final class NodeDoctor {
                 parts.metrics(),
                 parts.dataLimits(),
                 parts.snapshots().lastBackup(),
-                parts.logbook().settings()),
+                parts.logbook().settings(),
+                parts.logbook().flushes()),
             history,
             isStopping);
     NodeActivity activity =

@@ -173,7 +173,10 @@ record NodeParts(
             clock);
     CommandReports reports =
         new CommandReports(
-            metrics, clients.monitors(), new Audit(logbook.events()::addCommand), System::nanoTime);
+            metrics,
+            clients.monitors(),
+            new Audit(logbook.events()::addCommand, logbook.flushes()::add),
+            System::nanoTime);
     return new Dispatcher(
         table,
         others.keyspace(),

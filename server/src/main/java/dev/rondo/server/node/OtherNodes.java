@@ -6,6 +6,7 @@ import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.ringchange.RingAdmin;
 import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.cluster.time.ClusterClock;
+import dev.rondo.cluster.undo.FlushUndo;
 import dev.rondo.server.admin.backup.Manifest;
 import dev.rondo.server.admin.backup.OwnedSlots;
 import dev.rondo.server.admin.logbook.Logbook;
@@ -50,6 +51,9 @@ interface OtherNodes extends Drain.Successors, UsersConfig.Others, NodeLogbook.O
 
   /** All keys, wherever they are stored. */
   Keyspace keyspace();
+
+  /** Undoes FLUSHALL and FLUSHDB. */
+  FlushUndo undo();
 
   /** Sends commands to the node that must run them. */
   CommandRouting routing();

@@ -100,6 +100,7 @@ public final class RondoServer {
     ClientPorts ports =
         new ClientPorts(parts.base(), clients, dispatcher, parts.metrics().server());
     parts.logbook().settings().start();
+    base.data().retainFlushes(config); // loading a dump file begins with a flush
     address = ports.open();
     AdminPages.open(parts, doctor, table, stopping::get);
     parts.others().start(dispatcher);

@@ -7,6 +7,8 @@ import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.scratch.LocalTransaction;
 import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.undo.FlushUndo;
+import dev.rondo.cluster.undo.SingleUndo;
 import dev.rondo.server.admin.backup.Manifest;
 import dev.rondo.server.admin.status.ClusterView;
 import dev.rondo.server.admin.status.Service;
@@ -17,6 +19,7 @@ import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.dispatch.LocalRouting;
 import dev.rondo.server.command.pubsub.Broadcast;
 import dev.rondo.server.config.ClusterSettings;
+import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.edge.acl.Sharing;
 import dev.rondo.server.edge.sentinel.Candidacy;
 import dev.rondo.server.edge.sentinel.Candidate;
@@ -45,6 +48,11 @@ final class SingleNode implements OtherNodes {
   @Override
   public Keyspace keyspace() {
     return base.replica().keyspace();
+  }
+
+  @Override
+  public FlushUndo undo() {
+    return new SingleUndo(base.replica(), base.config().get(StorageSettings.DATABASES));
   }
 
   @Override

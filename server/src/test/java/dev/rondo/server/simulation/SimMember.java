@@ -72,6 +72,9 @@ final class SimMember implements Inbox {
   /** Whether other clients have taken most of the memory for transactions. */
   boolean isMemoryScarce;
 
+  /** For how long the node retains flushed rows, from its next start on. */
+  long undoMillis = 30 * 60_000;
+
   /** Whether a warm-up of this node ends. */
   boolean isWarm = true;
 
@@ -257,6 +260,7 @@ final class SimMember implements Inbox {
           ClusterClock time = new ClusterClock(self.wallClock(), self.nanoClock());
           SimThreads threads = new SimThreads(self.scheduler(), simulation.newRandom());
           DiskStore real = disk.open(time, threads);
+          real.flushedRows().retainFor(undoMillis);
           probe = new StoreProbe(real, threads);
           WatchedStore opened =
               new WatchedStore(probe, disk, simulation, self.scheduler(), slowPercent, watcher());

@@ -8,6 +8,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.BulkReads;
 import dev.rondo.storage.store.Draft;
+import dev.rondo.storage.store.FlushedRows;
 import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.ScanPage;
@@ -367,6 +368,11 @@ final class WatchedStore implements Store {
   @Override
   public long flushedUpTo(int database) {
     return real.flushedUpTo(database);
+  }
+
+  @Override
+  public FlushedRows flushedRows() {
+    return real.flushedRows();
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.rondo.storage.change;
 
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Retention;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -15,16 +16,18 @@ import java.util.BitSet;
  * lowest bit of the first byte is id 0), and the event up to which each logical database was
  * flushed (8 each, 0 for never). The last byte is the physical id of the {@linkplain
  * Key#HIDDEN_DATABASE hidden database}. Version 1 ends before the events, and version 2 before that
- * id.
+ * id. Version 4 is a {@link Retention} followed by a map of version 3; it is used only while
+ * something is retained.
  *
  * <p>Each logical database has a physical id. FLUSHDB takes a new id and SWAPDB exchanges two, in
- * constant time and atomically with their transaction. The old rows are purged in the background,
- * with one range deletion if no other rows exist. The cost: there are 256 ids, and therefore at
- * most 64 databases.
+ * constant time and atomically with their transaction. The old rows may be retained for an undo.
+ * Then they are purged in the background, with one range deletion if no other rows exist. The cost:
+ * there are 256 ids, and therefore at most 64 databases.
  */
 public final class DatabaseMap {
   public static final int IDS = 256;
 
+  private static final int VERSION_WITH_RETENTION = 4;
   private static final int VERSION = 3;
   private static final int VERSION_WITHOUT_HIDDEN = 2;
   private static final int VERSION_WITHOUT_EVENTS = 1;
@@ -33,6 +36,7 @@ public final class DatabaseMap {
   private final int[] physical;
   private final BitSet dropped;
   private final long[] flushedUpTo;
+  private final Retention retention;
 
   /** Negative only while the map of an older format has no id to spare. */
   private final int hidden;
@@ -40,7 +44,9 @@ public final class DatabaseMap {
   /**
    * @param hidden negative to take the highest unused id
    */
-  private DatabaseMap(int[] physical, BitSet dropped, long[] flushedUpTo, int hidden) {
+  private DatabaseMap(
+      int[] physical, BitSet dropped, long[] flushedUpTo, int hidden, Retention retention) {
+    this.retention = retention;
     this.physical = physical;
     this.dropped = dropped;
     this.flushedUpTo = flushedUpTo;
@@ -51,7 +57,7 @@ public final class DatabaseMap {
   public static DatabaseMap initial(int databases) {
     int[] ids = new int[databases];
     Arrays.setAll(ids, i -> i);
-    return new DatabaseMap(ids, new BitSet(IDS), new long[databases], -1);
+    return new DatabaseMap(ids, new BitSet(IDS), new long[databases], -1, Retention.NONE);
   }
 
   /** How many logical databases there are, without the hidden one. */
@@ -92,19 +98,31 @@ public final class DatabaseMap {
   public DatabaseMap withFlushedUpTo(int database, long upTo) {
     long[] events = flushedUpTo.clone();
     events[database] = upTo;
-    return new DatabaseMap(physical, dropped, events, hidden);
+    return new DatabaseMap(physical, dropped, events, hidden, retention);
   }
 
   public boolean isDropped(int id) {
     return dropped.get(id);
   }
 
-  public boolean hasDropped() {
-    return !dropped.isEmpty();
+  /** The dropped databases that are not retained. */
+  public BitSet purgeable() {
+    BitSet ids = dropped();
+    ids.andNot(retention.ids());
+    return ids;
   }
 
-  public BitSet dropped() {
+  private BitSet dropped() {
     return (BitSet) dropped.clone();
+  }
+
+  /** Which dropped databases are retained. */
+  public Retention retention() {
+    return retention;
+  }
+
+  public DatabaseMap with(Retention changed) {
+    return new DatabaseMap(physical, dropped, flushedUpTo, hidden, changed);
   }
 
   /** The ids that are neither in use nor dropped. */
@@ -132,7 +150,7 @@ public final class DatabaseMap {
     BitSet nowDropped = dropped();
     nowDropped.set(ids[database]);
     ids[database] = freshId;
-    return new DatabaseMap(ids, nowDropped, flushedUpTo, hidden);
+    return new DatabaseMap(ids, nowDropped, flushedUpTo, hidden, retention);
   }
 
   public DatabaseMap swap(int one, int other) {
@@ -142,14 +160,14 @@ public final class DatabaseMap {
     long[] events = flushedUpTo.clone();
     events[one] = flushedUpTo[other];
     events[other] = flushedUpTo[one];
-    return new DatabaseMap(ids, dropped, events, hidden);
+    return new DatabaseMap(ids, dropped, events, hidden, retention.swap(one, other));
   }
 
   /** The dropped databases have no rows any more. */
   public DatabaseMap purged(BitSet ids) {
     BitSet left = dropped();
     left.andNot(ids);
-    return new DatabaseMap(physical, left, flushedUpTo, hidden);
+    return new DatabaseMap(physical, left, flushedUpTo, hidden, retention);
   }
 
   /** The same map with more logical databases, which are empty, or with fewer. */
@@ -167,10 +185,24 @@ public final class DatabaseMap {
       }
       ids[i] = next;
     }
-    return new DatabaseMap(ids, dropped, Arrays.copyOf(flushedUpTo, databases), hidden);
+    return new DatabaseMap(ids, dropped, Arrays.copyOf(flushedUpTo, databases), hidden, retention);
   }
 
   public byte[] encode() {
+    byte[] map = encodeWithoutRetention();
+    if (retention.isEmpty()) {
+      return map;
+    }
+    byte[] retained = retention.encode();
+    return ByteBuffer.allocate(1 + retained.length + map.length)
+        .put((byte) VERSION_WITH_RETENTION)
+        .put(retained)
+        .put(map)
+        .array();
+  }
+
+  /** The form that the previous release reads. It purges the retained databases. */
+  public byte[] encodeWithoutRetention() {
     int version = hidden < 0 ? VERSION_WITHOUT_HIDDEN : VERSION;
     ByteBuffer out = ByteBuffer.allocate(lengthOf(version, physical.length));
     out.put((byte) version).put((byte) physical.length);
@@ -185,6 +217,21 @@ public final class DatabaseMap {
   }
 
   public static DatabaseMap decode(byte[] bytes) {
+    if (bytes.length == 0 || bytes[0] != VERSION_WITH_RETENTION) {
+      return decodeWithoutRetention(bytes);
+    }
+    ByteBuffer in = ByteBuffer.wrap(bytes, 1, bytes.length - 1);
+    Retention retention = Retention.decode(in);
+    DatabaseMap map =
+        decodeWithoutRetention(Arrays.copyOfRange(bytes, in.position(), bytes.length));
+    if (!retention.flushed().stream().allMatch(each -> map.isDropped(each.id()))
+        || !retention.coverage().stream().allMatch(each -> each.database() < map.databases())) {
+      throw StoreException.corrupt("the retained databases do not match the map of databases");
+    }
+    return map.with(retention);
+  }
+
+  private static DatabaseMap decodeWithoutRetention(byte[] bytes) {
     int version = bytes.length < 2 ? 0 : bytes[0];
     if (version < VERSION_WITHOUT_EVENTS
         || version > VERSION
@@ -203,7 +250,7 @@ public final class DatabaseMap {
       in.asLongBuffer().get(events);
     }
     int hidden = version == VERSION ? bytes[bytes.length - 1] & 0xFF : -1;
-    return new DatabaseMap(ids, BitSet.valueOf(bits), events, hidden);
+    return new DatabaseMap(ids, BitSet.valueOf(bits), events, hidden, Retention.NONE);
   }
 
   private static int lengthOf(int version, int databases) {

@@ -25,6 +25,12 @@ public final class PhysicalDatabases {
     return current.logical(id) >= 0;
   }
 
+  /** Whether the rows of a physical database are needed: it is in use, or retained for an undo. */
+  public boolean isKept(int id) {
+    DatabaseMap map = current;
+    return map.logical(id) >= 0 || map.retention().ids().get(id);
+  }
+
   /** The key as it is on the disk. Constant while the caller holds the key's lock. */
   public Key physical(Key logical) {
     return logical.inDatabase(current.physical(logical.database()));

@@ -155,11 +155,12 @@ public final class OpenBatch {
       slots.add(change);
       supersede(change, weight);
     } else if (operation instanceof BatchOperation.MapDatabases mapped) {
-      BitSet dropped = mapped.map().dropped();
+      BitSet dropped = mapped.map().purgeable();
       dropped.or(mapped.map().unused());
       int[] emptied = dropped.stream().filter(id -> counts.rows(id) != 0).toArray();
-      if (emptied.length > 0) {
-        Arrays.stream(emptied).forEach(this::forget);
+      Arrays.stream(emptied).forEach(this::forget);
+      // retained rows keep their counts, but are in no leaf
+      if (emptied.length > 0 || !mapped.map().retention().flushed().isEmpty()) {
         leaves.forgetAll();
       }
     }
@@ -196,7 +197,7 @@ public final class OpenBatch {
     }
   }
 
-  /** A database that is not in use any more has no counts. */
+  /** A database that is neither in use nor retained has no counts. */
   private void forget(int id) {
     counts.set(id, 0, 0, 0, 0);
     slots.forget(id);

@@ -39,7 +39,7 @@ final class BackgroundWork {
     threads.every(SpaceReclaimer.TICK_MILLIS, "reclaiming disk space", parts.reclaimer::tick);
     threads.every(COLLECT_MILLIS, "collecting the garbage of bodies", parts.collector::tick);
     threads.every(RETRY_MILLIS, "writing the log again", parts.commits::tryAgain);
-    threads.every(PURGE_MILLIS, "purging flushed databases", parts.purger::purge);
+    threads.every(PURGE_MILLIS, "purging flushed databases", this::purge);
     threads.every(RECHECK_MILLIS, "reading unreadable rows again", this::readAgain);
   }
 
@@ -93,11 +93,23 @@ final class BackgroundWork {
     }
   }
 
+  private void purge() {
+    trimRetained();
+    parts.purger.purge();
+  }
+
+  private void trimRetained() {
+    if (parts.commits.failure() == null) {
+      parts.retained.trim();
+    }
+  }
+
   /**
    * Purges dropped databases until an exclusive transaction can flush every database once; may take
    * long.
    */
   void makeRoomForFlushes() {
+    trimRetained();
     DatabaseMap map = parts.databases.current();
     if (map.unused().cardinality() < map.databases()) {
       parts.purger.purge();

@@ -18,6 +18,7 @@ import dev.rondo.storage.rows.RowSample;
 import dev.rondo.storage.rows.SlotDropper;
 import dev.rondo.storage.store.BulkReads;
 import dev.rondo.storage.store.Draft;
+import dev.rondo.storage.store.FlushedRows;
 import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.ScanPage;
@@ -487,6 +488,11 @@ public final class DiskStore implements Store {
   @Override
   public long flushedUpTo(int database) {
     return rows.flushedUpTo(database);
+  }
+
+  @Override
+  public FlushedRows flushedRows() {
+    return parts.retained;
   }
 
   @Override

@@ -37,6 +37,7 @@ final class Salvage {
   private void run() {
     parts.lostWrites.note("the node has started without some of its data");
     unsettle();
+    parts.retained.discardAll(); // an undo would not notice which rows are missing
     parts.leaves.forgetAll();
     parts.writer.writeAll();
     long removed = parts.table.walkOnce(Family.ROWS, this::removeBrokenRows);

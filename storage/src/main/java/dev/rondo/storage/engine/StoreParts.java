@@ -30,6 +30,7 @@ import dev.rondo.storage.rows.BodyMover;
 import dev.rondo.storage.rows.BulkReader;
 import dev.rondo.storage.rows.LeafCounter;
 import dev.rondo.storage.rows.PageScanner;
+import dev.rondo.storage.rows.RetainedDatabases;
 import dev.rondo.storage.rows.RowLookup;
 import dev.rondo.storage.rows.RowOperations;
 import dev.rondo.storage.rows.RowPublisher;
@@ -99,6 +100,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
   final SlotDropper slotDropper;
   final ExpirySweeper sweeper;
   final DatabasePurger purger;
+  final RetainedDatabases retained;
   final BodyCollector collector;
   final SpaceReclaimer reclaimer;
   final LostWrites lostWrites;
@@ -177,7 +179,20 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
             rules);
     purger =
         new DatabasePurger(
-            writer, table, bodies, memory, publisher, commits, locks, databases, unreadable);
+            writer,
+            table,
+            bodies,
+            memory,
+            publisher,
+            commits,
+            locks,
+            databases,
+            unreadable,
+            slotDropper,
+            rules.purge()::mayPurge);
+    retained =
+        new RetainedDatabases(
+            databases, locks, publisher, lookup, scans, pages, counts, guard, clock);
     BodyMover mover = new BodyMover(bodies, memory, lookup, publisher, databases);
     collector =
         new BodyCollector(

@@ -292,8 +292,10 @@ public final class ExpirySweeper {
       publisher.publish(RowChange.reindex(physical, row, next));
       return first < now ? new Expired(key, row.entry(), false) : null;
     }
+    // an undo of a flush must not restore a key that was written later, and has expired
+    boolean isUndoable = databases.current().retention().has(logical);
     publisher.publish(
-        rules.purge().mayPurge(key, row.entry())
+        !isUndoable && rules.purge().mayPurge(key, row.entry())
             ? RowChange.purge(physical, row)
             : RowChange.put(physical, row, row.entry().asTombstone(), pages));
     return new Expired(key, row.entry(), true);

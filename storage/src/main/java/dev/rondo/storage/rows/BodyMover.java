@@ -65,8 +65,8 @@ public final class BodyMover {
 
   private boolean moves(BodyRecord record, long position, StoredRow row) {
     Body body = row.body();
-    // a row of a flushed database must not change, because its id is given to another one
-    if (body != null && body.isAt(position) && databases.isInUse(record.key().database())) {
+    // a row that awaits its purge must not change, because its id is given to another one
+    if (body != null && body.isAt(position) && databases.isKept(record.key().database())) {
       publisher.publish(RowChange.moveBody(record.key(), row, bodies.append(record)));
     }
     return !row.isUnreadable();

@@ -2,9 +2,11 @@ package dev.rondo.storage.rows;
 
 import dev.rondo.storage.change.PhysicalDatabases;
 import dev.rondo.storage.change.RowChange;
+import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.rows.PageScanner.Range;
 import dev.rondo.storage.store.ScanPage;
+import java.util.function.Predicate;
 
 /**
  * Deletes all rows of some slots, in limited steps. Each row is purged under its own lock, so that
@@ -52,14 +54,22 @@ public final class SlotDropper {
 
   /** Purges one row, if it exists. Rows of flushed databases are left to the purger. */
   public boolean drop(Key physical) {
+    return dropIf(physical, entry -> true);
+  }
+
+  /** As {@link #drop}, if the row's version meets a condition under its lock. */
+  public boolean dropIf(Key physical, Predicate<Entry> condition) {
     return lookup.whileLocked(
         physical,
         row -> {
-          boolean exists = !row.isAbsent() && databases.isInUse(physical.database());
-          if (exists) {
+          boolean drops =
+              !row.isAbsent()
+                  && databases.isInUse(physical.database())
+                  && condition.test(row.entry());
+          if (drops) {
             publisher.publish(RowChange.purge(physical, row));
           }
-          return exists;
+          return drops;
         });
   }
 }

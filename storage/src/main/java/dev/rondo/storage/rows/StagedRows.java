@@ -11,6 +11,7 @@ import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.pages.TreePages;
 import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.store.Retention;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.StoreTransaction;
 import dev.rondo.storage.table.PageKeys;
@@ -160,6 +161,7 @@ final class StagedRows implements StoreTransaction.Rows {
     if (rows(map.physical(database)) == 0) {
       return;
     }
+    map = map.with(map.retention().uncovering(database));
     int fresh = map.unused().nextSetBit(0);
     if (fresh < 0) {
       throw StoreException.overloaded("too many databases were flushed at once");
@@ -170,10 +172,25 @@ final class StagedRows implements StoreTransaction.Rows {
   }
 
   @Override
+  public void flushAndRetain(int database, long upTo, long time, long epoch) {
+    DatabaseMap before = map;
+    int id = map.physical(database);
+    flush(database, upTo);
+    if (map != before) {
+      Retention retention = before.retention().covering(database, time, epoch);
+      boolean hadRows = map.physical(database) != id;
+      map =
+          map.with(hadRows ? retention.with(new Retention.Flushed(time, database, id)) : retention);
+    }
+  }
+
+  @Override
   public void forgetFlush(int database) {
     requireExclusive();
     if (map.flushedUpTo(database) != 0) {
-      map = map.withFlushedUpTo(database, 0);
+      Retention rest =
+          map.retention().without(each -> each.database() == database).uncovering(database);
+      map = map.withFlushedUpTo(database, 0).with(rest);
       mapChanged = true;
     }
   }
@@ -182,7 +199,7 @@ final class StagedRows implements StoreTransaction.Rows {
   public void noteFlush(int database, long upTo) {
     requireExclusive();
     if (upTo > map.flushedUpTo(database)) {
-      map = map.withFlushedUpTo(database, upTo);
+      map = map.withFlushedUpTo(database, upTo).with(map.retention().uncovering(database));
       mapChanged = true;
     }
   }
@@ -225,8 +242,8 @@ final class StagedRows implements StoreTransaction.Rows {
       return operations;
     }
     List<BatchOperation> all = new ArrayList<>(operations);
-    if (flushed && isEverythingEmpty()) {
-      all.add(new BatchOperation.MapDatabases(map.purged(map.dropped())));
+    if (flushed && map.retention().flushed().isEmpty() && isEverythingEmpty()) {
+      all.add(new BatchOperation.MapDatabases(map.purged(map.purgeable())));
       all.add(new BatchOperation.RemoveEverything());
     } else {
       all.add(new BatchOperation.MapDatabases(map));

@@ -113,6 +113,9 @@ public interface Store extends MerkleStore, AutoCloseable {
    */
   long flushedUpTo(int database);
 
+  /** The flushed rows that are retained for an undo. */
+  FlushedRows flushedRows();
+
   /**
    * The number of rows with elements in a database, with expired ones that were not removed yet.
    */

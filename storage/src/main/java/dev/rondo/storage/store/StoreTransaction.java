@@ -98,6 +98,14 @@ public interface StoreTransaction<T extends @Nullable Object> {
      */
     void flush(int database, long upTo);
 
+    /**
+     * As {@link #flush(int, long)}, and retains the rows as {@link FlushedRows}.
+     *
+     * @param time the hybrid time of the flush
+     * @param epoch see {@link Retention.Coverage}
+     */
+    void flushAndRetain(int database, long upTo, long time, long epoch);
+
     /** Sets a database's {@link Store#flushedUpTo} back to 0; only in an exclusive transaction. */
     void forgetFlush(int database);
 

@@ -57,7 +57,7 @@ public final class MetaChanges {
 
   private void add(OfMeta operation, Table.Batch into) {
     if (operation instanceof BatchOperation.MapDatabases mapped) {
-      into.put(Family.META, MetaRows.DATABASES, mapped.map().encode());
+      MetaRows.putDatabases(mapped.map(), into);
     } else if (operation instanceof BatchOperation.SettleSlots settled) {
       byte[] upTo = SettledSlots.encode(settled.upTo());
       for (int slot : settled.slots().stream().toArray()) {

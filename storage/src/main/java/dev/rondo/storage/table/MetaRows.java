@@ -22,6 +22,8 @@ public final class MetaRows {
 
   public static final byte[] DATABASES = "databases".getBytes(StandardCharsets.US_ASCII);
 
+  private static final byte[] RETAINED = "retained".getBytes(StandardCharsets.US_ASCII);
+
   public static final byte[] LAST_MOVE = "moved".getBytes(StandardCharsets.US_ASCII);
   public static final byte[] LOST = "lost".getBytes(StandardCharsets.US_ASCII);
   public static final byte[] UNFORCED = "unforced".getBytes(StandardCharsets.US_ASCII);
@@ -178,9 +180,23 @@ public final class MetaRows {
 
   public static DatabaseMap readDatabases(Table table, int databases) {
     byte[] stored = table.get(Family.META, DATABASES);
-    return stored == null
-        ? DatabaseMap.initial(databases)
-        : DatabaseMap.decode(stored).resized(databases);
+    if (stored == null) {
+      return DatabaseMap.initial(databases);
+    }
+    byte[] retained = table.get(Family.META, RETAINED);
+    DatabaseMap map = DatabaseMap.decode(retained == null ? stored : retained);
+    // the previous release changes the map, and does not know the other row
+    boolean isCurrent = Arrays.equals(map.encodeWithoutRetention(), stored);
+    return (isCurrent ? map : DatabaseMap.decode(stored)).resized(databases);
+  }
+
+  static void putDatabases(DatabaseMap map, Table.Batch into) {
+    into.put(Family.META, DATABASES, map.encodeWithoutRetention());
+    if (map.retention().isEmpty()) {
+      into.delete(Family.META, RETAINED);
+    } else {
+      into.put(Family.META, RETAINED, map.encode());
+    }
   }
 
   /**

@@ -21,8 +21,11 @@ public final class ReservedActors {
   /** Its counter is no time, but a hash that tells the results of different merges apart. */
   static final long VARIANT = of(0, 3);
 
-  /** A note that all later versions keep: when a provisional cluster deleted the key. */
-  static final long DELETION = of(0, 7);
+  /** The kind of the notes that all later versions keep. */
+  private static final long LASTING = 7;
+
+  /** When a provisional cluster deleted the key. */
+  static final long DELETION = lasting(0);
 
   private ReservedActors() {}
 
@@ -33,6 +36,15 @@ public final class ReservedActors {
   /** The actor of all leased writes of a cluster. Its counters are ballots. */
   public static long lease(int name) {
     return of(name, LEASE);
+  }
+
+  /** A note that all later versions keep. The names above 0 belong to {@link UndoNotes}. */
+  static long lasting(int name) {
+    return of(name, LASTING);
+  }
+
+  static boolean isLasting(long actor) {
+    return is(actor, LASTING);
   }
 
   /** A note after a write-back: one more than the ballot of the last change. */
@@ -65,7 +77,10 @@ public final class ReservedActors {
 
   /** Whether an actor is a note on the ballot of a lease's actor. */
   static boolean isNoteOf(long lease, long actor) {
-    return (actor & ~KIND) == lease && !countsWrites(actor) && actor != VARIANT;
+    return (actor & ~KIND) == lease
+        && !countsWrites(actor)
+        && actor != VARIANT
+        && !isLasting(actor);
   }
 
   private static boolean is(long actor, long kind) {

@@ -6,22 +6,29 @@ import dev.rondo.storage.change.DatabaseMap;
 import dev.rondo.storage.change.PhysicalDatabases;
 import dev.rondo.storage.change.StripedLocks;
 import dev.rondo.storage.commit.CommitQueue;
+import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.memory.RowMemory;
 import dev.rondo.storage.rows.RowPublisher;
+import dev.rondo.storage.rows.SlotDropper;
 import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.table.Family;
 import dev.rondo.storage.table.RowWalk;
 import dev.rondo.storage.table.Table;
 import dev.rondo.storage.table.UnreadableRows;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.BiPredicate;
 
 /**
  * Deletes the rows of dropped databases, so that their ids can be used again. They are distributed
  * over all slots, so this reads all rows, in limited steps. Clients cannot see these rows, so their
  * deletion is not logged.
+ *
+ * <p>A single node keeps tombstones only while a flush of their database can be undone. The same
+ * pass purges them afterwards.
  */
 public final class DatabasePurger {
   private static final int STEP_ROWS = 2048;
@@ -36,7 +43,12 @@ public final class DatabasePurger {
   private final StripedLocks locks;
   private final PhysicalDatabases databases;
   private final UnreadableRows unreadable;
+  private final SlotDropper dropper;
+  private final BiPredicate<Key, Entry> mayPurge;
 
+  /**
+   * @param mayPurge whether no other replica needs a tombstone
+   */
   public DatabasePurger(
       TableWriter writer,
       Table table,
@@ -46,7 +58,11 @@ public final class DatabasePurger {
       CommitQueue commits,
       StripedLocks locks,
       PhysicalDatabases databases,
-      UnreadableRows unreadable) {
+      UnreadableRows unreadable,
+      SlotDropper dropper,
+      BiPredicate<Key, Entry> mayPurge) {
+    this.dropper = dropper;
+    this.mayPurge = mayPurge;
     this.writer = writer;
     this.table = table;
     this.bodies = bodies;
@@ -58,29 +74,38 @@ public final class DatabasePurger {
     this.unreadable = unreadable;
   }
 
-  /** Purges all dropped databases; for a thread that may wait long. */
+  /** Purges the dropped databases that are not retained; for a thread that may wait long. */
   public synchronized void purge() {
-    if (!databases.current().hasDropped() || commits.failure() != null) {
+    long removals = databases.removals();
+    BitSet ids = databases.current().purgeable();
+    if (ids.isEmpty() || commits.failure() != null) {
       return;
     }
-    long removals = databases.removals();
-    BitSet ids = databases.current().dropped();
     // from here on only the table has rows of these databases
     writer.writeAll();
     byte[] next = RowKey.firstAt(0);
     while (next.length > 0 && removals == databases.removals()) {
       byte[] from = next;
+      List<Key> tombstones = new ArrayList<>();
       next =
           writer.change(
-              batch -> removals == databases.removals() ? deleteSome(batch, from, ids) : END);
+              batch ->
+                  removals == databases.removals()
+                      ? deleteSome(batch, from, ids, tombstones)
+                      : END);
+      purgeTombstones(tombstones);
     }
     // the ids may be used at once, so the old rows must not return after a crash
     table.flush();
     release(ids, removals);
   }
 
-  /** Deletes the next rows; returns where to continue, {@link #END} at the end. */
-  private byte[] deleteSome(TableBatch batch, byte[] from, BitSet ids) {
+  /**
+   * Deletes the next rows; returns where to continue, {@link #END} at the end.
+   *
+   * @param tombstones receives those of other databases that are not needed any more
+   */
+  private byte[] deleteSome(TableBatch batch, byte[] from, BitSet ids, List<Key> tombstones) {
     return table.walk(
         Family.ROWS,
         iterator -> {
@@ -90,13 +115,37 @@ public final class DatabasePurger {
             if (passed++ == STEP_ROWS) {
               return rows.rowKey();
             }
-            Key physical = ids.get(RowKey.database(rows.rowKey())) ? rows.key() : null;
-            if (physical != null) {
+            int id = RowKey.database(rows.rowKey());
+            Key physical = ids.get(id) || isFinal(id) ? rows.key() : null;
+            if (physical != null && ids.get(id)) {
               delete(physical, rows.version(physical), batch);
+            } else if (physical != null && isSpent(physical, rows.version(physical).entry())) {
+              tombstones.add(physical);
             }
           }
           return END;
         });
+  }
+
+  /** Whether a physical database is in use, and none of its flushes can be undone. */
+  private boolean isFinal(int id) {
+    DatabaseMap map = databases.current();
+    int database = map.logical(id);
+    return database >= 0 && !map.retention().has(database);
+  }
+
+  private boolean isSpent(Key physical, Entry entry) {
+    return entry.isTombstone() && isFinal(physical.database()) && mayPurge.test(physical, entry);
+  }
+
+  private void purgeTombstones(List<Key> tombstones) {
+    if (!tombstones.isEmpty()) {
+      tombstones.forEach(physical -> dropper.dropIf(physical, entry -> isSpent(physical, entry)));
+      commits.commitAndWait();
+      if (writer.isBehind()) {
+        writer.writeAll();
+      }
+    }
   }
 
   private void delete(Key physical, StoredRow row, TableBatch batch) {

@@ -78,7 +78,7 @@ class FlushTest {
     store.flush(1);
     store.set(key(1, "k1"), "new");
     store.store.parts().purger.purge();
-    assertThat(map().hasDropped()).isFalse();
+    assertThat(map().purgeable().isEmpty()).isTrue();
     assertThat(rowsOnDisk()).isEqualTo(2);
     assertThat(store.get(key(1, "k1"))).isEqualTo("new");
     assertThat(store.get(key(0, "stays"))).isEqualTo("v");
@@ -91,7 +91,7 @@ class FlushTest {
     store.flush(1);
     reopen();
     store.store.parts().purger.purge();
-    assertThat(map().hasDropped()).isFalse();
+    assertThat(map().purgeable().isEmpty()).isTrue();
     assertThat(rowsOnDisk()).isEqualTo(1);
   }
 
@@ -101,7 +101,7 @@ class FlushTest {
       store.set(key(i % 16, "k" + i), "v", TestStore.START_MILLIS + 1000);
     }
     store.flushAll();
-    assertThat(map().hasDropped()).isFalse();
+    assertThat(map().purgeable().isEmpty()).isTrue();
     assertThat(rowsOnDisk()).isZero();
     for (int database = 0; database < 16; database++) {
       assertThat(store.store.size(database)).isZero();

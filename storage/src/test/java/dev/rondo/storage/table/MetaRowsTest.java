@@ -59,7 +59,7 @@ class MetaRowsTest {
     assertThat(read.physical(1)).isEqualTo(200);
     assertThat(read.physical(2)).isZero();
     assertThat(read.isDropped(1)).isTrue();
-    assertThat(read.dropped().cardinality()).isEqualTo(1);
+    assertThat(read.purgeable().cardinality()).isEqualTo(1);
     assertThat(read.logical(200)).isEqualTo(1);
     assertThat(read.logical(1)).isEqualTo(-1);
     assertThat(read.flushedUpTo(0)).isZero();
@@ -84,7 +84,7 @@ class MetaRowsTest {
     assertThat(read.logical(253)).isEqualTo(Key.HIDDEN_DATABASE);
     assertThat(read.unused().get(253)).isFalse();
 
-    DatabaseMap later = DatabaseMap.decode(read.purged(read.dropped()).encode());
+    DatabaseMap later = DatabaseMap.decode(read.purged(read.purgeable()).encode());
     assertThat(later.physical(Key.HIDDEN_DATABASE)).isEqualTo(253);
   }
 

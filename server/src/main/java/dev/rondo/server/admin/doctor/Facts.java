@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param recovery null unless it may have lost writes
  * @param openTransaction null unless it has recently failed to end one
  * @param spreadScript the busiest script with keys of several slots; null for none
+ * @param flushes what it retains of each flush; null for nothing
  * @param secrets a short hash of its users and passwords, which no finding shows; null from the
  *     previous release
  * @param settings those that should be equal on all nodes
@@ -39,6 +40,7 @@ public record Facts(
     @Nullable Recovery recovery,
     @Nullable OpenTransaction openTransaction,
     @Nullable SpreadScript spreadScript,
+    @Nullable List<FlushReport> flushes,
     @Nullable String secrets,
     Map<String, String> settings) {
 

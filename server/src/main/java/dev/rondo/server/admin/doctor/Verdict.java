@@ -84,6 +84,7 @@ public record Verdict(
       findings.add(
           noSpareReplica(layout, atRisk, quorums.slotsLost(layout.ids(node -> true), 1) > 0));
     }
+    FlushChecks.run(survey, findings::add);
     ClusterChecks.run(survey, findings::add);
     findings.sort(Comparator.comparing(Finding::severity));
 

@@ -12,6 +12,7 @@ import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.Setting;
+import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.edge.acl.Sharing;
 import dev.rondo.server.edge.acl.Users;
 import dev.rondo.server.support.catalog.Exchange;
@@ -69,6 +70,7 @@ public final class NodeLogbook implements ConfigSharing.Cluster {
   private final SharedSettings afterSet;
   private final CommonSettings settings;
   private final EventList events;
+  private final FlushEvents flushes;
 
   // Used only by the thread that ticks.
   private long ticks;
@@ -91,6 +93,8 @@ public final class NodeLogbook implements ConfigSharing.Cluster {
     this.settings =
         new CommonSettings(logbook, config, changes -> onlyHere.changed(changes, () -> {}));
     this.events = new EventList(logbook);
+    this.flushes =
+        new FlushEvents(logbook, events, () -> config.get(StorageSettings.FLUSH_UNDO_TIME));
   }
 
   /** Reads the logbook of a data directory. */
@@ -112,6 +116,10 @@ public final class NodeLogbook implements ConfigSharing.Cluster {
 
   public EventList events() {
     return events;
+  }
+
+  public FlushEvents flushes() {
+    return flushes;
   }
 
   /** To be called once a second, on a thread that may wait for the disk. */

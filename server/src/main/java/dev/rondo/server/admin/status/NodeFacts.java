@@ -3,11 +3,14 @@ package dev.rondo.server.admin.status;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.undo.RetainedFlush;
 import dev.rondo.server.admin.backup.LastBackup;
 import dev.rondo.server.admin.doctor.Facts;
+import dev.rondo.server.admin.doctor.FlushReport;
 import dev.rondo.server.admin.doctor.History;
 import dev.rondo.server.admin.limits.MaxMemoryConfig;
 import dev.rondo.server.admin.logbook.CommonSettings;
+import dev.rondo.server.admin.logbook.FlushEvents;
 import dev.rondo.server.admin.metrics.NodeFigures;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
@@ -48,6 +51,7 @@ public final class NodeFacts implements Supplier<Facts> {
           "consistency-user",
           "consistency-write",
           "databases",
+          "flush-undo-time",
           "maxmemory-pattern",
           "maxmemory-policy",
           "min-replicas-to-write",
@@ -73,7 +77,8 @@ public final class NodeFacts implements Supplier<Facts> {
       CommandMetrics metrics,
       MaxMemoryConfig dataLimits,
       LastBackup lastBackup,
-      CommonSettings settings) {}
+      CommonSettings settings,
+      FlushEvents flushes) {}
 
   private final Sources parts;
   private final Config config;
@@ -120,8 +125,14 @@ public final class NodeFacts implements Supplier<Facts> {
             .busiest()
             .map(most -> new Facts.SpreadScript(most.name(), most.inAMinute()))
             .orElse(null),
+        flushes(),
         secrets(),
         settings());
+  }
+
+  private @Nullable List<FlushReport> flushes() {
+    List<FlushReport> all = RetainedFlush.in(store).stream().map(parts.flushes()::report).toList();
+    return all.isEmpty() ? null : all;
   }
 
   private Facts.Disk disk() {

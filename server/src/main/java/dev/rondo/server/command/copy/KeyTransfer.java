@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 record KeyTransfer(Kind kind, Key source, Key target, boolean replace) {
 
+  private static final Update<Boolean> RELEASE =
+      Update.ofVersion(
+          (current, nowMillis) -> new Change<>(true, new Change.Release(), Change.PUBLISHED));
+
   enum Kind {
     COPY,
     RENAME,
@@ -76,8 +80,9 @@ record KeyTransfer(Kind kind, Key source, Key target, boolean replace) {
     List<KeyEvent> ofReplacement =
         KeyEvent.ofReplacement(replaced == null ? null : replaced.type(), entry.type());
     if (isByReference(view, entry)) {
-      deleteSource(view, List.of());
+      view.update(source, RELEASE);
       put(view, Change.adopt(true, entry, entry.expireAtMillis()));
+      deleteSource(view, List.of()); // leaves a tombstone if a flush can be undone
       view.happened(source, eventOfSource());
     } else {
       put(view, copy == null ? copyOf(entry) : Change.adopt(true, copy, entry.expireAtMillis()));

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /** Reports the commands that change more than some keys, each with its user and without secrets. */
 public final class Audit {
   /** Records nothing. */
-  public static final Audit NONE = new Audit((command, user) -> {});
+  public static final Audit NONE = new Audit((command, user) -> {}, (command, user) -> {});
 
   private static final Set<String> REPORTED =
       Set.of(
@@ -39,11 +39,14 @@ public final class Audit {
   private static final int MAX_WORD_BYTES = 200;
 
   private final BiConsumer<String, String> listener;
+  private final BiConsumer<String, String> flushListener;
 
   /**
    * @param listener receives a command and its user, on the thread that ran it
+   * @param flushListener receives FLUSHALL and FLUSHDB instead, with the client's address
    */
-  public Audit(BiConsumer<String, String> listener) {
+  public Audit(BiConsumer<String, String> listener, BiConsumer<String, String> flushListener) {
+    this.flushListener = flushListener;
     this.listener = listener;
   }
 
@@ -66,8 +69,12 @@ public final class Audit {
             .limit(MAX_WORDS)
             .map(word -> new String(word, 0, Math.min(word.length, MAX_WORD_BYTES), UTF_8));
     String database = spec.name().equals("flushdb") ? " (database " + session.database() + ")" : "";
-    listener.accept(
-        Stream.concat(Stream.of(name), words).collect(Collectors.joining(" ")) + database,
-        session.access().account().name());
+    String text = Stream.concat(Stream.of(name), words).collect(Collectors.joining(" ")) + database;
+    String user = session.access().account().name();
+    if (spec.name().startsWith("flush")) {
+      flushListener.accept(text + " from " + session.connection().remoteAddress(), user);
+    } else {
+      listener.accept(text, user);
+    }
   }
 }

@@ -88,13 +88,10 @@ final class FieldAccessCommands {
     for (byte[] field : fields) {
       byte[] stored = edits.removes(field) ? null : hash.stored(field);
       found.add(Optional.ofNullable(stored));
-      if (stored != null) {
-        edits.remove(field);
-      }
+      edits.remove(field);
     }
-    return found.stream().anyMatch(Optional::isPresent)
-        ? Change.edit(found, DataType.HASH, edits).as(Events.HDEL)
-        : Change.keep(found);
+    boolean findsAny = found.stream().anyMatch(Optional::isPresent);
+    return Change.remove(found, DataType.HASH, edits, findsAny).as(Events.HDEL);
   }
 
   private static Change<List<Optional<byte[]>>> getAndExpire(

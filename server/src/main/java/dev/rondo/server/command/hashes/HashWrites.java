@@ -91,13 +91,11 @@ final class HashWrites {
           for (int i = 2; i < call.argumentCount(); i++) {
             byte[] field = call.argument(i);
             if (hash.contains(field) && !edits.removes(field)) {
-              edits.remove(field);
               removed++;
             }
+            edits.remove(field);
           }
-          return removed == 0
-              ? Change.keep(0)
-              : Change.edit(removed, DataType.HASH, edits).as(Events.HDEL);
+          return Change.remove(removed, DataType.HASH, edits, removed > 0).as(Events.HDEL);
         },
         (removed, out) -> out.integer(removed));
   }

@@ -51,12 +51,13 @@ final class MemberCommands {
         (current, nowMillis) -> {
           MapElements members = membersOrNull(current);
           ElementEdits edits = new ElementEdits();
+          int removed = 0;
           for (int i = 2; i < call.argumentCount(); i++) {
-            if (contains(members, call.argument(i))) {
-              edits.remove(call.argument(i));
-            }
+            byte[] member = call.argument(i);
+            removed += contains(members, member) && !edits.removes(member) ? 1 : 0;
+            edits.remove(member);
           }
-          return Change.edit(edits.size(), DataType.SET, edits).as(Events.SREM);
+          return Change.remove(removed, DataType.SET, edits, removed > 0).as(Events.SREM);
         },
         MemberCommands::writeCount);
   }

@@ -75,12 +75,13 @@ final class ScoreCommands {
         (current, nowMillis) -> {
           SortedSet set = SortedSet.of(current);
           ElementEdits edits = new ElementEdits();
+          int removed = 0;
           for (int i = 2; i < call.argumentCount(); i++) {
-            if (set.contains(call.argument(i))) {
-              edits.remove(call.argument(i));
-            }
+            byte[] member = call.argument(i);
+            removed += set.contains(member) && !edits.removes(member) ? 1 : 0;
+            edits.remove(member);
           }
-          return Change.edit(edits.size(), DataType.SORTED_SET, edits).as(Events.ZREM);
+          return Change.remove(removed, DataType.SORTED_SET, edits, removed > 0).as(Events.ZREM);
         },
         (removed, out) -> out.integer(removed));
   }

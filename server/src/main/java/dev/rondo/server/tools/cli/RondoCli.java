@@ -54,6 +54,7 @@ public final class RondoCli implements Runnable {
             new RepairCommand(),
             new BackupCommand(),
             new RestoreCommand(),
+            new UndoFlushCommand(),
             new ImportCommand(environment),
             new ExportCommand(environment),
             new HotspotsCommand(),

@@ -18,6 +18,9 @@ const partsOf = (verdict) => verdict.summary.split(/: (.*)/s);
 
 export const titleOf = (verdict) => partsOf(verdict)[0];
 
+/** A flush may be intended, but the time to undo it is short. */
+const isUrgent = (each) => each.severity !== 'advice' || each.finding === 'flush-undoable';
+
 export const overviewPage = {
   title: 'Overview',
   periodMillis: 5000,
@@ -25,7 +28,7 @@ export const overviewPage = {
   drawn: drawGraphs,
   view(overview, history) {
     const {verdict} = overview;
-    const advice = verdict.findings.filter((each) => each.severity === 'advice');
+    const advice = verdict.findings.filter((each) => !isUrgent(each));
     return [
       banner(overview),
       section('Nodes', '', nodes(overview)),
@@ -36,7 +39,7 @@ export const overviewPage = {
 };
 
 function banner({verdict, plan}) {
-  const urgent = verdict.findings.filter((each) => each.severity !== 'advice');
+  const urgent = verdict.findings.filter(isUrgent);
   const up = verdict.nodes.filter((node) => node.state === 'up').length;
   return h(`section.card.verdict.${verdict.status}`, {'aria-label': 'Verdict'},
     h('div.summary',

@@ -6,6 +6,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.BulkReads;
 import dev.rondo.storage.store.Draft;
+import dev.rondo.storage.store.FlushedRows;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.SlotLeaves;
@@ -148,6 +149,16 @@ final class MemoryStore implements Store, StoreTransaction.Rows {
   public void flush(int database, long upTo) {
     rows.values().forEach(some -> some.keySet().removeIf(key -> key.database() == database));
     sizes[database] = 0;
+  }
+
+  @Override
+  public void flushAndRetain(int database, long upTo, long time, long epoch) {
+    throw new UnsupportedOperationException("it retains nothing");
+  }
+
+  @Override
+  public FlushedRows flushedRows() {
+    return NoFlushedRows.INSTANCE;
   }
 
   @Override

@@ -32,6 +32,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.BulkReads;
 import dev.rondo.storage.store.Draft;
+import dev.rondo.storage.store.FlushedRows;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.SlotLeaves;
@@ -389,6 +390,11 @@ final class NetFixture implements AutoCloseable {
     @Override
     public List<Key> unreadable() {
       return List.of();
+    }
+
+    @Override
+    public FlushedRows flushedRows() {
+      throw new UnsupportedOperationException();
     }
 
     @Override

@@ -1,0 +1,75 @@
+package dev.rondo.cluster.replica;
+
+import dev.rondo.storage.store.FlushedRows;
+import dev.rondo.storage.store.Store;
+import dev.rondo.storage.store.StoreTransaction;
+import dev.rondo.storage.version.HybridClock;
+import java.time.InstantSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The time after a flush in which it can be undone: {@code cluster/UNDO.md}. Meanwhile writes note
+ * what they remove, and tombstones are kept. Thread-safe.
+ */
+public final class UndoWindow {
+  /** What the window depends on in a cluster. */
+  public interface Cluster {
+    /** Whether all nodes can undo flushes. */
+    boolean canUndo();
+
+    /** Whether this node's copy may lack acknowledged writes. */
+    boolean isRecovering();
+
+    /** The epoch of the ring in use. */
+    long epoch();
+  }
+
+  private final Store store;
+  private final InstantSource clock;
+  private final boolean isSingle;
+  private volatile @Nullable Cluster cluster;
+
+  UndoWindow(Store store, InstantSource clock, boolean isSingle) {
+    this.store = store;
+    this.clock = clock;
+    this.isSingle = isSingle;
+  }
+
+  /** To be called before a member of a cluster serves. */
+  public void follow(Cluster state) {
+    cluster = state;
+  }
+
+  /**
+   * Whether a flush of a database may still be undone. In a cluster that depends only on the time,
+   * because other nodes may retain rows that this one does not.
+   */
+  public boolean isOpen(int database) {
+    FlushedRows rows = store.flushedRows();
+    if (isSingle) {
+      return rows.retention().has(database);
+    }
+    long flushTime = store.flushedUpTo(database);
+    Cluster state = cluster;
+    return flushTime != 0
+        && rows.retentionMillis() > Math.max(0, clock.millis() - HybridClock.millisOf(flushTime))
+        && state != null
+        && state.canUndo();
+  }
+
+  /**
+   * Empties a database, and retains its rows if possible.
+   *
+   * @param upTo see {@link StoreTransaction.Rows#flush(int, long)}
+   * @param time the hybrid time of the flush
+   */
+  void flush(StoreTransaction.Rows rows, int database, long upTo, long time) {
+    Cluster state = cluster;
+    boolean isComplete = isSingle || (state != null && state.canUndo() && !state.isRecovering());
+    if (isComplete && store.flushedRows().acceptsMore()) {
+      rows.flushAndRetain(database, upTo, time, state == null ? 0 : state.epoch());
+    } else {
+      rows.flush(database, upTo);
+    }
+  }
+}

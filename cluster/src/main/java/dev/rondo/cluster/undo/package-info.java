@@ -1,0 +1,19 @@
+/**
+ * Undoes FLUSHDB and FLUSHALL; {@code cluster/UNDO.md} has the protocol.
+ *
+ * <pre>
+ *   FlushUndo       lists the flushes, and undoes one page of keys at a time
+ *     +- SingleUndo    on a single node
+ *     +- ClusterUndo   sends each page to the coordinator of its slots
+ *   UndoStep        one page: compares the FlushedCopy of each replica, and reads the latest rows
+ *     +- KeyUndo       one key, through all its flushes
+ *          +- KeyRestore  the write, which yields to later writes and deletions
+ * </pre>
+ *
+ * <p>In this module it may use {@code keyspace}, {@code peer}, {@code replica} and {@code
+ * transport}.
+ */
+@NullMarked
+package dev.rondo.cluster.undo;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,72 @@
+package dev.rondo.cluster.undo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.rondo.cluster.transport.FieldReader;
+import dev.rondo.cluster.undo.FlushedCopy.FlushedKey;
+import dev.rondo.cluster.undo.UndoCodec.Operation;
+import dev.rondo.cluster.undo.UndoCodec.Range;
+import dev.rondo.storage.key.Key;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class UndoCodecTest {
+  private static final UndoScope SCOPE = new UndoScope(1, 2, 3, true);
+
+  private static FieldReader fixed(byte[] bytes, String expected) {
+    assertThat(HexFormat.of().formatHex(bytes)).isEqualTo(expected.replace(" ", ""));
+    return new FieldReader(bytes);
+  }
+
+  @Test
+  void theBytesOfRequestsAreFixed() {
+    assertThat(UndoCodec.operation(fixed(UndoCodec.listRequest(), "01 00")))
+        .isEqualTo(Operation.LIST);
+
+    Range range = new Range(SCOPE, 4, 5);
+    FieldReader step =
+        fixed(
+            UndoCodec.request(Operation.STEP, range),
+            "01 03 0000000000000001 0000000000000002 0000000000000003 01 0000000000000004 0005");
+    assertThat(UndoCodec.operation(step)).isEqualTo(Operation.STEP);
+    assertThat(UndoCodec.range(step)).isEqualTo(range);
+
+    List<FlushedKey> keys = List.of(new FlushedKey(1, new Key(2, new byte[] {'k'})));
+    FieldReader read = fixed(UndoCodec.readRequest(keys), "01 02 01 0000000000000001 02 016b");
+    assertThat(UndoCodec.operation(read)).isEqualTo(Operation.READ);
+    assertThat(UndoCodec.keys(read)).isEqualTo(keys);
+  }
+
+  @Test
+  void theBytesOfRepliesAreFixed() {
+    List<RetainedFlush> flushes = List.of(new RetainedFlush(1, 2, 3, 4, 5, 6));
+    String numbers =
+        "01 0000000000000001 0000000000000002 0000000000000003 0000000000000004"
+            + " 0000000000000005 0000000000000006";
+    assertThat(UndoCodec.flushes(fixed(UndoCodec.encodeFlushes(flushes), numbers)))
+        .isEqualTo(flushes);
+
+    FlushedCopy.Page page = new FlushedCopy.Page(true, 7, List.of());
+    assertThat(UndoCodec.page(fixed(UndoCodec.encode(page), "01 0000000000000007 00")))
+        .isEqualTo(page);
+
+    UndoProgress progress = new UndoProgress(7, List.of(1L, 300L));
+    assertThat(UndoCodec.progress(fixed(UndoCodec.encode(progress), "0000000000000007 02 01 ac02")))
+        .isEqualTo(progress);
+
+    assertThat(UndoCodec.rows(fixed(UndoCodec.encodeRows(List.of(new byte[0])), "01 00")))
+        .singleElement()
+        .matches(row -> row.entry() == null);
+  }
+
+  @Test
+  void aCursorBeyondTheLastSlotIsMalformed() {
+    FieldReader in =
+        new FieldReader(UndoCodec.request(Operation.SCAN, new Range(SCOPE, 1L << 32, 0)));
+    assertThat(UndoCodec.operation(in)).isEqualTo(Operation.SCAN);
+
+    assertThatThrownBy(() -> UndoCodec.range(in)).hasMessageContaining("empty range");
+  }
+}

@@ -1,0 +1,305 @@
+package dev.rondo.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.simulation.LinkQuality;
+import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.cluster.undo.RetainedFlush;
+import dev.rondo.cluster.undo.UndoProgress;
+import dev.rondo.cluster.undo.UndoRefusedException;
+import dev.rondo.cluster.undo.UndoScope;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.store.ScanPage;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** An undo restores the state just before a flush, except what was written or deleted later. */
+final class UndoSimulationTest {
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final int MAX_RETRIES = 100;
+  private static final LinkQuality SLOW =
+      new LinkQuality(Duration.ofMillis(120), Duration.ofMillis(120), 0, 0);
+
+  private static final class Scene {
+    final Simulation simulation;
+    final SimCluster cluster;
+    final SimMember a;
+    final SimMember b;
+    final SimMember c;
+
+    Scene(Simulation simulation, int nodes) {
+      this.simulation = simulation;
+      this.cluster =
+          FormedRings.formed(
+              new SimCluster(
+                  simulation,
+                  nodes,
+                  nodes,
+                  false,
+                  10,
+                  Stage.REPAIR,
+                  List.of(""),
+                  SimCluster.REPLICAS));
+      this.a = cluster.member(0);
+      this.b = cluster.member(1);
+      this.c = cluster.member(2);
+      cluster.awaitTime();
+      pass(1000);
+    }
+
+    void pass(long millis) {
+      simulation.runFor(Duration.ofMillis(millis));
+    }
+
+    /** Runs commands that must succeed, and returns the last reply. */
+    String run(String... commands) {
+      String text = "";
+      for (String command : commands) {
+        Answer answer = cluster.ask(a, command);
+        assertThat(answer.isDone()).as("%s: %s", command, answer).isTrue();
+        text = answer.text();
+      }
+      return text;
+    }
+
+    /** As the command line does, it retries while the cluster is unavailable. */
+    <T> T await(Consumer<Completion<T>> operation) {
+      for (int retries = 0; ; retries++) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        Completion<T> done = Completions.of(result::complete, result::completeExceptionally);
+        var unused = a.machine.scheduler().schedule(0, () -> operation.accept(done));
+        simulation.runUntil("the answer", LIMIT, Duration.ofMillis(1), result::isDone);
+        try {
+          return result.join();
+        } catch (CompletionException e) {
+          if (!(e.getCause() instanceof ClusterException) || retries == MAX_RETRIES) {
+            throw (RuntimeException) e.getCause();
+          }
+          pass(100);
+        }
+      }
+    }
+
+    UndoScope latest(boolean isForced) {
+      return this.<List<RetainedFlush>>await(a.node().undo()::list).get(0).scope(isForced);
+    }
+
+    void undo(UndoScope scope, int lastSlot) {
+      long cursor = 0;
+      while (ScanPage.slotOf(cursor) <= lastSlot) {
+        long from = cursor;
+        cursor =
+            this.<UndoProgress>await(done -> a.node().undo().step(scope, from, lastSlot, done))
+                .nextCursor();
+      }
+    }
+
+    void undo() {
+      undo(latest(false), Slots.COUNT - 1);
+    }
+  }
+
+  private static void play(Consumer<Scene> events) {
+    Seeds.run(
+        Seeds.count(2, 30),
+        simulation -> events.accept(new Scene(simulation, simulation.seed() % 3 == 0 ? 5 : 3)));
+  }
+
+  /** Renames one key back and forth between slots, until the flush has removed it. */
+  private static final class Renamer {
+    final String prefix;
+    int renames;
+    boolean isDone;
+
+    Renamer(String prefix) {
+      this.prefix = prefix;
+    }
+
+    void next(Scene scene, SimMember at) {
+      at.connect(Witness.NONE, Level.Named.QUORUM)
+          .send(
+              List.of("RENAME %s%d %s%d".formatted(prefix, renames, prefix, renames + 1)),
+              answer -> {
+                assertThat(answer.text()).isIn("OK", "ERR no such key");
+                isDone = !answer.text().equals("OK");
+                if (!isDone) {
+                  renames++;
+                  scene.simulation.after(1000, "a rename", () -> next(scene, at));
+                }
+              });
+    }
+  }
+
+  @Test
+  void transactionsInFlightAtAFlushAreRestoredWhole() {
+    play(
+        scene -> {
+          scene.cluster.network.setQuality(
+              new LinkQuality(Duration.ofMillis(1), Duration.ofMillis(4), 0, 0));
+          List<Renamer> renamers =
+              IntStream.range(0, 9).mapToObj(i -> new Renamer("s" + i + ":")).toList();
+          renamers.forEach(each -> scene.run("SET " + each.prefix + "0 ada PXAT 4102444800123"));
+          for (int i = 0; i < renamers.size(); i++) {
+            renamers.get(i).next(scene, scene.cluster.member(i % 3));
+          }
+          scene.pass(100);
+
+          scene.run("FLUSHALL");
+          scene.simulation.runUntil(
+              "all see the flush", LIMIT, () -> renamers.stream().allMatch(each -> each.isDone));
+          scene.c.crash();
+          scene.undo();
+
+          for (Renamer each : renamers) {
+            for (int i = 0; i <= each.renames + 1; i++) {
+              assertThat(scene.run("PEXPIRETIME " + each.prefix + i))
+                  .as("%s%d after %d renames", each.prefix, i, each.renames)
+                  .isEqualTo(i == each.renames ? "4102444800123" : "-2");
+            }
+          }
+        });
+  }
+
+  @Test
+  void writesInFlightAtAFlushAreRestoredWithoutTheirCoordinator() {
+    Seeds.run(
+        Seeds.count(1, 10),
+        simulation -> {
+          Scene scene = new Scene(simulation, 5);
+          String key = scene.cluster.keyOf(scene.c, "session");
+          scene.run("SET " + key + " old");
+          scene.pass(300);
+          List<NodeId> replicas = scene.c.node().state().replicas(CommitScene.key(key).slot());
+          SimMember flusher = scene.c;
+          for (SimMember member : scene.cluster.members) {
+            if (!replicas.contains(member.id())) {
+              flusher = member;
+            } else if (member != scene.c) {
+              scene.cluster.network.setQuality(scene.c.machine, member.machine, SLOW);
+            }
+          }
+          CompletableFuture<Answer> written = new CompletableFuture<>();
+          scene
+              .c
+              .connect(Witness.NONE, Level.Named.QUORUM)
+              .send(List.of("SET " + key + " new"), written::complete);
+          scene.pass(5);
+
+          assertThat(scene.cluster.ask(flusher, "FLUSHALL").text()).isEqualTo("OK");
+          simulation.runUntil("the write", LIMIT, written::isDone);
+          scene.c.crash();
+          scene.undo();
+
+          assertThat(written.join().text()).isEqualTo("OK");
+          assertThat(scene.run("GET " + key)).isEqualTo("new");
+        });
+  }
+
+  @Test
+  void aStaleCoordinatorRestoresNoLogoutAndNoOldValue() {
+    play(
+        scene -> {
+          String out = scene.cluster.keyOf(scene.c, "out");
+          String changed = scene.cluster.keyOf(scene.c, "changed");
+          String added = scene.cluster.keyOf(scene.c, "added");
+          scene.run("SET " + out + " ada", "SET " + changed + " old");
+          List<Key> keys = List.of(CommitScene.key(out), CommitScene.key(changed));
+          var stale = keys.stream().map(scene.c::applied).toList();
+          scene.run("DEL " + out, "SET " + changed + " new", "SET " + added + " new");
+          scene.pass(300);
+          for (int i = 0; i < keys.size(); i++) {
+            scene.c.alter(keys.get(i), stale.get(i));
+          }
+          scene.c.alter(CommitScene.key(added), null);
+
+          scene.run("FLUSHALL");
+          scene.undo();
+
+          assertThat(scene.run("GET " + out)).isEqualTo(Answer.NIL);
+          assertThat(scene.run("GET " + changed)).isEqualTo("new");
+          assertThat(scene.run("GET " + added)).isEqualTo("new");
+        });
+  }
+
+  @Test
+  void laterDeletionsOutlastPurgingRestartsAndAnInterruptedUndo() {
+    play(
+        scene -> {
+          for (String name : List.of("kept", "out", "both", "touched", "trimmed", "multi")) {
+            scene.run("HSET " + name + " user ada seen 1");
+          }
+          scene.run("SET expired old", "FLUSHALL", "FLUSHALL");
+          assertThat(scene.run("DEL out")).isEqualTo("0");
+          assertThat(scene.run("DEL both absent")).isEqualTo("0");
+          scene.run("HSET touched seen 2", "HDEL trimmed user", "SET expired new PX 100");
+          scene.cluster.ask(
+              scene.b,
+              Level.Named.QUORUM,
+              List.of("MULTI", "HSET multi new 3", "HDEL multi seen", "SET other 1", "EXEC"));
+          scene.pass(3L * Stage.SETTLE_AGE_MILLIS);
+          scene.cluster.repair();
+          scene.pass(1000);
+          scene.undo(scene.latest(false), Slots.COUNT / 2);
+          scene.cluster.members.forEach(SimMember::crash);
+          scene.cluster.heal();
+          scene.b.crash();
+
+          scene.undo();
+
+          assertThat(scene.run("EXISTS out both expired")).isEqualTo("0");
+          assertThat(scene.run("HMGET kept user seen")).isEqualTo("ada, 1");
+          assertThat(scene.run("HMGET touched user seen")).isEqualTo("ada, 2");
+          assertThat(scene.run("HMGET trimmed user seen")).isEqualTo("(nil), 1");
+          assertThat(scene.run("HMGET multi user seen new")).isEqualTo("ada, (nil), 3");
+        });
+  }
+
+  @Test
+  void aMinorityOfFlushedCopiesNeedsForce() {
+    Seeds.run(
+        Seeds.count(1, 5),
+        simulation -> {
+          Scene scene = new Scene(simulation, 3);
+          scene.run("SET session ada", "FLUSHALL");
+          for (SimMember member : List.of(scene.b, scene.c)) {
+            member.undoMillis = 0;
+            member.crash();
+            scene.cluster.heal();
+          }
+
+          assertThatThrownBy(scene::undo)
+              .isInstanceOf(UndoRefusedException.class)
+              .hasMessageContaining("only 1 of 3 replicas");
+          scene.undo(scene.latest(true), Slots.COUNT - 1);
+          assertThat(scene.run("GET session")).isEqualTo("ada");
+        });
+  }
+
+  @Test
+  void aFlushDuringAnUndoEndsIt() {
+    play(
+        scene -> {
+          scene.run("SET session ada", "FLUSHALL");
+          UndoScope scope = scene.latest(false);
+          scene.run("DEL session", "FLUSHALL");
+
+          assertThatThrownBy(() -> scene.undo(scope, Slots.COUNT - 1))
+              .hasMessageContaining("flushed again");
+          scene.undo();
+          assertThat(scene.run("GET session")).isEqualTo(Answer.NIL);
+        });
+  }
+}

@@ -1,0 +1,220 @@
+package dev.rondo.storage.rows;
+
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.change.BatchOperation;
+import dev.rondo.storage.change.DatabaseMap;
+import dev.rondo.storage.change.PhysicalDatabases;
+import dev.rondo.storage.change.StripedLocks;
+import dev.rondo.storage.commit.DiskGuard;
+import dev.rondo.storage.counts.RowCounts;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.pages.TreePages;
+import dev.rondo.storage.store.FlushedRows;
+import dev.rondo.storage.store.Retention;
+import dev.rondo.storage.store.Retention.Flushed;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.StoreTransaction;
+import dev.rondo.storage.version.HybridClock;
+import java.time.InstantSource;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the retained rows of flushed databases, and bounds them by age, number, size and free disk
+ * space. What it discards is purged like any dropped database.
+ */
+public final class RetainedDatabases implements FlushedRows {
+  private static final Logger LOG = LoggerFactory.getLogger(RetainedDatabases.class);
+
+  public static final int MAX_FLUSHES = 16;
+
+  /** Leaves an id for each of 64 databases, one more for its flush, and the hidden database. */
+  private static final int MAX_IDS = DatabaseMap.IDS - 2 * 64 - 1;
+
+  /** Above this size, all flushes together may have twice the size of the largest. */
+  private static final long MIN_LIMIT_BYTES = 1L << 30;
+
+  /** Purging takes time, so it begins while clients still have this much room. */
+  private static final long MIN_ROOM_BYTES = 64 << 20;
+
+  private static final int BYTES_PER_ROOM = 8;
+
+  private static final long NOT_SET = -1;
+
+  private final PhysicalDatabases databases;
+  private final StripedLocks locks;
+  private final RowPublisher publisher;
+  private final RowLookup lookup;
+  private final PageScanner scanner;
+  private final TreePages pages;
+  private final RowCounts counts;
+  private final DiskGuard guard;
+  private final InstantSource clock;
+  private volatile long retentionMillis = NOT_SET;
+
+  public RetainedDatabases(
+      PhysicalDatabases databases,
+      StripedLocks locks,
+      RowPublisher publisher,
+      RowLookup lookup,
+      PageScanner scanner,
+      TreePages pages,
+      RowCounts counts,
+      DiskGuard guard,
+      InstantSource clock) {
+    this.databases = databases;
+    this.locks = locks;
+    this.publisher = publisher;
+    this.lookup = lookup;
+    this.scanner = scanner;
+    this.pages = pages;
+    this.counts = counts;
+    this.guard = guard;
+    this.clock = clock;
+  }
+
+  @Override
+  public Retention retention() {
+    return databases.current().retention();
+  }
+
+  @Override
+  public void retainFor(long millis) {
+    retentionMillis = millis;
+  }
+
+  @Override
+  public long retentionMillis() {
+    return Math.max(0, retentionMillis);
+  }
+
+  @Override
+  public boolean acceptsMore() {
+    return retentionMillis > 0 && guard.roomBytes() >= MIN_ROOM_BYTES;
+  }
+
+  @Override
+  public long keys(Flushed rows) {
+    return counts.live(rows.id());
+  }
+
+  @Override
+  public long bytes(Flushed rows) {
+    return Math.max(0, counts.bytes(rows.id()));
+  }
+
+  @Override
+  public ScanPage scan(List<Flushed> rows, long cursor, int lastSlot, int maxRows) {
+    if (rows.isEmpty()) {
+      return new ScanPage(ScanPage.END, List.of());
+    }
+    BitSet ids = new Retention(rows, List.of()).ids();
+    PageScanner.Range range =
+        new PageScanner.Range(id -> ids.get(id) ? id : -1, ScanPage.slotOf(cursor), lastSlot, true);
+    ScanPage page = scanner.scan(range, cursor, maxRows, changed -> {});
+    rows.forEach(this::requireRetained);
+    return page;
+  }
+
+  @Override
+  public StoreTransaction.Held read(Flushed rows, Key key) {
+    Key physical = key.inDatabase(rows.id());
+    StoredRow row = lookup.find(physical, true).row();
+    requireRetained(rows);
+    if (row.isUnreadable()) {
+      throw StoreException.unreadable(key);
+    }
+    return pages.hold(physical, row);
+  }
+
+  /** To be called after a read, because the id of discarded rows is used again. */
+  private void requireRetained(Flushed rows) {
+    if (!retention().flushed().contains(rows)) {
+      throw StoreException.overloaded("the flushed data was discarded meanwhile");
+    }
+  }
+
+  /** Discards what exceeds a bound. May wait for the locks of all rows. */
+  public void trim() {
+    Retention retention = retention();
+    if (retention.isEmpty()) {
+      return;
+    }
+    long bytes = retention.flushed().stream().mapToLong(this::bytes).sum();
+    if (!retention.flushed().isEmpty()
+        && guard.roomBytes() < Math.max(MIN_ROOM_BYTES, bytes / BYTES_PER_ROOM)) {
+      LOG.warn("disk space is short, so {} bytes of flushed data are discarded", bytes);
+      discardAll();
+    } else if (!withinBounds(retention).equals(retention)) {
+      change(this::withinBounds);
+    }
+  }
+
+  public void discardAll() {
+    change(retention -> Retention.NONE);
+  }
+
+  private void change(UnaryOperator<Retention> change) {
+    locks.lockExclusively();
+    try {
+      DatabaseMap map = databases.current();
+      Retention changed = change.apply(map.retention());
+      if (!changed.equals(map.retention())) {
+        publisher.publish(
+            StripedLocks.allStripes(), List.of(new BatchOperation.MapDatabases(map.with(changed))));
+      }
+    } finally {
+      locks.unlockExclusively();
+    }
+  }
+
+  private Retention withinBounds(Retention retention) {
+    Retention rest = withinSize(retention.without(each -> hasExpired(each.time())));
+    for (Retention.Coverage covered : rest.coverage()) {
+      int database = covered.database();
+      if (!rest.has(database) && hasExpired(databases.current().flushedUpTo(database))) {
+        rest = rest.uncovering(database);
+      }
+    }
+    return rest;
+  }
+
+  private boolean hasExpired(long flushTime) {
+    long millis = retentionMillis;
+    return millis == 0
+        || (millis != NOT_SET && clock.millis() - HybridClock.millisOf(flushTime) >= millis);
+  }
+
+  /**
+   * Discards the oldest flushes, but the largest one last. A test suite that runs against the wrong
+   * server flushes many times, and only its first flush matters.
+   */
+  private Retention withinSize(Retention retention) {
+    TreeMap<Long, Long> bytesByTime = new TreeMap<>();
+    retention.flushed().forEach(each -> bytesByTime.merge(each.time(), bytes(each), Long::sum));
+    if (bytesByTime.size() < 2) {
+      return retention;
+    }
+    Map.Entry<Long, Long> largest =
+        Collections.max(bytesByTime.entrySet(), Map.Entry.comparingByValue());
+    long bytes = bytesByTime.values().stream().mapToLong(Long::longValue).sum();
+    if (bytesByTime.size() <= MAX_FLUSHES
+        && retention.flushed().size() <= MAX_IDS
+        && bytes <= Math.max(MIN_LIMIT_BYTES, 2 * largest.getValue())) {
+      return retention;
+    }
+    long oldest = bytesByTime.firstKey();
+    long discarded =
+        oldest == largest.getKey() && bytesByTime.size() > 2
+            ? bytesByTime.tailMap(oldest, false).firstKey()
+            : oldest;
+    return withinSize(retention.without(each -> each.time() == discarded));
+  }
+}
