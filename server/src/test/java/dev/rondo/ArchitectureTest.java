@@ -137,6 +137,14 @@ final class ArchitectureTest {
           .dependOnClassesThat(areIn("io.netty.."));
 
   @ArchTest
+  static final ArchRule onlyBackupsUseTheAwsSdk =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("dev.rondo.server.admin.backup")
+          .should()
+          .dependOnClassesThat(areIn("software.amazon.."));
+
+  @ArchTest
   static final ArchRule rocksDbStaysInItsPackage =
       noClasses()
           .that()

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,7 @@ final class BackupRun {
   private static final int MAX_ATTEMPTS = 5;
 
   /** Between two attempts, so that no request waits for both. */
-  private static final long PAUSE_MILLIS = 1000;
+  private static final Duration BACKOFF = Duration.ofSeconds(1);
 
   private static final Duration COUNT_LIMIT = Duration.ofSeconds(30);
 
@@ -96,7 +97,7 @@ final class BackupRun {
           return finish(snapshot, outcome, keys);
         }
       }
-      Thread.sleep(PAUSE_MILLIS);
+      LockSupport.parkNanos(BACKOFF.toNanos());
     }
   }
 

@@ -12,7 +12,9 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +27,7 @@ class ClusterViewsTest {
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
   private final Map<String, String> answers = new HashMap<>();
+  private final List<String> requests = new CopyOnWriteArrayList<>();
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private ServerSocket server = unbound();
 
@@ -115,26 +118,37 @@ class ClusterViewsTest {
         + pair("health", health);
   }
 
-  /** Answers connections one after the other until the listener is closed. */
+  /** Answers connections until the listener is closed. */
   private void serve() {
     while (!server.isClosed()) {
-      try (Socket socket = server.accept()) {
-        BufferedReader in =
-            new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
-        for (String head = in.readLine(); head != null; head = in.readLine()) {
-          StringBuilder words = new StringBuilder();
-          for (int i = Integer.parseInt(head.substring(1)); i > 0; i--) {
-            in.readLine();
-            words.append(in.readLine()).append(' ');
-          }
-          String request = words.toString().strip().replaceFirst("^(BACKUP WRITE) .*", "$1");
-          String answer = answers.getOrDefault(request, "-ERR what?\r\n");
-          socket.getOutputStream().write(answer.getBytes(UTF_8));
-          socket.getOutputStream().flush();
-        }
+      try {
+        Socket socket = server.accept();
+        threads.execute(() -> answer(socket));
       } catch (IOException e) {
         err.write("server: " + e.getMessage());
       }
+    }
+  }
+
+  private void answer(Socket socket) {
+    try (socket) {
+      BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+      for (String head = in.readLine(); head != null; head = in.readLine()) {
+        StringBuilder words = new StringBuilder();
+        for (int i = Integer.parseInt(head.substring(1)); i > 0; i--) {
+          in.readLine();
+          words.append(in.readLine()).append(' ');
+        }
+        // without the name and the summary of a backup
+        String request = words.toString().strip().replaceFirst(" \\d{8}T\\d{9}Z( \\{.*})?", "");
+        requests.add(request);
+        socket
+            .getOutputStream()
+            .write(answers.getOrDefault(request, "-ERR what?\r\n").getBytes(UTF_8));
+        socket.getOutputStream().flush();
+      }
+    } catch (IOException e) {
+      err.write("server: " + e.getMessage());
     }
   }
 
@@ -207,23 +221,54 @@ class ClusterViewsTest {
     assertThat(out.toString()).endsWith("the node has left the ring already\n");
   }
 
+  /** A cluster in which the one live node stands for some of the three replicas of each key. */
+  private void answerBackups(int liveReplicas) {
+    String live =
+        shardNode(server.getLocalPort(), "online").replace(bulk("::1"), bulk("127.0.0.1"));
+    String nodes = live.repeat(liveReplicas) + shardNode(1, "fail").repeat(3 - liveReplicas);
+    String range = shard("*2\r\n:0\r\n:16383\r\n", nodes).replace("nodes\r\n*2", "nodes\r\n*3");
+    answers.put("CLUSTER RANGES", "*1\r\n" + range);
+    answers.put("INFO cluster", bulk("# Cluster\r\ncluster_enabled:1\r\n"));
+    for (String step : List.of("PREPARE", "STEP HOLD", "STEP CUT", "COMMIT KEEP 2")) {
+      answers.put("BACKUP " + step, "+OK\r\n");
+    }
+    String part = "*4\r\n" + pair("node", "b") + bulk("bytes") + ":7\r\n";
+    answers.put("BACKUP STEP WRITE", part);
+    answers.put("BACKUP WRITE", part);
+  }
+
   @Test
   void aBackupIsCompleteWithAMajorityOfEachKey() {
-    int port = server.getLocalPort();
-    answers.put("BACKUP WRITE", "*2\r\n" + pair("directory", "/backup"));
-    String all = "*2\r\n:0\r\n:16383\r\n";
-    String live = shardNode(port, "online").replace(bulk("::1"), bulk("127.0.0.1"));
-
-    answers.put("CLUSTER RANGES", "*1\r\n" + shard(all, live + shardNode(1, "fail")));
-    assertThat(run("backup", "--all-nodes")).isEqualTo(1);
+    answerBackups(1);
+    assertThat(run("backup", "--all-nodes", "--keep=2")).isEqualTo(1);
     assertThat(out.toString()).endsWith("is NOT complete\n");
+    assertThat(requests).noneMatch(request -> request.contains("KEEP"));
 
-    // the one live node stands for two of three replicas
-    String three = shard(all, live + live + shardNode(1, "fail"));
-    answers.put("CLUSTER RANGES", "*1\r\n" + three.replace("nodes\r\n*2", "nodes\r\n*3"));
-    assertThat(run("backup", "--all-nodes")).isZero();
+    answerBackups(2);
+    assertThat(run("backup", "--all-nodes", "--keep=2")).isZero();
     assertThat(out.toString()).endsWith("is complete\n");
     assertThat(err.toString()).contains("unreachable nodes have no part");
+    assertThat(requests).endsWith("BACKUP COMMIT KEEP 2");
+  }
+
+  @Test
+  void aSnapshotThatIsMissedAgainAndAgainWritesNothing() {
+    answerBackups(2);
+    answers.put("BACKUP STEP CUT", "-ERR its time has run out\r\n");
+    assertThat(run("backup", "--all-nodes", "--keep=2")).isEqualTo(1);
+    assertThat(out.toString()).contains("its time has run out");
+    assertThat(requests).filteredOn("BACKUP PREPARE"::equals).hasSize(5);
+    assertThat(requests).noneMatch(request -> request.matches(".*(WRITE|KEEP).*"));
+  }
+
+  @Test
+  void nodesOfThePreviousReleaseAreBackedUpWithAWarning() {
+    answerBackups(2);
+    answers.put("BACKUP PREPARE", "-ERR unknown subcommand 'PREPARE'. Try BACKUP HELP.\r\n");
+    assertThat(run("backup", "--all-nodes", "--keep=2", "--json")).isZero();
+    assertThat(out.toString()).contains("\"complete\":true,\"consistent\":false");
+    assertThat(err.toString()).contains("not one snapshot");
+    assertThat(requests).contains("BACKUP WRITE").noneMatch(request -> request.contains("KEEP"));
   }
 
   @Test
