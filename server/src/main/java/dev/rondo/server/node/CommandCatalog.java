@@ -214,15 +214,14 @@ final class CommandCatalog {
     CommandMetrics metrics = parts.metrics();
     Background background = new Background(base.background());
     SharedSettings shared = parts.dataLimits().confirmedBy(others.settings(), base.background());
-    ConfigSharing sharing = new ConfigSharing(parts.logbook());
     return Stream.of(
         new AclCommands(users.users(), others.users(), users.file(), users.log(), background, clock)
             .rows(),
         new ClusterCommands(others.control(), slotsView(), background).rows(),
         new BackupCommands(parts.snapshots().backups()).rows(),
         new CommandCommands().rows(),
-        new ConfigCommands(config, this::resetStatistics, background, shared).rows(sharing.rows()),
-        sharing.settingsCommand(),
+        new ConfigCommands(config, this::resetStatistics, background, shared)
+            .rows(new ConfigSharing(parts.logbook()).rows()),
         new DebugCommand(
                 () -> config.get(NetworkSettings.ENABLE_DEBUG_COMMAND),
                 clients.housekeeping()::after,

@@ -9,7 +9,6 @@ import dev.rondo.server.command.access.AccessControl;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
-import dev.rondo.server.command.table.HelpReply;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.edge.acl.Account;
@@ -43,43 +42,18 @@ public final class ConfigSharing {
 
   /** The subcommands of CONFIG. */
   public CommandSpec[] rows() {
-    return subcommandsOf("config");
-  }
-
-  /** SETTINGS, which has the same subcommands for a node whose CONFIG is disabled. */
-  public List<CommandSpec> settingsCommand() {
-    Handler help =
-        HelpReply.of(
-            "SETTINGS",
-            "SHARE <setting> <value> [<setting> <value> ...]",
-            "    The same as CONFIG SHARE.",
-            "SHARED",
-            "    The same as CONFIG SHARED.",
-            "UNSHARE <setting> [<setting> ...]",
-            "    The same as CONFIG UNSHARE.");
-    return List.of(
-        CommandSpec.container("settings", CommandGroup.RONDO, subcommandsOf("settings"))
-            .with(
-                CommandSpec.named("settings|help", 2, CommandGroup.RONDO, help)
-                    .flags(CommandFlag.LOADING, CommandFlag.STALE)
-                    .summary("Explains the subcommands."))
-            .complexity("Depends on the subcommand")
-            .summary("Shows and changes the settings of all nodes, also if CONFIG is disabled."));
-  }
-
-  private CommandSpec[] subcommandsOf(String command) {
     return new CommandSpec[] {
-      of(command + "|share", -4, this::share)
+      of("share", -4, this::share)
           .secrets(ConfigCommands::secrets)
           .summary("Changes settings on all nodes, for good."),
-      of(command + "|shared", 2, this::shared).summary("Shows the settings of all nodes."),
-      of(command + "|unshare", -3, this::unshare)
+      of("shared", 2, this::shared).summary("Shows the settings of all nodes."),
+      of("unshare", -3, this::unshare)
           .summary("Lets each node return to its own values of settings.")
     };
   }
 
   private static CommandSpec of(String name, int arity, Handler handler) {
-    return CommandSpec.named(name, arity, CommandGroup.RONDO, handler)
+    return CommandSpec.named("config|" + name, arity, CommandGroup.RONDO, handler)
         .flags(
             CommandFlag.ADMIN,
             CommandFlag.NOSCRIPT,

@@ -24,8 +24,6 @@ public final class Audit {
           "config|set",
           "config|share",
           "config|unshare",
-          "settings|share",
-          "settings|unshare",
           "acl|setuser",
           "acl|deluser",
           "acl|load",

@@ -6,6 +6,7 @@ import dev.rondo.server.redis.client.RedisValue;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -71,7 +72,8 @@ final class ConfigCommand implements Callable<Integer> {
 
   private static RedisValue ask(NodeOptions node, String subcommand, List<String> words)
       throws IOException, InterruptedException {
-    return SharedSettingsRequest.ask(
-        request -> node.ask(List.of(request)).get(0), subcommand, words);
+    return node.ask(
+            List.of(Stream.concat(Stream.of("CONFIG", subcommand), words.stream()).toList()))
+        .get(0);
   }
 }

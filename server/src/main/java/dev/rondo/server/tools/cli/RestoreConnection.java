@@ -7,6 +7,7 @@ import dev.rondo.server.admin.backup.RestoreTarget;
 import dev.rondo.server.redis.bulk.BatchWriter;
 import dev.rondo.server.redis.bulk.RetryPolicy;
 import dev.rondo.server.redis.bulk.Server;
+import dev.rondo.server.redis.client.RedisConnection;
 import dev.rondo.server.redis.client.RedisValue;
 import dev.rondo.server.redis.client.ServerAddress;
 import dev.rondo.storage.key.Key;
@@ -60,12 +61,10 @@ final class RestoreConnection implements RestoreTarget, AutoCloseable {
 
   /** Gives settings to all nodes of the target. */
   void settings(Map<String, String> values) throws IOException, InterruptedException {
-    List<String> words = new ArrayList<>();
+    List<String> words = new ArrayList<>(List.of("CONFIG", "SHARE"));
     values.forEach((name, value) -> words.addAll(List.of(name, value)));
-    if (!words.isEmpty()) {
-      var unused =
-          SharedSettingsRequest.ask(
-              SharedSettingsRequest.over(server.connection(0, 0)), "SHARE", words);
+    if (!values.isEmpty()) {
+      server.connection(0, 0).ask(List.of(RedisConnection.words(words)));
     }
   }
 
