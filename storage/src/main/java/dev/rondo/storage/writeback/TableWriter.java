@@ -247,6 +247,9 @@ public final class TableWriter implements AutoCloseable {
 
   /** Writes all removals of everything that were applied before this call; not for event loops. */
   public void writeRemovals() {
+    if (!memory.generations().replacesTable()) {
+      return; // the lock may be held for seconds
+    }
     tableLock.lock();
     try {
       if (memory.generations().replacesTable()) {

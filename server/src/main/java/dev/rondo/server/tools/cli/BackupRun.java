@@ -96,6 +96,12 @@ final class BackupRun {
         if (outcome != Outcome.MISSED || attempt == MAX_ATTEMPTS) {
           return finish(snapshot, outcome, keys);
         }
+        snapshot
+            .failures()
+            .forEach(
+                (address, cause) ->
+                    warnings.accept(
+                        "trying again, because " + address + " failed: " + cause.getMessage()));
       }
       LockSupport.parkNanos(BACKOFF.toNanos());
     }
@@ -147,7 +153,12 @@ final class BackupRun {
     }
     boolean hasAllKeys = !parts.isEmpty() && snapshot.failures().isEmpty() && isMajority(snapshot);
     if (hasAllKeys && outcome == Outcome.TAKEN) {
-      snapshot.commit(summaryOf(parts, keys).encode(), keep);
+      String summary = summaryOf(parts, keys).encode();
+      snapshot.commit(summary, List.of());
+      // old backups are deleted only once the new one is complete in all repositories
+      if (!keep.isEmpty() && snapshot.failures().isEmpty()) {
+        snapshot.commit(summary, keep);
+      }
     }
     return new Result(
         snapshot.name(),

@@ -229,7 +229,7 @@ class ClusterViewsTest {
     String range = shard("*2\r\n:0\r\n:16383\r\n", nodes).replace("nodes\r\n*2", "nodes\r\n*3");
     answers.put("CLUSTER RANGES", "*1\r\n" + range);
     answers.put("INFO cluster", bulk("# Cluster\r\ncluster_enabled:1\r\n"));
-    for (String step : List.of("PREPARE", "STEP HOLD", "STEP CUT", "COMMIT KEEP 2")) {
+    for (String step : List.of("PREPARE", "STEP HOLD", "STEP CUT", "COMMIT", "COMMIT KEEP 2")) {
       answers.put("BACKUP " + step, "+OK\r\n");
     }
     String part = "*4\r\n" + pair("node", "b") + bulk("bytes") + ":7\r\n";
@@ -248,7 +248,7 @@ class ClusterViewsTest {
     assertThat(run("backup", "--all-nodes", "--keep=2")).isZero();
     assertThat(out.toString()).endsWith("is complete\n");
     assertThat(err.toString()).contains("unreachable nodes have no part");
-    assertThat(requests).endsWith("BACKUP COMMIT KEEP 2");
+    assertThat(requests).endsWith("BACKUP COMMIT", "BACKUP COMMIT KEEP 2");
   }
 
   @Test
