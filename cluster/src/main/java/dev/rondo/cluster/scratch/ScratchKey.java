@@ -193,12 +193,18 @@ final class ScratchKey {
     } else if (effect instanceof Change.Expire) {
       expiry = effect;
     } else if (effect instanceof Change.Edit edit
-        && (isOf(current, edit.type()) || (isUndoable && current == null && continues(edit)))) {
+        && (isOf(current, edit.type())
+            || (current == null && mayMergeWithFlushed() && continues(edit)))) {
       contents = joined(contents, edit);
     } else {
       contents = replacement(effect);
       expiry = null;
     }
+  }
+
+  /** An edit of an expired key replaces it, because it may be live by another node's clock. */
+  private boolean mayMergeWithFlushed() {
+    return isUndoable && (tombstone == null || tombstone.expireAtMillis() == Entry.NO_EXPIRY);
   }
 
   /** Removes elements that do not exist, so that the undo of a flush does not restore them. */

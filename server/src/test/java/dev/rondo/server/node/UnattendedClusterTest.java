@@ -115,9 +115,10 @@ class UnattendedClusterTest {
         "n2 is down.",
         "Nodes in the ring: 3.",
         "ACL SETUSER ada",
-        "\"FLUSHALL\",\"node\":\"n0\",\"user\":\"ada\"");
+        "\"FLUSHALL from 127.0.0.1:");
     assertThat(page(fresh, "events"))
         .contains("CONFIG SHARE slowlog-max-len 77")
+        .containsPattern("\"FLUSHALL from [^\"]+\",\"node\":\"n0\",\"user\":\"ada\"")
         .doesNotContain("hidden");
   }
 

@@ -135,11 +135,25 @@ class UndoFlushTest {
   }
 
   @Test
+  void aScriptThatWritesAnExpiredKeyStartsAnEmptyOne() throws IOException {
+    run("HSET h flushed 1", "FLUSHALL", "HSET h expired 1", "PEXPIRE h 60000");
+    node.clockOffset(Duration.ofSeconds(61));
+    node.start();
+
+    run("EVAL \"redis.call('hset','h','new',1)\" 0");
+    undo();
+
+    assertThat(run("HGETALL h", "TTL h")).isEqualTo("new 1 -1");
+  }
+
+  @Test
   void aCollectionWithManyLaterRemovalsNeedsForce() throws IOException {
     run("SADD ids a 0", "FLUSHALL");
     node.send(IntStream.range(0, 20).mapToObj(i -> "SREM ids " + i));
 
-    assertThat(undo()).contains("1 skipped");
+    LocalNode.Ran skipped = node.rondo("undo-flush");
+    assertThat(skipped.out()).contains("1 skipped");
+    assertThat(skipped.status()).isOne();
     assertThat(run("EXISTS ids")).isEqualTo("0");
     undo("--force");
     assertThat(run("SMEMBERS ids")).isEqualTo("a");

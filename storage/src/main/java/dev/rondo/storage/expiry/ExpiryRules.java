@@ -10,16 +10,17 @@ import dev.rondo.storage.key.Key;
  * @param expired is notified of expired keys
  */
 public record ExpiryRules(PurgePolicy purge, ExpiryListener expired) {
-  /** A single store: purges all expired rows, and notifies no listener. */
-  public static final ExpiryRules NONE = new ExpiryRules((key, entry) -> true, (key, entry) -> {});
+  /** A store without a node: purges all expired rows, keeps tombstones, and notifies nobody. */
+  public static final ExpiryRules NONE =
+      new ExpiryRules((key, entry) -> !entry.isTombstone(), (key, entry) -> {});
 
   /**
-   * Decides whether an expired row may be removed with its vector clock. Otherwise it becomes a
-   * tombstone of the same version, as in a cluster.
+   * Decides whether an expired row or a tombstone may be removed with its vector clock. Otherwise
+   * an expired row becomes a tombstone of the same version, as in a cluster.
    */
   public interface PurgePolicy {
     /** Called under the key's lock, on the store's timer thread; must be quick. */
-    boolean mayPurge(Key key, Entry expired);
+    boolean mayPurge(Key key, Entry dead);
   }
 
   /** Is notified once of each key that has expired and was removed. */

@@ -37,7 +37,8 @@ class RetainedDatabasesTest {
 
   @BeforeEach
   void open() {
-    store = TestStore.open(directory);
+    ExpiryRules singleNode = new ExpiryRules((key, entry) -> true, (key, entry) -> {});
+    store = TestStore.open(TestStore.settings(directory), singleNode);
     rows().retainFor(RETENTION_MILLIS);
   }
 

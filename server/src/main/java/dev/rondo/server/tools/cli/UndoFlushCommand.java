@@ -127,7 +127,7 @@ final class UndoFlushCommand implements Callable<Integer> {
     return other.time() >= undone.time() && (other.databases() & ~undone.databases()) == 0;
   }
 
-  /** Returns whether no key has failed. */
+  /** Returns whether no key has failed or was skipped. */
   private boolean undo(RetainedFlush flush, PrintWriter out)
       throws IOException, InterruptedException {
     ProgressLine progress = ProgressLine.on(spec.commandLine().getErr());
@@ -149,7 +149,7 @@ final class UndoFlushCommand implements Callable<Integer> {
       if (isForced && list().stream().noneMatch(each -> each.flush().time() == flush.time())) {
         throw new IOException("the flushed data was discarded during the undo");
       }
-      return run.count(UndoOutcome.FAILED) == 0;
+      return run.count(UndoOutcome.FAILED) + run.count(UndoOutcome.SKIPPED) == 0;
     }
   }
 
