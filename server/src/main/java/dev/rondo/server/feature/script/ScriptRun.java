@@ -21,6 +21,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -180,7 +181,10 @@ final class ScriptRun<T extends @Nullable Object>
     }
   }
 
-  /** A convoy keeps its thread until it is committed: the next one would only conflict with it. */
+  /**
+   * A convoy keeps its turn until it is committed: the next one would only conflict with it. But
+   * the commit may wait for the claim of a script that waits for that turn.
+   */
   private void commit(OpenTransaction transaction, T result) {
     Completion<OpenTransaction.Outcome> committed = unlessRepeated(() -> succeed(result));
     if (convoy.isEmpty()) {
@@ -198,7 +202,12 @@ final class ScriptRun<T extends @Nullable Object>
               committed.failure(cause);
               ended.complete(true);
             }));
-    boolean unused = isDoneInTime(ended);
+    boolean unused = isDoneInTime(ended, this::holdsUpARepetition);
+  }
+
+  private boolean holdsUpARepetition() {
+    return scriptThreads.waitingBehind(this, Integer.MAX_VALUE).stream()
+        .anyMatch(task -> task instanceof ScriptRun<?> run && run.open != null);
   }
 
   private Completion<OpenTransaction.Outcome> unlessRepeated(Runnable whenEnded) {
@@ -342,7 +351,7 @@ final class ScriptRun<T extends @Nullable Object>
     operation.accept(
         Completions.of(
             value -> future.complete(value), cause -> future.completeExceptionally(cause)));
-    if (!isDoneInTime(future)) {
+    if (!isDoneInTime(future, () -> false)) {
       throw Thread.currentThread().isInterrupted()
           ? Execution.Stop.CLOSING.failure()
           : CommandException.limit("TIMEOUT a script waited too long for its keys");
@@ -356,7 +365,7 @@ final class ScriptRun<T extends @Nullable Object>
     }
   }
 
-  private boolean isDoneInTime(CompletableFuture<?> future) {
+  private boolean isDoneInTime(CompletableFuture<?> future, BooleanSupplier givesUp) {
     for (long waited = 0; waited < MAX_WAIT_MILLIS; waited += POLL_MILLIS) {
       try {
         future.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
@@ -364,6 +373,9 @@ final class ScriptRun<T extends @Nullable Object>
       } catch (ExecutionException failed) {
         return true;
       } catch (TimeoutException e) {
+        if (givesUp.getAsBoolean()) {
+          return false;
+        }
         scriptThreads.checkIfSlow(this);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();

@@ -52,6 +52,7 @@ class ConvoyTest {
   private final AtomicLong nanos = new AtomicLong();
   private final AtomicInteger commits = new AtomicInteger();
   private final Queue<RuntimeException> failuresOfCommits = new ConcurrentLinkedQueue<>();
+  private final Queue<CompletableFuture<Runnable>> delayedCommits = new ConcurrentLinkedQueue<>();
   private DiskStore store;
   private Replica replica;
   private ScriptThreads scriptThreads;
@@ -79,7 +80,10 @@ class ConvoyTest {
     public void commit(Completion<Outcome> done) {
       commits.incrementAndGet();
       RuntimeException failure = failuresOfCommits.poll();
-      if (failure == null) {
+      CompletableFuture<Runnable> delayed = delayedCommits.poll();
+      if (delayed != null) {
+        delayed.complete(() -> done.success(future(real::commit).join()));
+      } else if (failure == null) {
         real.commit(done);
       } else {
         done.failure(failure);
@@ -203,6 +207,21 @@ class ConvoyTest {
     assertThat(replies(results)).containsExactly("a", "ab", "abc");
     assertThat(stored()).isEqualTo("abc");
     assertThat(commits).hasValue(1);
+  }
+
+  @Test
+  @Timeout(value = 25, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // a deadlock lasts 30 s
+  void aConvoyLetsAScriptRunThatHasClaimedItsKey() {
+    CompletableFuture<Runnable> delayed = new CompletableFuture<>();
+    delayedCommits.add(delayed);
+    CompletableFuture<String> earlier = start(KEY, append("a"));
+    Runnable conflictAndClaim = delayed.join();
+    set("x");
+
+    var results = startTogether(List.of(appendAndOnce("b", conflictAndClaim), append("c")));
+
+    assertThat(earlier.join()).isEqualTo("xa");
+    assertThat(replies(results)).containsExactly("xab", "xabc");
   }
 
   @Test
