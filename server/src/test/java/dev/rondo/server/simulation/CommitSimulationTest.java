@@ -374,6 +374,9 @@ final class CommitSimulationTest {
           s.delay(s.a, s.b, 100);
           CompletableFuture<Answer> renamed = s.begin(s.a, "RENAME %s %s".formatted(x, y));
           s.untilMarked(x);
+          // the flush overtakes the commit, as it does once it has waited too long
+          s.a.node().keyspace().transactions().openCommits().end();
+
           assertThat(s.reply(s.c, "FLUSHDB")).isEqualTo("OK");
 
           assertThat(s.await(renamed).text()).isEqualTo("ERR no such key");
