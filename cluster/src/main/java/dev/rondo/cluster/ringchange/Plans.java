@@ -144,7 +144,7 @@ public final class Plans {
    * have the only copy of an acknowledged write.
    */
   synchronized void forget(MembershipView view, NodeId lost) {
-    // the proposal is repeated only if another topology has arrived meanwhile
+    // the proposal is retried only if the topology has changed concurrently
     for (Topology topology = topology(); canForget(topology, lost); topology = topology()) {
       LOG.warn("removing node {} from the ring", lost);
       List<NodeId> gone = union(topology.gone().stream(), lost);

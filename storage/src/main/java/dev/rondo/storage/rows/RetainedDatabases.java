@@ -150,7 +150,7 @@ public final class RetainedDatabases implements FlushedRows {
     long bytes = retention.flushed().stream().mapToLong(this::bytes).sum();
     if (!retention.flushed().isEmpty()
         && guard.roomBytes() < Math.max(MIN_ROOM_BYTES, bytes / BYTES_PER_ROOM)) {
-      LOG.warn("disk space is short, so {} bytes of flushed data are discarded", bytes);
+      LOG.warn("disk space is low: discarding {} bytes of flushed data", bytes);
       discardAll();
     } else if (!withinBounds(retention).equals(retention)) {
       change(this::withinBounds);
