@@ -13,6 +13,7 @@ import dev.rondo.server.feature.functions.Libraries;
 import dev.rondo.server.support.process.Resources;
 import dev.rondo.server.support.process.UnpackedLibraries;
 import dev.rondo.server.support.process.WholeFile;
+import dev.rondo.storage.engine.CacheWarmer;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.engine.OnLoss;
 import dev.rondo.storage.expiry.ExpiryRules;
@@ -29,8 +30,14 @@ import java.util.function.Consumer;
  * @param replica the keys in the store, with their versions
  * @param expired reports the keys that the store's sweeper removes
  * @param libraries the Lua functions
+ * @param warmer loads the keys that were in memory before the start
  */
-record NodeData(DiskStore store, Replica replica, ExpiredKeys expired, Libraries libraries) {
+record NodeData(
+    DiskStore store,
+    Replica replica,
+    ExpiredKeys expired,
+    Libraries libraries,
+    CacheWarmer warmer) {
   /**
    * Opens the directory.
    *
@@ -64,7 +71,10 @@ record NodeData(DiskStore store, Replica replica, ExpiredKeys expired, Libraries
             replica::nextHybridTime,
             store.actor());
 
-    return new NodeData(store, replica, expired, libraries);
+    CacheWarmer warmer =
+        resources.add(
+            CacheWarmer.start(store, config.get(StorageSettings.DIR)), CacheWarmer::close);
+    return new NodeData(store, replica, expired, libraries, warmer);
   }
 
   /** From now on, flushes can be undone for the configured time. */

@@ -107,6 +107,11 @@ final class Budget {
     return keptBytes.get() > maxKeptBytes;
   }
 
+  /** Whether a sixteenth of each limit is unused. */
+  boolean hasRoom() {
+    return keptBytes.get() < maxKeptBytes / 16 * 15 && bytes() < maxBytes / 16 * 15;
+  }
+
   boolean isExceeded() {
     return keepsTooMuch() || bytes() > maxBytes;
   }

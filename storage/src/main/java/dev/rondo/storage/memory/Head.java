@@ -7,6 +7,7 @@ import dev.rondo.storage.entry.HeadCodec;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.RowKey;
+import dev.rondo.storage.store.ScanPage;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -288,6 +289,12 @@ final class Head {
   /** The key's slot, without computing it again. */
   int slot() {
     return (bytes[at + KEY] & 0xFF) << 8 | (bytes[at + KEY + 1] & 0xFF);
+  }
+
+  /** See {@link RowKey#position}. */
+  long position() {
+    return ScanPage.cursorAt(
+        slot(), ByteCursor.wrap(bytes, at + KEY + Short.BYTES, Integer.BYTES).getInt());
   }
 
   byte[] copyRowKey() {

@@ -5,6 +5,9 @@ import java.time.InstantSource;
 
 /** How long ago the rows in memory were used. Thread-safe. */
 public final class IdleTimes {
+  /** The places of the index that are read while its latch is held once. */
+  private static final int STEP_PLACES = 256;
+
   private final Generations generations;
   private final InstantSource clock;
 
@@ -46,5 +49,42 @@ public final class IdleTimes {
                   head.lastUse((int) Math.max(0, nowSecond() - idleMillis / 1000));
                   return true;
                 });
+  }
+
+  /** Receives a row's position in the table, and its idle time. */
+  public interface Reader {
+    void read(long position, int idleSeconds);
+  }
+
+  /** Passes on the rows whose contents are in memory. Rows that move may be missed or repeated. */
+  public void forEachCached(Reader reader) {
+    RowTable rows = generations.current().rows;
+    int now = nowSecond();
+    long[] positions = new long[STEP_PLACES];
+    int[] uses = new int[STEP_PLACES];
+    for (RowIndex index : rows.indexes()) {
+      for (int from = 0, places = 1; from < places; from += STEP_PLACES) {
+        int found = 0;
+        index.lock();
+        try {
+          places = index.places();
+          for (int place = from; place < Math.min(places, from + STEP_PLACES); place++) {
+            if (index.isUsed(place)) {
+              Head head = rows.head(index, place);
+              if (!head.is(Head.SUPERSEDED)
+                  && (head.is(Head.WHOLE) || head.contents() != Contents.NONE)) {
+                positions[found] = head.position();
+                uses[found++] = head.lastUse();
+              }
+            }
+          }
+        } finally {
+          index.unlock();
+        }
+        for (int i = 0; i < found; i++) {
+          reader.read(positions[i], Math.max(0, now - uses[i]));
+        }
+      }
+    }
   }
 }

@@ -38,6 +38,11 @@ public final class MemoryLimiter {
     budget.trimSpare();
   }
 
+  /** Whether more rows can be cached without evicting others. */
+  public boolean hasRoom() {
+    return budget.hasRoom();
+  }
+
   /** What counts against the limits, in bytes. */
   public long weightBytes() {
     return budget.bytes();

@@ -77,6 +77,14 @@ final class RowIndex extends Latch {
     return Cells.NONE;
   }
 
+  int places() {
+    return entries.length;
+  }
+
+  boolean isUsed(int place) {
+    return entries[place] != 0;
+  }
+
   long address(int place) {
     return entries[place] & ADDRESS_MASK;
   }

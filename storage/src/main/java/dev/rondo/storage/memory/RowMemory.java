@@ -149,9 +149,14 @@ public final class RowMemory {
    * @param body the bytes of its body, if that was read
    */
   public void cache(Key physical, StoredRow row, byte @Nullable [] body) {
+    cache(physical, row, body, 0);
+  }
+
+  /** As the other method, for a row that was last used so long ago. */
+  public void cache(Key physical, StoredRow row, byte @Nullable [] body, int idleSeconds) {
     Generation generation = generations.current();
     if (!budget.isFarExceeded()) {
-      generation.rows.cache(physical, row, body, idleTimes.second());
+      generation.rows.cache(physical, row, body, idleTimes.second() - idleSeconds);
     }
     generation.evictor.makeRoom(MemoryLimiter.FEW_STEPS);
   }

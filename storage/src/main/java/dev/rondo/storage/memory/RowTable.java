@@ -6,6 +6,7 @@ import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.SeededHash;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +75,10 @@ final class RowTable {
     return parts[rowHash >>> partShift];
   }
 
+  List<RowIndex> indexes() {
+    return List.of(parts);
+  }
+
   Head head(RowIndex index, int place) {
     return new Head(heads, index.address(place));
   }
@@ -129,7 +134,7 @@ final class RowTable {
    *
    * @param body see {@link Contents#cache}
    */
-  void cache(Key key, StoredRow row, byte @Nullable [] body, int nowSecond) {
+  void cache(Key key, StoredRow row, byte @Nullable [] body, int useSecond) {
     int rowHash = rowHashOf(key);
     RowIndex index = indexOf(rowHash);
     Entry entry = row.entry();
@@ -146,13 +151,13 @@ final class RowTable {
         ReplacedRow itself = ReplacedRow.of(row);
         head = allocate(rowHash, key, value.headBytes(key, itself), null);
         head.write(value, itself, 0, Contents.NONE, 0);
-        head.lastUse(nowSecond);
+        head.lastUse(useSecond);
         index.add(rowHash, head.address);
       }
       if (entry.isLoaded() && !head.is(Head.WHOLE) && head.contents() == Contents.NONE) {
         head.contents(contents.cache(row, body, rowHash));
         head.use(true);
-        head.lastUse(nowSecond);
+        head.lastUse(Math.max(head.lastUse(), useSecond));
       }
     } finally {
       index.unlock();

@@ -8,6 +8,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.memory.RowMemory;
 import dev.rondo.storage.table.TableRows;
 import dev.rondo.storage.table.UnreadableRows;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ public final class RowLookup {
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
   private final LongAdder diskReads = new LongAdder();
+  private final AtomicInteger readsInFlight = new AtomicInteger();
 
   public RowLookup(
       RowMemory memory,
@@ -96,9 +98,45 @@ public final class RowLookup {
     }
     diskReads.increment();
     misses.increment();
-    StoredRow row =
-        read(physical, known, needsElements, (read, body) -> keep(physical, read, body, version));
-    return new Loaded(physical, row, version);
+    readsInFlight.incrementAndGet();
+    try {
+      Keeper keeper = (row, body) -> keep(physical, row, body, version);
+      return new Loaded(physical, read(physical, known, needsElements, keeper), version);
+    } finally {
+      readsInFlight.decrementAndGet();
+    }
+  }
+
+  /** Whether a {@link #load} is waiting for the disk. */
+  public boolean isReadingDisk() {
+    return readsInFlight.get() > 0;
+  }
+
+  /**
+   * Caches a row that was last used so long ago, without counting a read. The contents of a value
+   * that is larger than a session stay on the disk.
+   */
+  public void preload(Key physical, int idleSeconds) {
+    int stripe = StripedLocks.stripeOf(physical);
+    long version = locks.version(stripe);
+    StoredRow known = memory.peek(physical);
+    if ((known != null && known.serves(true)) || !databases.isInUse(physical.database())) {
+      return;
+    }
+    StoredRow head = known != null ? known : table.row(physical, false);
+    Body body = head.body();
+    TableRows.Whole whole = body != null && body.isLogged() ? table.withBody(physical, head) : null;
+    StoredRow row = whole == null ? head : whole.row();
+    if (!row.isAbsent() && !row.isUnreadable()) {
+      locks.lock(stripe);
+      try {
+        if (mayCache(physical, version)) {
+          memory.cache(physical, row, whole == null ? null : whole.body(), idleSeconds);
+        }
+      } finally {
+        locks.unlock(stripe);
+      }
+    }
   }
 
   /** As {@link #load}, for background work: the row is not cached, and nothing counts as used. */
@@ -177,13 +215,17 @@ public final class RowLookup {
     int stripe = StripedLocks.stripeOf(physical);
     if (!row.isAbsent() && !row.isUnreadable() && locks.tryLock(stripe)) {
       try {
-        if (locks.version(stripe) == version && databases.isInUse(physical.database())) {
+        if (mayCache(physical, version)) {
           memory.cache(physical, row, body);
         }
       } finally {
         locks.unlock(stripe);
       }
     }
+  }
+
+  private boolean mayCache(Key physical, long version) {
+    return version(physical) == version && databases.isInUse(physical.database());
   }
 
   /** Reads answered from the rows in memory, since start. */
