@@ -10,12 +10,16 @@ import dev.rondo.storage.Effort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
 
 /** {@code scripts/cluster}, which runs a cluster on one machine. */
 final class ClusterScriptTest {
@@ -80,6 +84,53 @@ final class ClusterScriptTest {
           .doesNotContain("PONG");
     } finally {
       script("stop", "--dir", dir);
+    }
+  }
+
+  @Test
+  void anyPasswordWorksInTheCLocaleAndOthersCannotReadTheData() throws IOException {
+    List<String> wrapper =
+        List.of(
+            "bash",
+            "-c",
+            "umask 022; LC_ALL=C RONDO_REQUIREPASS=$'tcp://p\\xc3\\xa4$$ \"${x}' exec \"$@\"",
+            "-");
+    int port = RondoCluster.freePorts(1).get(0);
+    String dir = directory.toString();
+    try {
+      Program.Result started =
+          Launcher.run(
+              wrapper,
+              LIMIT,
+              "cluster",
+              "start",
+              "1",
+              "--port",
+              "" + port,
+              "--dir",
+              dir,
+              "--",
+              "--warm-up-time",
+              "0");
+      assertThat(started.exitCode()).as(started.output()).isZero();
+      try (Jedis client = new Jedis("127.0.0.1", port, (int) LIMIT.toMillis())) {
+        assertThat(client.auth("tcp://p\u00e4$$ \"${x}")).isEqualTo("OK");
+      }
+      assertThat(
+              Launcher.run(
+                      wrapper, LIMIT, "rondo", "ping", "--port", "" + port, "--timeout", "60000")
+                  .output())
+          .endsWith("PONG\n");
+    } finally {
+      script("stop", "--dir", dir);
+    }
+    try (Stream<Path> all = Files.walk(directory)) {
+      assertThat(all.filter(file -> file.toString().matches(".*/(db|log)/[^/]+")))
+          .isNotEmpty()
+          .allSatisfy(
+              file ->
+                  assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                      .isEqualTo("rw-r-----"));
     }
   }
 }

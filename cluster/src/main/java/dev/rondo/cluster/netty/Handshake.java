@@ -3,13 +3,13 @@ package dev.rondo.cluster.netty;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 
-import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.netty.PeerAdmission.Demand;
 import dev.rondo.cluster.netty.Refusal.Reason;
 import dev.rondo.cluster.transport.ConnectionClass;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,12 +25,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class Handshake {
   private static final int MIN_VERSION = 1;
-  private static final int MAX_VERSION = 2;
+  private static final int MAX_VERSION = 3;
 
   /** The first version with CHALLENGE and PASSWORD. */
   private static final int KNOWS_PASSWORDS = 2;
 
-  private static final int MAX_PASSWORDS = 16;
+  /** The first version whose PROOF may have several proofs. */
+  private static final int KNOWS_ROTATION = 3;
+
+  private static final int MAX_PROOFS = 16;
   private static final int PROOF_BYTES = 32;
 
   private static final byte[] CONNECTING = "connecting".getBytes(US_ASCII);
@@ -67,6 +70,7 @@ final class Handshake {
   private byte @Nullable [] otherHello;
   private @Nullable RemoteNode remote;
   private boolean certified;
+  private IntPredicate isExpected = port -> true;
   private boolean challenged;
   private boolean admitted;
   private boolean provedPassword;
@@ -116,9 +120,14 @@ final class Handshake {
     return remote;
   }
 
-  /** The other side has presented a valid certificate, so no password is demanded. */
+  /** The other side has presented a valid certificate. */
   void certified() {
     certified = true;
+  }
+
+  /** Sets {@link PeerAdmission.Applicant#isExpected}, by the port that the other side announces. */
+  void expecting(IntPredicate announcedPort) {
+    isExpected = announcedPort;
   }
 
   /** Handles the other side's next packet. */
@@ -168,18 +177,25 @@ final class Handshake {
       return refuse(Reason.MALFORMED, "not the requested class of connection");
     }
     connectionClass = hello.connectionClass();
-    return demand(hello.node(), version, body);
+    return demand(hello, version, body);
   }
 
-  private Step demand(NodeId node, int version, byte[] other) {
-    PeerAdmission admission = self.admission();
-    Demand demand = certified ? Demand.NOTHING : admission.demandOf(node);
+  private Step demand(Hello hello, int version, byte[] other) {
+    Demand demand =
+        self.admission()
+            .demandOf(
+                new PeerAdmission.Applicant(
+                    hello.node(), certified, isExpected.test(hello.address().port())));
     if (demand == Demand.NOTHING) {
       return admit(other);
     } else if (demand == Demand.CERTIFICATE) {
       return refuse(
           Reason.SECRET,
           "no password logs in the user default, so a new node needs cluster-secret or tls-cluster");
+    } else if (demand == Demand.SECRET) {
+      return refuse(
+          Reason.SECRET,
+          "protected mode admits only seeds and nodes on the same machine; set cluster-secret or requirepass on all nodes");
     } else if (version < KNOWS_PASSWORDS) {
       return refuse(
           Reason.SECRET,
@@ -195,8 +211,40 @@ final class Handshake {
     return new Answer(
         connecting
             ? new Packet(
-                Packet.PROOF, self.secret().sign(CONNECTING, requireNonNull(ownHello), other))
+                Packet.PROOF, prove(offeredSecrets(), CONNECTING, requireNonNull(ownHello), other))
             : hello(requireNonNull(connectionClass)));
+  }
+
+  /**
+   * An older node takes one proof. It has not been restarted yet, so it has the previous secret.
+   */
+  private List<ClusterSecret> offeredSecrets() {
+    List<ClusterSecret> all = self.secrets();
+    return requireNonNull(remote).version() < KNOWS_ROTATION
+        ? List.of(all.get(all.size() - 1))
+        : all;
+  }
+
+  private static byte[] prove(List<ClusterSecret> secrets, byte[]... parts) {
+    ByteBuffer proofs = ByteBuffer.allocate(PROOF_BYTES * Math.min(secrets.size(), MAX_PROOFS));
+    secrets.stream().limit(MAX_PROOFS).forEach(each -> proofs.put(each.sign(parts)));
+    return proofs.array();
+  }
+
+  /** Returns the first secret that one of the proofs was made with, or null. */
+  private static @Nullable ClusterSecret match(
+      List<ClusterSecret> secrets, byte[] proofs, byte[]... parts) {
+    if (proofs.length % PROOF_BYTES != 0 || proofs.length > PROOF_BYTES * MAX_PROOFS) {
+      throw new IllegalArgumentException("proofs of " + proofs.length + " bytes");
+    }
+    for (ClusterSecret secret : secrets) {
+      for (int at = 0; at < proofs.length; at += PROOF_BYTES) {
+        if (secret.verifies(Arrays.copyOfRange(proofs, at, at + PROOF_BYTES), parts)) {
+          return secret;
+        }
+      }
+    }
+    return null;
   }
 
   private Step provePassword(byte[] own, byte[] challenge) {
@@ -204,25 +252,15 @@ final class Handshake {
       throw new IllegalArgumentException("a challenge of " + challenge.length + " bytes");
     }
     provedPassword = true;
-    List<ClusterSecret> passwords =
-        self.admission().passwords().stream().limit(MAX_PASSWORDS).toList();
-    ByteBuffer proofs = ByteBuffer.allocate(PROOF_BYTES * passwords.size());
-    passwords.forEach(
-        each -> proofs.put(each.sign(connecting ? CONNECTING : ACCEPTING, own, challenge)));
-    return new Answer(new Packet(Packet.PASSWORD, proofs.array()));
+    byte[] role = connecting ? CONNECTING : ACCEPTING;
+    return new Answer(
+        new Packet(Packet.PASSWORD, prove(self.admission().passwords(), role, own, challenge)));
   }
 
   private Step checkPassword(byte[] proofs, byte[] other) {
-    if (proofs.length % PROOF_BYTES != 0 || proofs.length > PROOF_BYTES * MAX_PASSWORDS) {
-      throw new IllegalArgumentException("proofs of " + proofs.length + " bytes");
-    }
-    for (ClusterSecret password : self.admission().passwords()) {
-      for (int at = 0; at < proofs.length; at += PROOF_BYTES) {
-        byte[] proof = Arrays.copyOfRange(proofs, at, at + PROOF_BYTES);
-        if (password.verifies(proof, connecting ? ACCEPTING : CONNECTING, other, nonce)) {
-          return admit(other);
-        }
-      }
+    byte[] role = connecting ? ACCEPTING : CONNECTING;
+    if (match(self.admission().passwords(), proofs, role, other, nonce) != null) {
+      return admit(other);
     }
     return refuse(
         Reason.SECRET,
@@ -230,16 +268,16 @@ final class Handshake {
   }
 
   private Step proven(byte[] proof, byte[] own, byte[] other, RemoteNode who) {
-    boolean proves =
+    ClusterSecret common =
         connecting
-            ? self.secret().verifies(proof, ACCEPTING, own, other)
-            : self.secret().verifies(proof, CONNECTING, other, own);
-    if (!proves) {
+            ? match(self.secrets(), proof, ACCEPTING, own, other)
+            : match(self.secrets(), proof, CONNECTING, other, own);
+    if (common == null) {
       return refuse(Reason.SECRET, "the cluster's secret is different");
     }
     return connecting
         ? new Agreed(who, null)
-        : new Agreed(who, new Packet(Packet.WELCOME, self.secret().sign(ACCEPTING, other, own)));
+        : new Agreed(who, new Packet(Packet.WELCOME, common.sign(ACCEPTING, other, own)));
   }
 
   private static Refused refuse(Reason reason, String text) {

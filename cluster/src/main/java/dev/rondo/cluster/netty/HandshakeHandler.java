@@ -38,6 +38,7 @@ final class HandshakeHandler extends ByteToMessageDecoder {
   private final boolean connecting;
   private final int timeoutMillis;
   private final Encryption encryption;
+  private final ExpectedPeers expected;
   private final Outcome outcome;
   private @Nullable Future<?> timeout;
   private boolean over;
@@ -47,6 +48,7 @@ final class HandshakeHandler extends ByteToMessageDecoder {
     this.connecting = connecting;
     this.timeoutMillis = context.limits().handshakeTimeoutMillis();
     this.encryption = context.encryption();
+    this.expected = context.expected();
     this.outcome = outcome;
   }
 
@@ -64,6 +66,8 @@ final class HandshakeHandler extends ByteToMessageDecoder {
                 TimeUnit.MILLISECONDS);
     if (connecting) {
       send(ctx, handshake.opening());
+    } else {
+      handshake.expecting(port -> expected.contains(ctx.channel().remoteAddress(), port));
     }
   }
 

@@ -3,16 +3,13 @@ package dev.rondo.cluster.netty;
 import dev.rondo.cluster.NodeId;
 import java.util.List;
 
-/**
- * Decides which nodes may connect where neither the cluster's secret nor a certificate does. Called
- * on event loops.
- */
+/** Decides which nodes may connect where the cluster has no secret. Called on event loops. */
 public interface PeerAdmission {
   /** Admits every node that has the cluster's secret. */
   PeerAdmission BY_SECRET =
       new PeerAdmission() {
         @Override
-        public Demand demandOf(NodeId node) {
+        public Demand demandOf(Applicant applicant) {
           return Demand.NOTHING;
         }
 
@@ -22,17 +19,29 @@ public interface PeerAdmission {
         }
       };
 
-  /** What a node without a certificate has to prove. */
+  /**
+   * The other side of a handshake.
+   *
+   * @param node the id that it claims
+   * @param isCertified whether it has a certificate of a trusted authority, as clients may have too
+   * @param isExpected whether it is on the loopback interface, or at an address that this node
+   *     connects to by itself, such as that of a seed
+   */
+  record Applicant(NodeId node, boolean isCertified, boolean isExpected) {}
+
+  /** What a node still has to prove. */
   enum Demand {
     NOTHING,
     /** One of {@link #passwords}. */
     PASSWORD,
     /** No password admits it. */
-    CERTIFICATE
+    CERTIFICATE,
+    /** Protected mode refuses it. */
+    SECRET
   }
 
   /** What a node has to prove, besides the cluster's secret. */
-  Demand demandOf(NodeId node);
+  Demand demandOf(Applicant applicant);
 
   /** The passwords that this node proves, and accepts. */
   List<ClusterSecret> passwords();

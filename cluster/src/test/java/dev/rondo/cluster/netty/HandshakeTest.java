@@ -19,12 +19,16 @@ import dev.rondo.cluster.netty.PeerAdmission.Demand;
 import dev.rondo.cluster.netty.Refusal.Reason;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.NodeAddress;
+import io.netty.util.NetUtil;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class HandshakeTest {
   private final Random random = new Random(1);
@@ -68,11 +72,11 @@ final class HandshakeTest {
     assertThat(first)
         .isEqualTo(
             new Agreed(
-                new RemoteNode(new NodeId(2), new NodeAddress("h2", 2), ConnectionClass.BULK, 2),
+                new RemoteNode(new NodeId(2), new NodeAddress("h2", 2), ConnectionClass.BULK, 3),
                 null));
     assertThat(second.remote())
         .isEqualTo(
-            new RemoteNode(new NodeId(1), new NodeAddress("h1", 1), ConnectionClass.BULK, 2));
+            new RemoteNode(new NodeId(1), new NodeAddress("h1", 1), ConnectionClass.BULK, 3));
   }
 
   @Test
@@ -127,7 +131,7 @@ final class HandshakeTest {
 
   @Test
   void noCommonVersionIsRefused() {
-    for (int[] range : new int[][] {{3, 9}, {0, 0}}) {
+    for (int[] range : new int[][] {{4, 9}, {0, 0}}) {
       Hello hello =
           new Hello(
               range[0],
@@ -145,7 +149,7 @@ final class HandshakeTest {
   @Test
   void longerHelloOfLaterVersionIsAccepted() {
     Hello hello =
-        new Hello(1, 3, new NodeId(7), ConnectionClass.DATA, nonce(), "c", new NodeAddress("h", 7));
+        new Hello(1, 4, new NodeId(7), ConnectionClass.DATA, nonce(), "c", new NodeAddress("h", 7));
     byte[] bytes = hello.encode();
     byte[] longer = Arrays.copyOf(bytes, bytes.length + 5);
     assertThat(accepting(identity(2, "c", "")).receive(new Packet(Packet.HELLO, longer)))
@@ -208,8 +212,11 @@ final class HandshakeTest {
   /** Demands the same of every node, and trusts no older seed. */
   private record Demanding(Demand demand, List<ClusterSecret> passwords) implements PeerAdmission {
     @Override
-    public Demand demandOf(NodeId node) {
-      return demand;
+    public Demand demandOf(Applicant applicant) {
+      boolean isMet =
+          (demand == Demand.CERTIFICATE && applicant.isCertified())
+              || (demand == Demand.SECRET && applicant.isExpected());
+      return isMet ? Demand.NOTHING : demand;
     }
   }
 
@@ -218,7 +225,7 @@ final class HandshakeTest {
         new NodeId(id),
         new NodeAddress("h" + id, (int) id),
         "c",
-        new ClusterSecret(""),
+        List.of(new ClusterSecret("")),
         new Demanding(demand, Arrays.stream(passwords).map(ClusterSecret::new).toList()));
   }
 
@@ -257,7 +264,7 @@ final class HandshakeTest {
   }
 
   @Test
-  void certificateReplacesThePasswordButNoPasswordACertificate() {
+  void noPasswordReplacesACertificate() {
     Identity stranger = demanding(1, Demand.NOTHING, "right");
     Identity member = demanding(2, Demand.CERTIFICATE, "right");
     assertThat(packets(connecting(stranger), accepting(member))).containsExactly(HELLO, REFUSED);
@@ -309,5 +316,65 @@ final class HandshakeTest {
         .isEqualTo(
             new ClusterSecret("right")
                 .sign("connecting".getBytes(US_ASCII), opening.body(), challenge));
+  }
+
+  @Test
+  void certificateDoesNotReplaceThePassword() {
+    Handshake member = accepting(demanding(2, Demand.PASSWORD, "right"));
+    member.certified();
+    assertThat(packets(connecting(identity(1, "c", "")), member))
+        .containsExactly(HELLO, CHALLENGE, PASSWORD, REFUSED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "127.0.0.1, 5, true",
+    "192.0.2.1, 1, true",
+    "192.0.2.1, 5, false",
+    "192.0.2.9, 1, false"
+  })
+  void protectedModeAdmitsLoopbackAndSeeds(String source, int announcedPort, boolean isAdmitted) {
+    ExpectedPeers expected = new ExpectedPeers();
+    expected.add(numeric("192.0.2.1", 1));
+    Handshake member = accepting(demanding(2, Demand.SECRET));
+    member.expecting(port -> expected.contains(numeric(source, 40_000), port));
+    assertThat(packets(connecting(identity(announcedPort, "c", "")), member))
+        .endsWith(isAdmitted ? WELCOME : REFUSED);
+  }
+
+  private static InetSocketAddress numeric(String host, int port) {
+    return new InetSocketAddress(NetUtil.createInetAddressFromIpAddressString(host), port);
+  }
+
+  private static Identity withSecrets(int id, String secrets) {
+    return new Identity(
+        new NodeId(id),
+        new NodeAddress("h", id),
+        "c",
+        Arrays.stream(secrets.split(" ")).map(ClusterSecret::new).toList(),
+        PeerAdmission.BY_SECRET);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"old, new old", "new old, old", "new old, new old", "new, new old", "new old, new"})
+  void nodesConnectInEveryStepOfARotation(String first, String second) {
+    Handshake one = connecting(withSecrets(1, first));
+    Handshake two = accepting(withSecrets(2, second));
+    Agreed agreed = (Agreed) two.receive(answer(one.receive(answer(two.receive(one.opening())))));
+    assertThat(one.receive(requireNonNull(agreed.last()))).isInstanceOf(Agreed.class);
+    assertThat(
+            packets(connecting(withSecrets(1, "other older")), accepting(withSecrets(2, second))))
+        .endsWith(REFUSED);
+  }
+
+  @Test
+  void olderNodeGetsOnlyTheProofOfThePreviousSecret() {
+    Handshake one = connecting(withSecrets(1, "new old"));
+    byte[] opening = one.opening().body();
+    byte[] older =
+        new Hello(1, 2, new NodeId(7), ConnectionClass.BULK, nonce(), "c", new NodeAddress("h", 7))
+            .encode();
+    assertThat(answer(one.receive(new Packet(HELLO, older))).body())
+        .isEqualTo(new ClusterSecret("old").sign("connecting".getBytes(US_ASCII), opening, older));
   }
 }

@@ -14,6 +14,12 @@ public final class Launcher {
    * starts quickly, and prints a line about its options.
    */
   public static Program.Result run(Duration limit, String script, String... words) {
+    return run(List.of(), limit, script, words);
+  }
+
+  /** As above, through a command that prepares the environment and then runs its arguments. */
+  public static Program.Result run(
+      List<String> wrapper, Duration limit, String script, String... words) {
     String options = QuickStart.options().stream().collect(Collectors.joining("' '", "'", "'"));
     List<String> line =
         new ArrayList<>(
@@ -22,6 +28,7 @@ public final class Launcher {
                 "JDK_JAVA_OPTIONS=" + options,
                 "RONDO_LIB=" + RondoProcess.libDirectory(),
                 "../scripts/" + script));
+    line.addAll(0, wrapper);
     line.addAll(List.of(words));
     return Program.run(limit, "", line);
   }

@@ -85,6 +85,14 @@ public final class ClusterSettings {
               "Secret of the cluster; nodes with another one are refused.")
           .secret();
 
+  public static final Setting<String> PREVIOUS_SECRET =
+      fixed(
+              "cluster-previous-secret",
+              text(),
+              "",
+              "During a rotation of cluster-secret: the old secret, which stays valid; none if there was no secret.")
+          .secret();
+
   public static final Setting<Integer> REPLICAS =
       fixed("cluster-replicas", integer(1, 16), 3, "Number of replicas of each key: N.");
 
@@ -288,6 +296,7 @@ public final class ClusterSettings {
           ANNOUNCE_SENTINEL_PORT,
           NAME,
           SECRET,
+          PREVIOUS_SECRET,
           REPLICAS,
           NODE_NAME,
           STATEFUL_SET,
@@ -343,5 +352,18 @@ public final class ClusterSettings {
    */
   public static int announced(Config config, Setting<Integer> mapped, int listening) {
     return listening == 0 || config.get(mapped) == 0 ? listening : config.get(mapped);
+  }
+
+  /** The valid secrets, the current one first. An empty one admits nodes without a secret. */
+  public static List<String> secrets(Config config) {
+    String previous = config.get(PREVIOUS_SECRET);
+    return previous.isEmpty()
+        ? List.of(config.get(SECRET))
+        : List.of(config.get(SECRET), previous.equals("none") ? "" : previous);
+  }
+
+  /** Whether other nodes must prove a secret. */
+  public static boolean requiresSecret(Config config) {
+    return !secrets(config).contains("");
   }
 }

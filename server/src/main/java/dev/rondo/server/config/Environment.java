@@ -55,7 +55,7 @@ record Environment(@Nullable Path file, List<Assignment> assignments) {
         && !name.equals(CONFIG)
         && !OF_SCRIPTS.contains(name)
         && !SERVICE_LINK_NAME.matcher(name).matches()
-        && !SERVICE_LINK_VALUE.matcher(value).matches();
+        && !(name.endsWith("_PORT") && SERVICE_LINK_VALUE.matcher(value).matches());
   }
 
   private static Assignment assignment(String variable, String value) {

@@ -44,6 +44,7 @@ import dev.rondo.server.command.pubsub.Broadcast;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.FailoverSettings;
+import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.edge.acl.PasswordAdmission;
 import dev.rondo.server.edge.acl.SharedUsers;
@@ -175,7 +176,6 @@ final class ClusterMember implements OtherNodes {
 
   private ClusterBus openBus(NodeId self, NodeAddresses addresses) throws IOException {
     Tls tls = base.tls();
-    String secret = config.get(ClusterSettings.SECRET);
     return new ClusterBus(
         base.loops(),
         addresses.bindHost(),
@@ -184,10 +184,13 @@ final class ClusterMember implements OtherNodes {
             self,
             addresses.bus(),
             config.get(ClusterSettings.NAME),
-            new ClusterSecret(secret),
-            secret.isEmpty()
-                ? new PasswordAdmission(clients.users().users().defaultAccount(), this::isMember)
-                : PeerAdmission.BY_SECRET),
+            ClusterSettings.secrets(config).stream().map(ClusterSecret::new).toList(),
+            ClusterSettings.requiresSecret(config)
+                ? PeerAdmission.BY_SECRET
+                : new PasswordAdmission(
+                    clients.users().users().defaultAccount(),
+                    this::isMember,
+                    () -> config.get(NetworkSettings.PROTECTED_MODE))),
         tls == null ? Encryption.NONE : tls.betweenNodes());
   }
 

@@ -149,7 +149,15 @@ final class ClusterChecks {
                     Check.BUS_WITHOUT_SECRET.found(
                         "There is no cluster-secret on %s, so the port for nodes does not protect the data."
                             .formatted(nodes),
-                        "Set the same cluster-secret on all nodes, or encrypt with tls-cluster.",
+                        "Restart each node with the same cluster-secret and with cluster-previous-secret none, and then each without the latter.",
+                        "")));
+    nodesWhere(facts -> facts.hasPreviousSecret() != null)
+        .ifPresent(
+            nodes ->
+                findings.accept(
+                    Check.PREVIOUS_SECRET_VALID.found(
+                        "The previous cluster secret is still valid on %s.".formatted(nodes),
+                        "When all nodes have the new cluster-secret, restart each without cluster-previous-secret.",
                         "")));
   }
 

@@ -12,14 +12,15 @@ import org.jspecify.annotations.Nullable;
  * @param hints for each node that misses writes
  * @param certificateExpiresMillis of the certificate that expires first; null without TLS
  * @param backupMillis when it last wrote its part of a backup; null for never
- * @param isBusOpen whether it admits other nodes without a secret or a certificate
+ * @param isBusOpen whether it admits other nodes without a secret
+ * @param hasPreviousSecret null unless {@code cluster-previous-secret} is set
  * @param minReplicas {@code min-replicas-to-write}; null if it is not in force
  * @param recovery null unless it may have lost writes
  * @param openTransaction null unless it has recently failed to end one
  * @param spreadScript the busiest script with keys of several slots; null for none
  * @param flushes what it retains of each flush; null for nothing
- * @param secrets a short hash of its users and passwords, which no finding shows; null from the
- *     previous release
+ * @param secrets a short hash of its users and passwords, which no finding shows; null during a
+ *     rotation of the cluster secret
  * @param settings those that should be equal on all nodes
  */
 public record Facts(
@@ -36,6 +37,7 @@ public record Facts(
     @Nullable Long certificateExpiresMillis,
     @Nullable Long backupMillis,
     boolean isBusOpen,
+    @Nullable Boolean hasPreviousSecret,
     @Nullable Long minReplicas,
     @Nullable Recovery recovery,
     @Nullable OpenTransaction openTransaction,

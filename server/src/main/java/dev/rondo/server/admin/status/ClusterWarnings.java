@@ -9,7 +9,9 @@ import dev.rondo.server.command.cluster.ClusterReport;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.FailoverSettings;
+import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.TlsSettings;
+import dev.rondo.server.edge.acl.User;
 import dev.rondo.server.edge.acl.Users;
 import java.util.HashMap;
 import java.util.List;
@@ -77,17 +79,30 @@ public final class ClusterWarnings {
   }
 
   private Optional<String> missingSecret() {
-    if (users.protectsNothing()
-        || !config.get(ClusterSettings.SECRET).isEmpty()
-        || config.get(TlsSettings.CLUSTER) == TlsSettings.BetweenNodes.YES) {
+    if (ClusterSettings.requiresSecret(config) || (users.protectsNothing() && isOnLoopback())) {
       return Optional.empty();
     }
     return Optional.of(
-        "cluster-secret is not set, so %s can read and write all data through the port for nodes. Set the same cluster-secret on all nodes"
-            .formatted(
-                users.defaultAccount().needsNoPassword()
-                    ? "any program"
-                    : "a program that knows the id of a member"));
+        "cluster-secret is not set, or not required yet, so %s can read and write all data through the cluster port. Restart each node with the same cluster-secret and with cluster-previous-secret none, and then each without the latter"
+            .formatted(admitted()));
+  }
+
+  private boolean isOnLoopback() {
+    return config.get(NetworkSettings.BIND).stream()
+        .allMatch(host -> host.matches("-?(127\\.[0-9.]+|::1|localhost)"));
+  }
+
+  private String admitted() {
+    User user = users.defaultAccount().user();
+    if (users.defaultAccount().needsNoPassword()) {
+      return config.get(NetworkSettings.PROTECTED_MODE)
+          ? "a program that runs on a node's machine or knows the id of a member"
+          : "any program";
+    }
+    boolean hasPassword = user.enabled() && !user.passwords().isEmpty();
+    return hasPassword || config.get(TlsSettings.CLUSTER) == TlsSettings.BetweenNodes.NO
+        ? "a program that knows the id of a member"
+        : "any client with a certificate";
   }
 
   /** redis-py takes only the host from MOVING. */

@@ -17,7 +17,6 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MemoryPlan;
 import dev.rondo.server.config.Settings;
 import dev.rondo.server.config.StorageSettings;
-import dev.rondo.server.config.TlsSettings;
 import dev.rondo.server.config.Version;
 import dev.rondo.server.edge.acl.Users;
 import dev.rondo.server.edge.session.Sessions;
@@ -113,9 +112,8 @@ public final class NodeFacts implements Supplier<Facts> {
         clusterView.move(),
         certificateExpiresMillis(),
         parts.lastBackup().millis(),
-        ClusterSettings.isCluster(config)
-            && config.get(ClusterSettings.SECRET).isEmpty()
-            && config.get(TlsSettings.CLUSTER) != TlsSettings.BetweenNodes.YES,
+        ClusterSettings.isCluster(config) && !ClusterSettings.requiresSecret(config),
+        isRotatingSecret() ? true : null,
         unlessZero(StorageSettings.minReplicas(config)),
         clusterView.recovery(),
         clusterView.openTransaction(),
@@ -126,7 +124,7 @@ public final class NodeFacts implements Supplier<Facts> {
             .map(most -> new Facts.SpreadScript(most.name(), most.inAMinute()))
             .orElse(null),
         flushes(),
-        secrets(),
+        isRotatingSecret() ? null : secrets(), // the nodes salt it with different secrets
         settings());
   }
 
@@ -190,6 +188,10 @@ public final class NodeFacts implements Supplier<Facts> {
     settings.put(
         "requirepass", parts.users().defaultAccount().needsNoPassword() ? "not set" : "set");
     return settings;
+  }
+
+  private boolean isRotatingSecret() {
+    return !config.get(ClusterSettings.PREVIOUS_SECRET).isEmpty();
   }
 
   /** Too short to confirm a guess of a good password. */

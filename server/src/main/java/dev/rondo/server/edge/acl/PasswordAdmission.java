@@ -4,6 +4,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.netty.ClusterSecret;
 import dev.rondo.cluster.netty.PeerAdmission;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -14,19 +15,30 @@ import java.util.function.Predicate;
 public final class PasswordAdmission implements PeerAdmission {
   private final Account defaultAccount;
   private final Predicate<NodeId> isMember;
+  private final BooleanSupplier protectedMode;
 
-  public PasswordAdmission(Account defaultAccount, Predicate<NodeId> isMember) {
+  public PasswordAdmission(
+      Account defaultAccount, Predicate<NodeId> isMember, BooleanSupplier protectedMode) {
+    this.protectedMode = protectedMode;
     this.defaultAccount = defaultAccount;
     this.isMember = isMember;
   }
 
   @Override
-  public Demand demandOf(NodeId node) {
-    if (defaultAccount.needsNoPassword() || isMember.test(node)) {
+  public Demand demandOf(Applicant applicant) {
+    if (isMember.test(applicant.node())) {
       return Demand.NOTHING;
     }
     User user = defaultAccount.user();
-    return user.enabled() && !user.passwords().isEmpty() ? Demand.PASSWORD : Demand.CERTIFICATE;
+    if (user.needsNoPassword()) {
+      return protectedMode.getAsBoolean() && !applicant.isExpected()
+          ? Demand.SECRET
+          : Demand.NOTHING;
+    }
+    if (user.enabled() && !user.passwords().isEmpty()) {
+      return Demand.PASSWORD;
+    }
+    return applicant.isCertified() ? Demand.NOTHING : Demand.CERTIFICATE;
   }
 
   /** Their hashes, because a node with an ACL file knows nothing else. */

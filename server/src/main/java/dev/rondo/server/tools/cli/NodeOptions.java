@@ -35,14 +35,20 @@ final class NodeOptions {
   @Option(names = "--user", defaultValue = "", description = "User to log in as. Default: default")
   private String user = "";
 
+  // not a defaultValue, in which picocli would expand $
   @Option(
       names = "--password",
-      defaultValue = "${env:RONDO_REQUIREPASS:-}",
       description = "The user's password. Default: RONDO_REQUIREPASS, or none")
-  private String password = "";
+  private String password = System.getenv().getOrDefault("RONDO_REQUIREPASS", "");
 
   @Option(names = "--tls", description = "Connect with TLS.")
   private boolean tls;
+
+  @Option(
+      names = "--verify-hostname",
+      description =
+          "With --cacert: require the node's host name in its certificate. Without --cacert, it is always required.")
+  private boolean verifiesHostname;
 
   @Option(
       names = "--cacert",
@@ -126,7 +132,9 @@ final class NodeOptions {
   ServerAddress server(Duration timeout) throws IOException {
     ServerAddress.Encryption encryption =
         tls
-            ? new ServerAddress.Encryption(TlsContexts.client(authorities, certificate, key), false)
+            ? new ServerAddress.Encryption(
+                TlsContexts.client(authorities, certificate, key),
+                verifiesHostname || authorities == null)
             : null;
     return new ServerAddress(host, port, user, password, encryption, (int) timeout.toMillis());
   }

@@ -5,6 +5,7 @@ import dev.rondo.server.config.ProcessSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +28,8 @@ record PidFile(@Nullable Path path) {
         Files.createDirectories(directory);
       }
       Files.writeString(path, ProcessHandle.current().pid() + "\n");
+      // for monitoring, despite the umask that protects the data
+      Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-r--r--"));
     } catch (IOException e) {
       LOG.warn("cannot write pid file {}: {}", path, e.toString());
       return new PidFile(null);

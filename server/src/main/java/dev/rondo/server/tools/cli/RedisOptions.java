@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -32,6 +33,12 @@ final class RedisOptions {
   private @Nullable Path authorities;
 
   @Option(
+      names = "--redis-verify-hostname",
+      description =
+          "With --redis-cacert: require the server's host name in its certificate. Without --redis-cacert, it is always required.")
+  private boolean verifiesHostname;
+
+  @Option(
       names = "--redis-cert",
       paramLabel = "FILE",
       description = "For rediss://: certificate to present.")
@@ -50,17 +57,21 @@ final class RedisOptions {
 
   @Option(
       names = "--sentinel-password",
-      defaultValue = "${env:REDIS_SENTINEL_AUTH:-}",
       description =
           "With --sentinel-master: the Sentinels' password. Default: REDIS_SENTINEL_AUTH, or none")
-  private String sentinelPassword = "";
+  private @Nullable String sentinelPassword;
 
   /** The server that a URL names, directly or through a Sentinel. */
   Endpoint endpoint(RedisUrl url, Map<String, String> environment) throws IOException {
     ServerAddress address = server(url, environment, MigrationOptions.TIMEOUT);
     return sentinelMaster.isEmpty()
         ? Endpoint.at(address)
-        : Endpoint.ofSentinel(address, sentinelMaster, "", sentinelPassword);
+        : Endpoint.ofSentinel(
+            address,
+            sentinelMaster,
+            "",
+            Objects.requireNonNullElse(
+                sentinelPassword, environment.getOrDefault("REDIS_SENTINEL_AUTH", "")));
   }
 
   /** The server that a URL names, with the password from a prompt, the URL or the environment. */
@@ -69,7 +80,8 @@ final class RedisOptions {
     ServerAddress.Encryption encryption =
         url.isEncrypted()
             ? new ServerAddress.Encryption(
-                TlsContexts.client(authorities, certificate, key), authorities == null)
+                TlsContexts.client(authorities, certificate, key),
+                verifiesHostname || authorities == null)
             : null;
     return new ServerAddress(
         url.host(),

@@ -3,6 +3,7 @@ package dev.rondo.server.edge.acl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.netty.PeerAdmission.Applicant;
 import dev.rondo.cluster.netty.PeerAdmission.Demand;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,9 +13,10 @@ final class PasswordAdmissionTest {
   private static final NodeId MEMBER = new NodeId(1);
   private static final NodeId STRANGER = new NodeId(3);
 
+  private boolean isProtected = true;
   private final Users users = new Users(() -> "secret", () -> false);
   private final PasswordAdmission admission =
-      new PasswordAdmission(users.defaultAccount(), MEMBER::equals);
+      new PasswordAdmission(users.defaultAccount(), MEMBER::equals, () -> isProtected);
 
   @ParameterizedTest
   @CsvSource({
@@ -28,7 +30,22 @@ final class PasswordAdmissionTest {
       throws RuleException {
     users.change("default", List.of(rules.split(" ")), CommandNames.ANY);
 
-    assertThat(admission.demandOf(STRANGER)).isEqualTo(demand);
-    assertThat(admission.demandOf(MEMBER)).isEqualTo(Demand.NOTHING);
+    assertThat(admission.demandOf(new Applicant(STRANGER, false, true))).isEqualTo(demand);
+    assertThat(admission.demandOf(new Applicant(MEMBER, false, false))).isEqualTo(Demand.NOTHING);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "on, true, PASSWORD",
+    "nopass, true, SECRET",
+    "nopass, false, NOTHING",
+    "off, true, NOTHING"
+  })
+  void certificateReplacesNeitherThePasswordNorProtectedMode(
+      String rule, boolean protectedMode, Demand demand) throws RuleException {
+    users.change("default", List.of(rule), CommandNames.ANY);
+    isProtected = protectedMode;
+
+    assertThat(admission.demandOf(new Applicant(STRANGER, true, false))).isEqualTo(demand);
   }
 }
