@@ -7,7 +7,7 @@ package dev.rondo.cluster.ringchange;
 public final class PlanRefusedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  PlanRefusedException(String message) {
+  public PlanRefusedException(String message) {
     super(message);
   }
 }

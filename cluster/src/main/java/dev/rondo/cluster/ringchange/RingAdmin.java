@@ -12,12 +12,21 @@ import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.TokenAllocator;
 import dev.rondo.cluster.ring.Topology;
+import java.util.Optional;
 
 /**
  * The changes of the ring that an operator can ask a node for. Those that start a plan throw {@link
  * PlanRefusedException} when that is not possible now. Thread-safe.
  */
 public final class RingAdmin {
+  /** Judges a plan before it starts. It is called under a lock, so it must not wait. */
+  public interface Veto {
+    Veto NONE = (present, target) -> Optional.empty();
+
+    /** Why the ring must not change to the target; empty if it may. */
+    Optional<String> against(Ring present, Ring target);
+  }
+
   private final Membership membership;
   private final RingHolder rings;
   private final Plans plans;
@@ -37,8 +46,25 @@ public final class RingAdmin {
     return forgetting.forget(node);
   }
 
+  /** As above, unless there is a veto. */
+  public ForgetResult forget(NodeId node, Veto veto) {
+    Topology topology = rings.topology();
+    if (topology != null
+        && !membership.view().isLive(node)
+        && topology.target().contains(node)
+        && topology.target().nodes().size() > 1) {
+      Plans.requireNone(veto.against(topology.origin(), allocator.leave(topology.target(), node)));
+    }
+    return forget(node);
+  }
+
   /** Starts to take a node out of the ring: its data move to the others first. */
   public void leave(NodeId node) {
+    leave(node, Veto.NONE);
+  }
+
+  /** As above, unless there is a veto. */
+  public void leave(NodeId node, Veto veto) {
     plans.change(
         membership.view(),
         Kind.LEAVE,
@@ -48,7 +74,7 @@ public final class RingAdmin {
               ring.nodes().size() > ring.replicas(),
               "%d nodes are the minimum, because each key has %d replicas"
                   .formatted(ring.nodes().size(), ring.replicas()));
-          return allocator.leave(ring, node);
+          return allowed(veto, ring, allocator.leave(ring, node));
         });
   }
 
@@ -78,6 +104,11 @@ public final class RingAdmin {
 
   /** Starts to give a node another weight. */
   public void reweigh(NodeId node, int weight) {
+    reweigh(node, weight, Veto.NONE);
+  }
+
+  /** As above, unless there is a veto. */
+  public void reweigh(NodeId node, int weight, Veto veto) {
     plans.change(
         membership.view(),
         Kind.REWEIGH,
@@ -88,9 +119,14 @@ public final class RingAdmin {
               "a weight is 1 to " + RingNode.MAX_WEIGHT);
           RingNode old = ring.node(node).orElseThrow();
           require(old.weight() != weight, "node " + node + " has this weight already");
-          return allocator.replace(
-              ring, node, new RingNode(node, weight, old.rack(), old.dataCentre()));
+          RingNode changed = new RingNode(node, weight, old.rack(), old.dataCentre());
+          return allowed(veto, ring, allocator.replace(ring, node, changed));
         });
+  }
+
+  private static Ring allowed(Veto veto, Ring present, Ring target) {
+    Plans.requireNone(veto.against(present, target));
+    return target;
   }
 
   /**

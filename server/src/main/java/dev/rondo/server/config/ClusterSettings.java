@@ -218,6 +218,13 @@ public final class ClusterSettings {
           NodeSettings.MOVE_BYTES_PER_SECOND,
           "How many bytes a second this node may fetch when slots move to it.");
 
+  public static final Setting<Integer> MOVE_FILL_LIMIT =
+      changeable(
+          "move-fill-limit",
+          integer(0, 100),
+          90,
+          "Percentage of a node's maxmemory or disk that leave, weigh and forget may fill; 0 disables the check.");
+
   public static final Setting<Integer> JOIN_PATIENCE =
       fixed(
           "join-patience",
@@ -316,6 +323,7 @@ public final class ClusterSettings {
           CLOCK_MAX_ACTORS,
           CLOCK_PRUNE_AGE,
           MOVE_BANDWIDTH,
+          MOVE_FILL_LIMIT,
           JOIN_PATIENCE,
           WARM_UP_TIME,
           REPAIR_BANDWIDTH,

@@ -65,6 +65,7 @@ final class AdminPages {
         new Probes(
             () -> isStopping.getAsBoolean() ? Service.STOPPING : parts.others().service(),
             () -> base.store().statistics().writable(),
+            parts::isAtMaxClients,
             doctor.doctor()::layout,
             base.loops().executors());
     UsersConfig users = parts.clients().users();

@@ -279,11 +279,11 @@ final class ClusterMember implements OtherNodes {
   }
 
   @Override
-  public ClusterControl control() {
+  public ClusterControl control(NodeDoctor doctor) {
     return new ClusterControl(
         this::report,
         () -> service().reads(),
-        new NodeRingChanges(node),
+        new NodeRingChanges(node, doctor),
         new RepairControl(node.repair()::status, node.repair()::begin),
         base.replica().keyspace());
   }

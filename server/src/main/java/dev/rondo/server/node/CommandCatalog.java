@@ -217,7 +217,7 @@ final class CommandCatalog {
     return Stream.of(
         new AclCommands(users.users(), others.users(), users.file(), users.log(), background, clock)
             .rows(),
-        new ClusterCommands(others.control(), slotsView(), background).rows(),
+        new ClusterCommands(others.control(doctor), slotsView(), background).rows(),
         new BackupCommands(parts.snapshots().backups()).rows(),
         new CommandCommands().rows(),
         new ConfigCommands(config, this::resetStatistics, background, shared)

@@ -7,7 +7,6 @@ import dev.rondo.server.admin.autopilot.Replacements;
 import dev.rondo.server.admin.autopilot.StatefulSet;
 import dev.rondo.server.admin.autopilot.StopRequest;
 import dev.rondo.server.admin.doctor.Layout;
-import dev.rondo.server.admin.doctor.Survey;
 import dev.rondo.server.admin.logbook.NodeLogbook;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
@@ -32,6 +31,7 @@ final class NodeAutopilot {
 
   private static final int TICK_MILLIS = 1000;
   private static final int HISTORY_MILLIS = 15_000;
+  private static final int API_PROBE_MILLIS = 15_000;
 
   private final NodeParts parts;
   private final Config config;
@@ -65,6 +65,8 @@ final class NodeAutopilot {
       tick = tick.andThen(new Replacements(admin::replace, admin::forget)::tick);
     }
     if (pods != null) {
+      Pods set = pods;
+      every(API_PROBE_MILLIS, layout -> doctor.pod().probe(set));
       tick =
           tick.andThen(
               new MissingPods(pods, config.get(ClusterSettings.REPLICAS), this::report)::tick);
@@ -99,24 +101,18 @@ final class NodeAutopilot {
     if (admin == null) {
       return;
     }
+    doctor.pod().terminating();
     Layout.Node self = doctor.doctor().layout().own();
     StopRequest request =
         new StopRequest(
-            this::survey,
+            doctor::freshSurvey,
             isAboutToStop,
-            () -> admin.leave(self.id()),
+            () -> admin.leave(self.id(), doctor.headroom(true)),
             pods,
             config.get(ClusterSettings.REPLICAS));
     request.await(
         TimeUnit.SECONDS.toNanos(config.get(FailoverSettings.SHUTDOWN_WAIT_TIME)),
         thread,
         reason -> report(self.label() + " waits to stop. " + reason));
-  }
-
-  /** The first round may share questions that were open before. */
-  private Survey survey() {
-    doctor.doctor().refresh().join();
-    doctor.doctor().refresh().join();
-    return doctor.doctor().survey();
   }
 }

@@ -1,8 +1,12 @@
 package dev.rondo.server.node;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.ringchange.RingAdmin;
+import dev.rondo.server.admin.autopilot.PodState;
 import dev.rondo.server.admin.doctor.Doctor;
+import dev.rondo.server.admin.doctor.Headroom;
 import dev.rondo.server.admin.doctor.Histories;
+import dev.rondo.server.admin.doctor.Survey;
 import dev.rondo.server.admin.doctor.Verdict;
 import dev.rondo.server.admin.status.ClusterView;
 import dev.rondo.server.admin.status.LoadHistory;
@@ -10,6 +14,8 @@ import dev.rondo.server.admin.status.NodeActivity;
 import dev.rondo.server.admin.status.NodeFacts;
 import dev.rondo.server.admin.status.NodeInquiry;
 import dev.rondo.server.command.table.CommandTable;
+import dev.rondo.server.config.ClusterSettings;
+import dev.rondo.server.config.Config;
 import dev.rondo.server.support.process.Threads;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +30,11 @@ final class NodeDoctor {
 
   private static final int MAX_WAITING_QUESTIONS = 1024;
 
+  /** A busy node may miss the doctor's deadline. */
+  private static final int ROUNDS_FOR_SILENT_NODES = 10;
+
+  private final Config config;
+  private final PodState pod = new PodState();
   private final LoadHistory history;
   private final NodeInquiry inquiry;
   private final Doctor doctor;
@@ -48,6 +59,7 @@ final class NodeDoctor {
       Supplier<String> address,
       BooleanSupplier isStopping) {
     NodeBase base = parts.base();
+    this.config = base.config();
     NodeId self = new NodeId(base.store().actor());
     ClusterView clusterView = parts.others().clusterView();
     this.history = new LoadHistory(parts.metrics(), base.store(), parts.capacity(), base.clock());
@@ -60,6 +72,7 @@ final class NodeDoctor {
                 base.replica().keyspace(),
                 base.tls(),
                 clusterView,
+                pod::facts,
                 parts.clients().sessions(),
                 parts.clients().users().users(),
                 parts.metrics(),
@@ -94,6 +107,10 @@ final class NodeDoctor {
     return inquiry;
   }
 
+  PodState pod() {
+    return pod;
+  }
+
   Histories histories() {
     return histories;
   }
@@ -106,5 +123,28 @@ final class NodeDoctor {
   /** Asks all nodes; returns at once. */
   CompletableFuture<Verdict> verdict() {
     return doctor.refresh().thenApplyAsync(asked -> Verdict.of(doctor.survey()), thread);
+  }
+
+  /** Asks all nodes, and waits. The first round may share questions that were open before. */
+  Survey freshSurvey() {
+    doctor.refresh().join();
+    doctor.refresh().join();
+    return doctor.survey();
+  }
+
+  /** Asks all nodes for their free space, and waits; see {@link Headroom}. */
+  RingAdmin.Veto headroom(boolean needsAnswers) {
+    int percent = config.get(ClusterSettings.MOVE_FILL_LIMIT);
+    if (percent == 0) {
+      return RingAdmin.Veto.NONE;
+    }
+    Survey survey = freshSurvey();
+    for (int i = 0;
+        needsAnswers && i < ROUNDS_FOR_SILENT_NODES && !survey.silent().isEmpty();
+        i++) {
+      doctor.refresh().join();
+      survey = doctor.survey();
+    }
+    return new Headroom(survey, percent, needsAnswers);
   }
 }

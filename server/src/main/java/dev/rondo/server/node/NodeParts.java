@@ -83,7 +83,7 @@ record NodeParts(
             Snapshots.open(
                 base, new BackupSource(base, others, clients.users().users(), nodeLogbook)),
             nodeLogbook,
-            new NodeCapacity(base.config(), base.store(), metrics.load()));
+            new NodeCapacity(base.config(), base.store(), metrics.load(), dataLimits));
     parts.listenToKeys();
     return parts;
   }
@@ -152,6 +152,11 @@ record NodeParts(
     bigKeys.removed(key);
     clients.tracked().changed(key, 0);
     others.expired(key);
+  }
+
+  /** Whether new clients are refused. */
+  boolean isAtMaxClients() {
+    return clients.sessions().count() >= base.config().get(NetworkSettings.MAXCLIENTS);
   }
 
   /** The version of Redis that clients see now. */

@@ -9,15 +9,16 @@ import dev.rondo.server.command.cluster.RingChanges;
 import org.jspecify.annotations.Nullable;
 
 /** Passes an operator's changes of the ring to the cluster's {@link Node}. */
-record NodeRingChanges(Node node) implements RingChanges {
+record NodeRingChanges(Node node, NodeDoctor doctor) implements RingChanges {
   @Override
   public ForgetResult forget(NodeId gone) {
-    return node.admin().forget(gone);
+    // a quorum may depend on it, so a silent node must not prevent it
+    return node.admin().forget(gone, doctor.headroom(false));
   }
 
   @Override
   public void leave(NodeId leaving) {
-    node.admin().leave(leaving);
+    node.admin().leave(leaving, doctor.headroom(true));
   }
 
   @Override
@@ -27,7 +28,7 @@ record NodeRingChanges(Node node) implements RingChanges {
 
   @Override
   public void reweigh(NodeId weighed, int weight) {
-    node.admin().reweigh(weighed, weight);
+    node.admin().reweigh(weighed, weight, doctor.headroom(true));
   }
 
   @Override

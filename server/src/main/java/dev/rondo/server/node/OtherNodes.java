@@ -73,7 +73,7 @@ interface OtherNodes extends Drain.Successors, UsersConfig.Others, NodeLogbook.O
   OpenTransaction.Factory transactions();
 
   /** What the CLUSTER commands use; null if they are refused. */
-  @Nullable ClusterControl control();
+  @Nullable ClusterControl control(NodeDoctor doctor);
 
   /** What this node can serve now. */
   Service service();

@@ -13,6 +13,7 @@ import dev.rondo.server.edge.sentinel.SentinelDuty;
 import dev.rondo.server.support.process.ThreadScheduler;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +25,7 @@ final class SentinelPort implements SentinelDuty.Ports {
   private final NodeBase base;
   private final Config config;
   private final ClientPorts clients;
+  private final BooleanSupplier isFull;
   private final SentinelListener listener;
   private final SentinelDuty duty;
   private final ThreadScheduler timer = new ThreadScheduler("rondo-sentinel");
@@ -35,6 +37,7 @@ final class SentinelPort implements SentinelDuty.Ports {
     this.base = parts.base();
     this.config = base.config();
     this.clients = clients;
+    this.isFull = parts::isAtMaxClients;
     Candidacy candidacy = parts.others().candidacy(dataPort);
     Sentinel sentinel =
         new Sentinel(
@@ -137,5 +140,10 @@ final class SentinelPort implements SentinelDuty.Ports {
   @Override
   public void disconnectClients() {
     clients.disconnectAll();
+  }
+
+  @Override
+  public boolean isFull() {
+    return isFull.getAsBoolean();
   }
 }

@@ -81,7 +81,7 @@ final class SingleNode implements OtherNodes {
   }
 
   @Override
-  public @Nullable ClusterControl control() {
+  public @Nullable ClusterControl control(NodeDoctor doctor) {
     return null;
   }
 

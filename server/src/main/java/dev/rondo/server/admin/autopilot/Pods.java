@@ -7,6 +7,15 @@ import java.io.IOException;
  * first.
  */
 public interface Pods {
+  /** Kubernetes rejects the account: it was deleted, its token has expired, or it lacks a right. */
+  final class DeniedException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    DeniedException(String message) {
+      super(message);
+    }
+  }
+
   /** How many pods it should have; 0 if it is being deleted. */
   int wanted() throws IOException;
 

@@ -16,33 +16,21 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The StatefulSet of this pod, through the API of Kubernetes. Its methods wait for the answer.
  * Thread-safe.
  */
 public final class StatefulSet implements Pods {
-  private static final Logger LOG = LoggerFactory.getLogger(StatefulSet.class);
 
   private static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
   private static final Pattern POD = Pattern.compile("([a-z0-9.-]+)-(\\d{1,6})");
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private static final Set<Integer> DENIED =
       Set.of(HttpURLConnection.HTTP_UNAUTHORIZED, HttpURLConnection.HTTP_FORBIDDEN);
-
-  /**
-   * Uninstalling deletes the account, too. But an API server that starts also denies requests, for
-   * some seconds.
-   */
-  static final int DENIALS_OF_A_DELETION = 30;
-
-  private final AtomicInteger denialsInARow = new AtomicInteger();
 
   private final HttpClient client;
   private final Path account;
@@ -90,12 +78,7 @@ public final class StatefulSet implements Pods {
   @Override
   public int wanted() throws IOException {
     HttpResponse<String> answer = send(HttpRequest.newBuilder(URI.create(url)));
-    int denials =
-        denialsInARow.updateAndGet(count -> DENIED.contains(answer.statusCode()) ? count + 1 : 0);
-    if (answer.statusCode() == HttpURLConnection.HTTP_NOT_FOUND
-        || denials >= DENIALS_OF_A_DELETION) {
-      LOG.warn(
-          "the StatefulSet {} counts as deleted: Kubernetes answers {}", name, answer.statusCode());
+    if (answer.statusCode() == HttpURLConnection.HTTP_NOT_FOUND) {
       return 0;
     }
     try {
@@ -125,7 +108,7 @@ public final class StatefulSet implements Pods {
                     .method("PATCH", HttpRequest.BodyPublishers.ofString(patch))));
   }
 
-  /** The token is read each time, because Kubernetes renews it. */
+  /** The token is read each time, because Kubernetes renews it until the pod terminates. */
   private HttpResponse<String> send(HttpRequest.Builder request) throws IOException {
     request
         .timeout(TIMEOUT)
@@ -140,8 +123,10 @@ public final class StatefulSet implements Pods {
 
   private static String bodyOf(HttpResponse<String> answer) throws IOException {
     if (answer.statusCode() != HttpURLConnection.HTTP_OK) {
-      throw new IOException(
-          "Kubernetes answers " + answer.statusCode() + ": " + answer.body().strip());
+      String text = "Kubernetes answers " + answer.statusCode() + ": " + answer.body().strip();
+      throw DENIED.contains(answer.statusCode())
+          ? new DeniedException(text)
+          : new IOException(text);
     }
     return answer.body();
   }

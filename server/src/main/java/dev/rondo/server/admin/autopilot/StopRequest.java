@@ -1,6 +1,7 @@
 package dev.rondo.server.admin.autopilot;
 
 import dev.rondo.cluster.ringchange.PlanRefusedException;
+import dev.rondo.server.admin.doctor.Facts;
 import dev.rondo.server.admin.doctor.Layout;
 import dev.rondo.server.admin.doctor.Layout.Node;
 import dev.rondo.server.admin.doctor.Layout.State;
@@ -25,10 +26,19 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides when a node that was asked to stop does so. If its pod is removed for good, it first
  * leaves the ring. For one thread.
+ *
+ * <p>If Kubernetes does not answer, it infers the reason from the other pods that terminate. In
+ * doubt it leaves: a needless decommission only moves data, but a missed one can cost the quorum.
  */
 public final class StopRequest {
   private static final Logger LOG = LoggerFactory.getLogger(StopRequest.class);
   private static final int STEP_MILLIS = 1000;
+  private static final int UNKNOWN = Integer.MAX_VALUE;
+
+  /**
+   * After so many failed questions, all pods that terminate together have received their signal.
+   */
+  static final int PATIENCE = 10;
 
   private final Supplier<Survey> surveys;
   private final AtomicBoolean isAboutToStop;
@@ -36,8 +46,11 @@ public final class StopRequest {
   private final @Nullable Pods pods;
   private final int replicas;
 
-  /** The last answer of Kubernetes. Without one, the stop counts as a restart. */
-  private int wantedPods = Integer.MAX_VALUE;
+  /** The last answer of Kubernetes. It stays valid if the token expires during the wait. */
+  private int wantedPods = UNKNOWN;
+
+  private int failuresInARow;
+  private boolean isDenied;
 
   /**
    * @param surveys each has only answers to questions that were sent during its call
@@ -72,7 +85,8 @@ public final class StopRequest {
     long begunNanos = System.nanoTime();
     for (long waited = 0; waited < limitNanos; waited = System.nanoTime() - begunNanos) {
       Optional<String> obstacle = obstacle(waited > limitNanos / 2);
-      obstacle.filter(reported::add).ifPresent(report);
+      // the figures of a refusal change with every write
+      obstacle.filter(text -> reported.add(text.replaceAll("\\d", ""))).ifPresent(report);
       // a random time, so that two nodes do not keep giving way to each other
       if (obstacle.isEmpty()
           || autopilot.awaitTermination(
@@ -92,14 +106,16 @@ public final class StopRequest {
     Layout layout = survey.layout();
     if (pods != null) {
       askForPods(pods);
-      if (wantedPods == 0) {
+      if (wantedPods == 0 || seemsUninstalled(survey)) {
         return Optional.empty();
       }
-      if (pods.numberOf(layout.own().name()) >= Math.max(wantedPods, replicas)
-          && layout.isPlaced(layout.self())) {
-        Layout.Change change = layout.change();
-        boolean isMoving = change != null && change.subjects().contains(layout.self());
-        return Optional.of(isLate && !isMoving ? keepPod(layout, pods) : leaveInTurn(layout, pods));
+      int own = pods.numberOf(layout.own().name());
+      if (own >= replicas && layout.isPlaced(layout.self())) {
+        if (wantedPods == UNKNOWN && failuresInARow < PATIENCE) {
+          return Optional.of("Kubernetes does not say whether its pod is removed.");
+        } else if (wantedPods == UNKNOWN ? mayBeRemoved(survey, pods, own) : own >= wantedPods) {
+          return Optional.of(leaveInTurn(layout, pods, own, isLate));
+        }
       }
     }
     Optional<String> obstacle = obstacleIn(survey);
@@ -115,33 +131,70 @@ public final class StopRequest {
   private void askForPods(Pods set) {
     try {
       wantedPods = set.wanted();
+      failuresInARow = 0;
     } catch (IOException e) {
-      LOG.warn("the number of pods is unknown: {}", e.toString());
+      isDenied = e instanceof Pods.DeniedException;
+      if (failuresInARow++ == 0) {
+        LOG.warn("the number of pods is unknown: {}", e.toString());
+      }
     }
   }
 
-  /** Otherwise all pods that wait to leave would end together. Their stops become restarts. */
-  private String keepPod(Layout layout, Pods set) {
-    try {
-      set.scale(wantedPods, set.numberOf(layout.own().name()) + 1);
-    } catch (IOException e) {
-      LOG.warn("the number of pods cannot be raised: {}", e.toString());
-    }
-    return "It could not leave the ring in time, so it keeps its pod.";
+  /** Uninstalling deletes the account, and terminates all pods. A denial alone proves nothing. */
+  private boolean seemsUninstalled(Survey survey) {
+    return isDenied
+        && failuresInARow >= PATIENCE
+        && survey.layout().ringNodes().stream()
+            .filter(Node::canBeAsked)
+            .allMatch(node -> isTerminating(survey, node));
+  }
+
+  /** Scaling down removes the highest numbers, so a higher pod that stays proves a restart. */
+  private static boolean mayBeRemoved(Survey survey, Pods set, int own) {
+    return survey.layout().ringNodes().stream()
+        .filter(node -> set.numberOf(node.name()) > own && survey.facts().containsKey(node.id()))
+        .allMatch(node -> isTerminating(survey, node));
+  }
+
+  private static boolean isTerminating(Survey survey, Node node) {
+    Facts facts = survey.facts().get(node.id());
+    return facts != null && facts.pod() != null && facts.pod().isTerminating();
   }
 
   /** The highest number leaves first, so no two nodes begin a plan at once. */
-  private String leaveInTurn(Layout layout, Pods set) {
-    int own = set.numberOf(layout.own().name());
-    if (layout.change() == null
+  private String leaveInTurn(Layout layout, Pods set, int own, boolean isLate) {
+    Layout.Change change = layout.change();
+    boolean isMoving = change != null && change.subjects().contains(layout.self());
+    if (isLate && !isMoving && keepPod(set, own)) {
+      return "It could not leave the ring in time, so it keeps its pod.";
+    }
+    if (change == null
         && layout.ringNodes().stream().allMatch(node -> set.numberOf(node.name()) <= own)) {
       try {
         leave.run();
       } catch (PlanRefusedException refused) {
-        return "It cannot leave the ring: " + refused.getMessage() + ".";
+        // while all nodes are up, waiting would not help
+        boolean isKept = layout.isSettled() && keepPod(set, own);
+        return "It cannot leave the ring%s: %s."
+            .formatted(isKept ? ", so it keeps its pod" : "", refused.getMessage());
       }
     }
-    return "Its pod is removed, so its data move to the others first.";
+    return "Its pod %s removed, so its data moves to the others first."
+        .formatted(wantedPods == UNKNOWN ? "may be" : "is");
+  }
+
+  /** Turns the stops of this pod and the lower ones into restarts; returns whether it could. */
+  private boolean keepPod(Pods set, int own) {
+    if (failuresInARow > 0) {
+      return false;
+    }
+    try {
+      set.scale(wantedPods, own + 1);
+      return true;
+    } catch (IOException e) {
+      LOG.warn("the number of pods cannot be raised: {}", e.toString());
+      return false;
+    }
   }
 
   private static Optional<String> obstacleIn(Survey survey) {

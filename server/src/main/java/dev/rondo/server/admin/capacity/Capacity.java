@@ -7,14 +7,15 @@ package dev.rondo.server.admin.capacity;
  * @param memory the share of the Java heap after a garbage collection, without caches
  * @param operations the share of {@code capacity-operations}, or, when that is not set, of the
  *     processors' time
+ * @param maxmemory the share of {@code maxmemory}, or of a database's limit if that is higher
  */
-public record Capacity(double disk, double memory, double operations) {
+public record Capacity(double disk, double memory, double operations, double maxmemory) {
   /** The tolerance for rounding errors. */
   private static final double EPSILON = 1e-9;
 
-  /** The highest of the three. */
+  /** The highest of them. */
   public double used() {
-    return Math.max(disk, Math.max(memory, operations));
+    return Math.max(Math.max(disk, maxmemory), Math.max(memory, operations));
   }
 
   /**

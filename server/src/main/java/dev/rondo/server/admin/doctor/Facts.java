@@ -10,6 +10,10 @@ import org.jspecify.annotations.Nullable;
  * @param isServing false while it joins, catches up or stops
  * @param keys in all databases, copies included
  * @param hints for each node that misses writes
+ * @param limits of all databases together, and of each that has data or a limit; null from the
+ *     previous release
+ * @param maxClients {@code maxclients}; null from the previous release
+ * @param pod null without {@code kubernetes-statefulset}
  * @param certificateExpiresMillis of the certificate that expires first; null without TLS
  * @param backupMillis when it last wrote its part of a backup; null for never
  * @param isBusOpen whether it admits other nodes without a secret
@@ -32,6 +36,9 @@ public record Facts(
     Disk disk,
     Memory memory,
     List<Hints> hints,
+    @Nullable List<Limit> limits,
+    @Nullable Long maxClients,
+    @Nullable Pod pod,
     @Nullable Repair repair,
     @Nullable Move move,
     @Nullable Long certificateExpiresMillis,
@@ -73,6 +80,21 @@ public record Facts(
       long reads,
       long diskReads,
       @Nullable Long fullDatabases) {}
+
+  /**
+   * A limit of the stored data, whatever the eviction policy.
+   *
+   * @param setting {@code maxmemory}, or for example {@code maxmemory-database 3}
+   * @param maxBytes 0 for none
+   */
+  public record Limit(String setting, long storedBytes, long maxBytes) {}
+
+  /**
+   * The node's pod in Kubernetes.
+   *
+   * @param apiError why it has repeatedly failed to read its StatefulSet; null if it can
+   */
+  public record Pod(boolean isTerminating, @Nullable String apiError) {}
 
   /**
    * The writes that another node misses.

@@ -47,6 +47,8 @@ final class NodeChecks {
     if (facts != null) {
       checks.disk(facts.disk(), node.id());
       checks.memory(facts.memory());
+      checks.clients(facts);
+      Optional.ofNullable(facts.pod()).map(Facts.Pod::apiError).ifPresent(checks::kubernetes);
       Optional.ofNullable(facts.recovery()).ifPresent(checks::recovery);
       Optional.ofNullable(facts.openTransaction()).ifPresent(checks::transaction);
       Optional.ofNullable(facts.spreadScript()).ifPresent(checks::script);
@@ -184,6 +186,25 @@ final class NodeChecks {
           "Raise node-memory, or add a node. This shows what the data need:",
           "rondo plan --help");
     }
+  }
+
+  private void clients(Facts facts) {
+    if (facts.maxClients() != null && facts.clients() >= facts.maxClients()) {
+      found(
+          Check.MAXCLIENTS_REACHED,
+          "%s refuses new connections, because it has reached its limit of %s."
+              .formatted(name, count(facts.maxClients(), "client")),
+          "Look for a connection leak in the console's list of clients, or raise the limit:",
+          "rondo config set maxclients NUMBER");
+    }
+  }
+
+  private void kubernetes(String error) {
+    found(
+        Check.KUBERNETES_UNREACHABLE,
+        "%s cannot read its StatefulSet: %s".formatted(name, error),
+        "Do not scale down. Check the service account, its role, and the network policies for egress. A restart gives a pod a new token.",
+        "");
   }
 
   private void recovery(Facts.Recovery recovery) {

@@ -1,6 +1,7 @@
 package dev.rondo.server.admin.limits;
 
 import dev.rondo.cluster.StateFile;
+import dev.rondo.server.admin.doctor.Facts;
 import dev.rondo.server.admin.metrics.NodeFigures;
 import dev.rondo.server.command.admin.SharedSettings;
 import dev.rondo.server.config.Config;
@@ -14,6 +15,7 @@ import dev.rondo.server.feature.eviction.Limits;
 import dev.rondo.server.feature.eviction.MaxMemory;
 import dev.rondo.storage.store.Store;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -170,6 +172,28 @@ public final class MaxMemoryConfig {
     return IntStream.range(0, config.get(StorageSettings.DATABASES))
         .filter(maxMemory::refuses)
         .count();
+  }
+
+  /** The limits in force: of all databases together, and of each that has data or a limit. */
+  public List<Facts.Limit> usage() {
+    Limits limits = limits(config);
+    List<Facts.Limit> all = new ArrayList<>();
+    all.add(
+        new Facts.Limit(
+            EvictionSettings.MAXMEMORY.name(),
+            storedBytes(),
+            isActive ? config.get(EvictionSettings.MAXMEMORY) : 0));
+    for (int database = 0; database < config.get(StorageSettings.DATABASES); database++) {
+      long max = isActive ? limits.maxBytes(database) : 0;
+      if (max > 0 || store.bytes(database) > 0) {
+        all.add(
+            new Facts.Limit(
+                EvictionSettings.MAXMEMORY_DATABASE.name() + " " + database,
+                store.bytes(database),
+                max));
+      }
+    }
+    return all;
   }
 
   public MaxMemory maxMemory() {

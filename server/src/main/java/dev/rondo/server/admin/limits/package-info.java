@@ -2,8 +2,8 @@
  * Decides whether the limits of stored data are in force, and reports them. The package {@code
  * eviction} enforces them.
  *
- * <p>In this module it may use {@code command}, {@code config}, {@code eviction} and {@code
- * metrics}.
+ * <p>In this module it may use {@code command}, {@code config}, {@code doctor}, {@code eviction}
+ * and {@code metrics}.
  */
 @NullMarked
 package dev.rondo.server.admin.limits;

@@ -23,16 +23,15 @@ import org.slf4j.LoggerFactory;
 /**
  * The HTTP pages for monitoring: {@code /metrics} is Prometheus's text, and each probe, such as
  * {@code /health}, answers 200 or 503 with one line. These ask for no password. All other paths are
- * the console's. What exceeds its threads and a short queue makes the accepting thread wait.
+ * the console's. A connection that exceeds its threads and its queue is closed.
  */
 public final class AdminServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
 
-  /** A browser opens six connections, and with TLS each holds a thread until its first request. */
-  private static final int THREADS = 32;
+  private static final int THREADS = UnfinishedRequests.MAX + 16;
 
   private static final int IDLE_SECONDS = 60;
-  private static final int QUEUE = 16;
+  private static final int QUEUE = 1024;
   private static final int OK = 200;
 
   private static final int METHOD_NOT_ALLOWED = 405;
@@ -91,10 +90,10 @@ public final class AdminServer implements AutoCloseable {
               Thread thread = new Thread(task, "rondo-admin-" + number.incrementAndGet());
               thread.setDaemon(true);
               return thread;
-            },
-            new ThreadPoolExecutor.CallerRunsPolicy());
+            });
     threads.allowCoreThreadTimeOut(true);
-    http.setExecutor(threads);
+    UnfinishedRequests unfinished = new UnfinishedRequests();
+    http.setExecutor(task -> threads.execute(() -> unfinished.run(task)));
     Map<String, Supplier<Page>> pages = new HashMap<>();
     pages.put(
         "/metrics", () -> new Page(OK, "text/plain; version=0.0.4; charset=utf-8", metrics.get()));
@@ -102,6 +101,7 @@ public final class AdminServer implements AutoCloseable {
     http.createContext(
         "/",
         exchange -> {
+          unfinished.finish(exchange);
           Supplier<Page> page = pages.get(exchange.getRequestURI().getPath());
           if (page == null) {
             console.handle(exchange);

@@ -68,6 +68,7 @@ public final class LoadMetrics {
         () -> sources.bigKeys().largest(1).stream().mapToLong(BigKeys.BigKey::bytes).sum());
     used("disk", Capacity::disk, sources, registry);
     used("memory", Capacity::memory, sources, registry);
+    used("maxmemory", Capacity::maxmemory, sources, registry);
     used("operations", Capacity::operations, sources, registry);
     gauge(
         "rondo.capacity.scarcest.ratio",

@@ -5,6 +5,7 @@ import dev.rondo.server.admin.capacity.BigKeys;
 import dev.rondo.server.admin.capacity.Capacity;
 import dev.rondo.server.admin.capacity.LoadMeter;
 import dev.rondo.server.admin.capacity.ProcessorUse;
+import dev.rondo.server.admin.limits.MaxMemoryConfig;
 import dev.rondo.server.admin.metrics.LoadMetrics;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MonitoringSettings;
@@ -26,15 +27,17 @@ public final class NodeCapacity {
   private final Config config;
   private final Store store;
   private final LoadMeter load;
+  private final MaxMemoryConfig limits;
   private final ProcessorUse processor =
       new ProcessorUse(
           System::nanoTime,
           ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)::getProcessCpuTime);
 
-  public NodeCapacity(Config config, Store store, LoadMeter load) {
+  public NodeCapacity(Config config, Store store, LoadMeter load, MaxMemoryConfig limits) {
     this.config = config;
     this.store = store;
     this.load = load;
+    this.limits = limits;
   }
 
   /** Registers the meters of load and capacity. */
@@ -53,7 +56,15 @@ public final class NodeCapacity {
   /** The current utilization. */
   Capacity now() {
     StoreStatistics statistics = store.statistics();
-    return new Capacity(disk(statistics), memory(statistics), operations());
+    return new Capacity(disk(statistics), memory(statistics), operations(), maxmemory());
+  }
+
+  private double maxmemory() {
+    return limits.usage().stream()
+        .filter(limit -> limit.maxBytes() > 0)
+        .mapToDouble(limit -> share((double) limit.storedBytes() / limit.maxBytes()))
+        .max()
+        .orElse(0);
   }
 
   private double disk(StoreStatistics statistics) {

@@ -15,6 +15,7 @@ import dev.rondo.server.admin.metrics.NodeFigures;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MemoryPlan;
+import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.Settings;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.config.Version;
@@ -71,6 +72,7 @@ public final class NodeFacts implements Supplier<Facts> {
       Keyspace keyspace,
       @Nullable Tls tls,
       ClusterView clusterView,
+      Supplier<Facts.Pod> pod,
       Sessions sessions,
       Users users,
       CommandMetrics metrics,
@@ -108,6 +110,9 @@ public final class NodeFacts implements Supplier<Facts> {
         disk(),
         memory(),
         clusterView.hints(),
+        parts.dataLimits().usage(),
+        config.get(NetworkSettings.MAXCLIENTS).longValue(),
+        config.get(ClusterSettings.STATEFUL_SET) ? parts.pod().get() : null,
         clusterView.repair(),
         clusterView.move(),
         certificateExpiresMillis(),

@@ -20,6 +20,7 @@ public final class Probes {
 
   private final Supplier<Service> service;
   private final BooleanSupplier isDiskWritable;
+  private final BooleanSupplier isAtMaxClients;
   private final Supplier<Layout> layouts;
   private final List<Executor> loops;
 
@@ -29,11 +30,13 @@ public final class Probes {
   public Probes(
       Supplier<Service> service,
       BooleanSupplier isDiskWritable,
+      BooleanSupplier isAtMaxClients,
       Supplier<Layout> layouts,
       List<Executor> loops) {
     this.layouts = layouts;
     this.service = service;
     this.isDiskWritable = isDiskWritable;
+    this.isAtMaxClients = isAtMaxClients;
     this.loops = loops;
   }
 
@@ -57,6 +60,9 @@ public final class Probes {
   /** Whether clients should use this node. With a full disk they can still read and delete. */
   Health ready() {
     Health live = live();
+    if (live.healthy() && isAtMaxClients.getAsBoolean()) {
+      return new Health(false, "maxclients is reached");
+    }
     Service now = service.get();
     return live.healthy() ? new Health(now.reads(), now.text()) : live;
   }

@@ -66,7 +66,7 @@ final class PlanCommands {
     };
   }
 
-  private interface Step {
+  interface Step {
     void run(Invocation call);
   }
 
@@ -75,7 +75,8 @@ final class PlanCommands {
         .flags(ADMIN, STALE, NO_ASYNC_LOADING);
   }
 
-  private static void take(Step step, Invocation call) {
+  /** Runs a step, and turns a refused plan into an error reply. */
+  static void take(Step step, Invocation call) {
     try {
       step.run(call);
     } catch (PlanRefusedException refused) {

@@ -15,7 +15,7 @@ public interface RingChanges {
   /**
    * Starts removing a node from the ring.
    *
-   * @throws PlanRefusedException if that is not possible now; the next three methods also throw it
+   * @throws PlanRefusedException if that is not possible now; so do all other changes
    */
   void leave(NodeId node);
 

@@ -11,6 +11,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
@@ -21,7 +22,10 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -39,6 +43,13 @@ public final class Listener implements AutoCloseable {
           + " set protected-mode to no, to accept clients from other machines.";
   static final String TOO_MANY = "ERR max number of clients reached";
 
+  /** How long a client beyond the limit may take for its first bytes, and with a TLS handshake. */
+  private static final long SILENCE_MILLIS = 1000;
+
+  private static final long TLS_SILENCE_MILLIS = 10_000;
+
+  private final ReservedConnections reserve = new ReservedConnections();
+  private final AtomicLong warnedInMinute = new AtomicLong(-1);
   private final NetworkContext context;
   private final IntSupplier maxClients;
   private final BooleanSupplier isProtected;
@@ -96,10 +107,37 @@ public final class Listener implements AutoCloseable {
       reject(channel, tls, PROTECTED);
       return;
     }
-    if (!context.sessions().tryConnect(maxClients.getAsInt())) {
-      reject(channel, tls, TOO_MANY);
-      return;
+    CompletableFuture<String> certifiedName = new CompletableFuture<>();
+    if (tls != null) {
+      tls.acceptClient(channel, certifiedName::complete);
     }
+    if (context.sessions().tryConnect(maxClients.getAsInt())) {
+      serve(channel, certifiedName);
+    } else {
+      reserve.screen(
+          channel,
+          tls == null ? SILENCE_MILLIS : TLS_SILENCE_MILLIS,
+          () -> {
+            context.sessions().connectBeyondLimit();
+            serve(channel, certifiedName);
+          },
+          () -> rejectBeyondLimit(channel, tls));
+    }
+  }
+
+  private void rejectBeyondLimit(Channel channel, @Nullable Tls tls) {
+    long minute = TimeUnit.MILLISECONDS.toMinutes(context.clock().millis());
+    if (warnedInMinute.getAndSet(minute) != minute) {
+      LOG.warn(
+          "event=maxclients-reached new clients are refused: maxclients is {}",
+          maxClients.getAsInt());
+    }
+    SslHandler encryption = channel.pipeline().get(SslHandler.class);
+    boolean canReply = encryption != null && encryption.handshakeFuture().isSuccess();
+    reject(channel, canReply ? null : tls, TOO_MANY);
+  }
+
+  private void serve(Channel channel, CompletableFuture<String> certifiedName) {
     ClientLoop loop = loops.get(channel.eventLoop());
     if (loop == null) {
       throw new IllegalStateException("a channel on a foreign event loop");
@@ -107,9 +145,9 @@ public final class Listener implements AutoCloseable {
     KeepAlive.configure(channel, keepAliveSeconds.getAsInt());
     context.traffic().connected();
     Connection connection = new Connection(context, channel, loop);
-    if (tls != null) {
-      tls.acceptClient(channel, name -> context.certified(connection.session(), name));
-    }
+    var unused =
+        certifiedName.thenAccept(
+            name -> connection.runOrClose(() -> context.certified(connection.session(), name)));
     channel.pipeline().addLast(connection);
     connections.put(channel, connection);
     channel.closeFuture().addListener(closed -> connections.remove(channel));

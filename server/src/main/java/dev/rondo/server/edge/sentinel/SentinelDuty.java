@@ -19,6 +19,9 @@ public final class SentinelDuty {
   /** Clients may come back until the other nodes have noticed the loss. */
   static final int LAST_DISCONNECT_TICK = 5000 / TICK_MILLIS;
 
+  /** Subscribers leave a full node. If it were offered again at once, they would fill it again. */
+  static final int FULL_TICKS = 30_000 / TICK_MILLIS;
+
   /** The sockets of the node. */
   public interface Ports {
     /** Listens on the Sentinel port unless it does already, and returns whether it does now. */
@@ -32,6 +35,9 @@ public final class SentinelDuty {
 
     /** Closes each connection to the data ports; its running requests would only time out. */
     void disconnectClients();
+
+    /** Whether the data ports refuse new clients. */
+    boolean isFull();
   }
 
   private final Sentinel sentinel;
@@ -39,6 +45,7 @@ public final class SentinelDuty {
   private final Ports ports;
   private final int port;
   private int readyTicks;
+  private int ticksSinceFull = FULL_TICKS;
 
   /** Starts at its limit: a node that has not served yet was named to no client. */
   private int cutOffTicks = LAST_DISCONNECT_TICK;
@@ -62,7 +69,8 @@ public final class SentinelDuty {
     }
     boolean isOpen = ports.open();
     readyTicks = isOpen && fitness == Fitness.READY ? Math.min(readyTicks + 1, SETTLE_TICKS) : 0;
-    node.offer(readyTicks == SETTLE_TICKS ? port : 0);
+    ticksSinceFull = ports.isFull() ? 0 : Math.min(ticksSinceFull + 1, FULL_TICKS);
+    node.offer(readyTicks == SETTLE_TICKS && ticksSinceFull == FULL_TICKS ? port : 0);
   }
 
   /**

@@ -32,6 +32,11 @@ public final class Sessions {
     return false;
   }
 
+  /** Counts a new client to which the limit does not apply. */
+  public void connectBeyondLimit() {
+    connected.incrementAndGet();
+  }
+
   /** Stops counting a client that disconnected. */
   public void disconnected() {
     connected.decrementAndGet();

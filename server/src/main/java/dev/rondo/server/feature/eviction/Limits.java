@@ -72,7 +72,7 @@ public final class Limits {
   }
 
   /** The limit of a scope, 0 for none. */
-  long maxBytes(int scope) {
+  public long maxBytes(int scope) {
     return scope == ALL_DATABASES ? maxBytes : maxBytesOf[scope];
   }
 

@@ -44,7 +44,19 @@ public final class RedisConnection implements Closeable {
    * Connects. The login leaves with the first requests, and its failure is that of the first read.
    */
   public static RedisConnection open(ServerAddress address) throws IOException {
+    return open(address, false);
+  }
+
+  /**
+   * As above.
+   *
+   * @param isReserved whether to ask Rondo for a connection beyond {@code maxclients}
+   */
+  public static RedisConnection open(ServerAddress address, boolean isReserved) throws IOException {
     RedisConnection connection = new RedisConnection(address);
+    if (isReserved) {
+      connection.header('*', 0);
+    }
     if (!address.password().isEmpty()) {
       connection.logIn();
     }

@@ -57,6 +57,11 @@ public final class ServerErrorException extends IOException {
     return isTransient(error);
   }
 
+  /** Whether the server has refused the connection, and so has run no request. */
+  public boolean isTooManyClients() {
+    return error.equals("ERR max number of clients reached");
+  }
+
   /** Whether the key belongs to another master of a cluster. */
   public boolean isRedirection() {
     return codeOf(error).equals("MOVED") || codeOf(error).equals("ASK");

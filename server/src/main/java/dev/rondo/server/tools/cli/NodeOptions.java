@@ -5,6 +5,7 @@ import dev.rondo.server.redis.client.NoAnswerException;
 import dev.rondo.server.redis.client.RedisConnection;
 import dev.rondo.server.redis.client.RedisValue;
 import dev.rondo.server.redis.client.ServerAddress;
+import dev.rondo.server.redis.client.ServerErrorException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +20,8 @@ final class NodeOptions {
 
   /** Other nodes are asked in turn, and one that hangs must not delay a report for long. */
   private static final long QUICK_MILLIS = 2_000;
+
+  private static final int ATTEMPTS_AT_MAXCLIENTS = 4;
 
   @Option(
       names = "--host",
@@ -118,8 +121,16 @@ final class NodeOptions {
   List<RedisValue> ask(
       String otherHost, int otherPort, List<List<String>> requests, Duration timeout)
       throws IOException, InterruptedException {
-    try (RedisConnection connection = connect(new Address(otherHost, otherPort), timeout)) {
-      return connection.ask(requests.stream().map(RedisConnection::words).toList());
+    ServerAddress node = server(timeout).at(otherHost, otherPort);
+    for (int attempt = 1; ; attempt++) {
+      // not at first, because a proxy may reject the request for a reserved connection
+      try (RedisConnection connection = RedisConnection.open(node, attempt > 1)) {
+        return connection.ask(requests.stream().map(RedisConnection::words).toList());
+      } catch (ServerErrorException e) {
+        if (!e.isTooManyClients() || attempt == ATTEMPTS_AT_MAXCLIENTS) {
+          throw e;
+        }
+      }
     }
   }
 

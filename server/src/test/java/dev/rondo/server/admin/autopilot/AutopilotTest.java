@@ -2,12 +2,16 @@ package dev.rondo.server.admin.autopilot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.ringchange.PlanRefusedException;
+import dev.rondo.server.admin.doctor.Facts;
 import dev.rondo.server.admin.doctor.Layout;
 import dev.rondo.server.admin.doctor.Layouts;
 import dev.rondo.server.admin.doctor.Survey;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,6 +25,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AutopilotTest {
   private final List<String> done = new ArrayList<>();
   private final AtomicBoolean isAboutToStop = new AtomicBoolean();
+  private final Map<NodeId, Facts> facts = new HashMap<>();
+  private Runnable leave = () -> done.add("leave");
+
+  /** Kubernetes is silent with -1, and denies access with -2. */
   private int wantedPods = 3;
 
   private final Pods pods =
@@ -28,7 +36,7 @@ class AutopilotTest {
         @Override
         public int wanted() throws IOException {
           if (wantedPods < 0) {
-            throw new IOException("no answer");
+            throw wantedPods == -1 ? new IOException("no answer") : new DeniedException("401");
           }
           return wantedPods;
         }
@@ -51,11 +59,7 @@ class AutopilotTest {
 
   private StopRequest stop(Supplier<Layout> layouts) {
     return new StopRequest(
-        () -> new Survey(layouts.get(), Map.of(), Set.of(), 0),
-        isAboutToStop,
-        () -> done.add("leave"),
-        pods,
-        3);
+        () -> new Survey(layouts.get(), facts, Set.of(), 0), isAboutToStop, leave, pods, 3);
   }
 
   @ParameterizedTest
@@ -91,7 +95,7 @@ class AutopilotTest {
     "removed, 3, 5, 0u 1u 2u 3u 4u, leaves",
     "removed next, 3, 4, 0u 1u 2u 3u 4u, waits",
     "the ring cannot shrink, 2, 3, 0u 1u 2u, stops",
-    "Kubernetes is silent, -1, 4, 0u 1u 2u 3u, stops"
+    "Kubernetes is silent, -1, 4, 0u 1u 2u 3u, waits"
   })
   void nodeStopsWhenTheClusterCanDoWithoutIt(
       String story, int wanted, int self, String nodes, String expected) {
@@ -142,5 +146,59 @@ class AutopilotTest {
     assertThat(stop(() -> Layouts.of(5, "0u 1d 2u 3u 4u")).obstacle(true)).isPresent();
     assertThat(wantedPods).isEqualTo(5);
     assertThat(done).isEmpty();
+  }
+
+  @Test
+  void nodeKeepsItsPodAtOnceIfTheOthersHaveNoRoom() {
+    leave =
+        () -> {
+          throw new PlanRefusedException("not enough room");
+        };
+    StopRequest request = stop(() -> Layouts.of(4, "0u 1u 2u 3u"));
+    assertThat(request.obstacle(false))
+        .contains("It cannot leave the ring, so it keeps its pod: not enough room.");
+    assertThat(wantedPods).isEqualTo(4);
+    assertThat(request.obstacle(false)).isEmpty();
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "scaled down without a token, -2, 5, 0u 1u 2u 3u 4u, 34, leaves",
+    "scaled down without a route, -1, 5, 0u 1u 2u 3u 4u, 34, leaves",
+    "removed next, -2, 4, 0u 1u 2u 3u 4u, 34, waits",
+    "a higher pod stays, -2, 4, 0u 1u 2u 3u 4u, 3, stops",
+    "the quorum needs it, -2, 1, 0u 1d 2u, 0, waits",
+    "uninstalled, -2, 1, 0u 1d 2u, 02, stops",
+    "all are deleted during an outage, -1, 1, 0u 1d 2u, 02, waits"
+  })
+  void withoutKubernetesTheTerminatingPodsDecide(
+      String story, int wanted, int self, String nodes, String terminating, String expected) {
+    wantedPods = wanted;
+    Layout layout = Layouts.of(self, nodes);
+    for (Layout.Node node : layout.nodes()) {
+      boolean isTerminating = terminating.contains("" + pods.numberOf(node.name()));
+      facts.put(node.id(), Layouts.facts("pod", new Facts.Pod(isTerminating, null)));
+    }
+    StopRequest request = stop(() -> layout);
+    for (int i = 1; i < StopRequest.PATIENCE; i++) {
+      assertThat(request.obstacle(false)).isPresent();
+    }
+    assertThat(done).isEmpty();
+    boolean stops = request.obstacle(true).isEmpty();
+    assertThat(stops ? "stops" : done.isEmpty() ? "waits" : "leaves").as(story).isEqualTo(expected);
+  }
+
+  @Test
+  void onlyALastingFailureOfTheApiIsReported() {
+    PodState pod = new PodState();
+    wantedPods = -2;
+    for (int i = 0; i < PodState.PATIENCE; i++) {
+      assertThat(pod.facts().apiError()).isNull();
+      pod.probe(pods);
+    }
+    assertThat(pod.facts().apiError()).isEqualTo("401");
+    wantedPods = 3;
+    pod.probe(pods);
+    assertThat(pod.facts().apiError()).isNull();
   }
 }

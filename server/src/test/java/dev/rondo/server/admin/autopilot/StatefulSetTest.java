@@ -16,6 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StatefulSetTest {
   @TempDir Path account;
@@ -94,12 +96,12 @@ class StatefulSetTest {
         .containsExactly(11, -1, -1);
   }
 
-  @Test
-  void onlyALastingDenialIsADeletion() throws IOException {
-    status = 403;
-    for (int i = 1; i < StatefulSet.DENIALS_OF_A_DELETION; i++) {
-      assertThatThrownBy(set::wanted).hasMessageContaining("403");
+  @ParameterizedTest
+  @ValueSource(ints = {401, 403})
+  void aLastingDenialIsNoDeletion(int denial) {
+    status = denial;
+    for (int i = 0; i < 31; i++) {
+      assertThatThrownBy(set::wanted).isInstanceOf(Pods.DeniedException.class);
     }
-    assertThat(set.wanted()).isZero();
   }
 }

@@ -1,10 +1,14 @@
 package dev.rondo.server.admin.doctor;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.server.admin.doctor.Layout.Node;
 import dev.rondo.server.admin.doctor.Layout.State;
+import dev.rondo.server.support.json.Json;
+import dev.rondo.server.support.json.JsonReader;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -39,5 +43,12 @@ public final class Layouts {
     }
     return new Layout(
         new NodeId(self), all, ranges, List.of(Level.Named.QUORUM), null, false, false);
+  }
+
+  /** The facts of a healthy node, with one field added or replaced. */
+  public static Facts facts(String field, Object value) {
+    JsonObject all = JsonParser.parseString(VerdictTest.FACTS).getAsJsonObject();
+    all.add(field, JsonParser.parseString(Json.of(value)));
+    return JsonReader.read(all.toString(), Facts.class);
   }
 }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class VerdictTest {
-  private static final String FACTS =
+  static final String FACTS =
       """
       {"version":"0.1.0","uptime-millis":5,"is-serving":true,"keys":7,"clients":1,\
       "disk":{"data-bytes":1,"free-bytes":900,"reserved-bytes":10,"is-full":false,"is-writable":true},\
@@ -147,6 +147,17 @@ class VerdictTest {
   private void factsOfAll(String before, String after) {
     Facts each = JsonReader.read(FACTS.replace(before, after), Facts.class);
     facts = ids("123").stream().collect(Collectors.toMap(id -> id, id -> each));
+  }
+
+  @Test
+  void warnsOfAPodThatCannotReadItsStatefulSet() {
+    factsOfAll(
+        "\"settings\"", "\"pod\":{\"is-terminating\":false,\"api-error\":\"401\"},\"settings\"");
+    Verdict verdict = verdict("uuu", "123");
+    assertThat(verdict.status()).isEqualTo(Verdict.Status.WARNING);
+    assertThat(verdict.findings())
+        .extracting(Finding::text)
+        .contains("n2 cannot read its StatefulSet: 401");
   }
 
   @Test

@@ -5,21 +5,28 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import dev.rondo.server.admin.metrics.AdminServer.Health;
+import dev.rondo.storage.Patience;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AdminServerTest {
   private volatile Supplier<String> text = () -> "a 1.0\n";
@@ -117,5 +124,26 @@ class AdminServerTest {
                 AdminServer.start(
                     server.address(), null, () -> "", Map.of(), AdminServerTest::notFound))
         .isInstanceOf(BindException.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"GET /hea", "POST /health HTTP/1.1\r\nContent-Length: 9\r\n\r\nx"})
+  void unfinishedRequestsDoNotBlockAProbe(String beginning) throws IOException {
+    List<Socket> stalled = new ArrayList<>();
+    try {
+      while (stalled.size() < 3 * UnfinishedRequests.MAX) {
+        Socket socket = new Socket(server.address().getAddress(), server.address().getPort());
+        stalled.add(socket);
+        socket.getOutputStream().write(beginning.getBytes(StandardCharsets.US_ASCII));
+      }
+      // a probe that overtakes the others may be displaced by them
+      Patience.await()
+          .ignoreExceptionsInstanceOf(IOException.class)
+          .until(() -> request("GET", "/health").statusCode() == 200);
+    } finally {
+      for (Socket socket : stalled) {
+        socket.close();
+      }
+    }
   }
 }

@@ -18,9 +18,11 @@ final class ProbesTest {
   private final ExecutorService loop = Executors.newSingleThreadExecutor();
   private Service service = Service.FULL;
   private boolean isDiskWritable = true;
+  private boolean isAtMaxClients;
   private Layout layout = Layouts.of(1, "0c 1u 2u");
   private final Probes probes =
-      new Probes(() -> service, () -> isDiskWritable, () -> layout, List.of(loop));
+      new Probes(
+          () -> service, () -> isDiskWritable, () -> isAtMaxClients, () -> layout, List.of(loop));
 
   @AfterEach
   void stop() {
@@ -76,5 +78,12 @@ final class ProbesTest {
     layout = Layouts.of(1, nodes);
     assertThat(probes.up().healthy()).isEqualTo(counts);
     assertThat(probes.ready().healthy()).isTrue();
+  }
+
+  @Test
+  void aNodeAtMaxclientsIsOnlyLive() {
+    layout = Layouts.of(1, "0u 1u 2u");
+    isAtMaxClients = true;
+    assertThat(passing()).containsExactly("/live");
   }
 }

@@ -13,6 +13,7 @@ class SentinelDutyTest implements Candidacy, SentinelDuty.Ports {
   private Fitness fitness = Fitness.CUT_OFF;
   private boolean isPortFree = true;
   private boolean isOpen;
+  private boolean isFull;
   private int offered;
   private int notifications;
   private int disconnections;
@@ -51,6 +52,19 @@ class SentinelDutyTest implements Candidacy, SentinelDuty.Ports {
     spend(1, Fitness.SERVING);
     spend(SentinelDuty.SETTLE_TICKS - 1, Fitness.READY);
     assertThat(offered).isZero();
+  }
+
+  @Test
+  void aFullNodeIsNotOfferedUntilItHasHadRoomForSomeTime() {
+    isFull = true;
+    spend(1000, Fitness.READY);
+    assertThat(isOpen).isTrue();
+    assertThat(List.of(offered, disconnections)).containsOnly(0);
+    isFull = false;
+    spend(SentinelDuty.FULL_TICKS - 1, Fitness.READY);
+    assertThat(offered).isZero();
+    spend(1, Fitness.READY);
+    assertThat(offered).isEqualTo(PORT);
   }
 
   @Test
@@ -118,5 +132,10 @@ class SentinelDutyTest implements Candidacy, SentinelDuty.Ports {
   @Override
   public void disconnectClients() {
     disconnections++;
+  }
+
+  @Override
+  public boolean isFull() {
+    return isFull;
   }
 }
