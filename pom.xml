@@ -56,9 +56,10 @@
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <jspecify.version>1.0.0</jspecify.version>
     <logback.version>1.5.38</logback.version>
+    <!-- 4.1.0 of lua51 and its natives could not be resolved -->
     <luajava.version>4.0.2</luajava.version>
     <micrometer.version>1.17.2</micrometer.version>
-    <!-- 4.2.19 and 4.2.20 came out without the linux-x86_64 epoll jar -->
+    <!-- before an upgrade, check that the epoll jars exist: 4.2.19 and 4.2.20 first came without linux-x86_64 -->
     <netty.version>4.2.18.Final</netty.version>
     <gson.version>2.13.2</gson.version>
     <bouncycastle.version>1.87</bouncycastle.version>

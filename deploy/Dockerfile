@@ -12,6 +12,9 @@ RUN --mount=type=bind,target=/packages \
     && apt-get install -y --no-install-recommends /packages/rondo_*_all.deb \
     && rm -rf /var/lib/apt/lists/*
 
+# a container with another user id has the group 0
+RUN chgrp 0 /var/lib/rondo && chmod g=u /var/lib/rondo
+
 USER 900
 VOLUME /var/lib/rondo
 WORKDIR /var/lib/rondo

@@ -87,15 +87,17 @@ spec:
     spec:
       serviceAccountName: rondo
       # after the wait, a clean stop writes changed rows to the table; after a kill the next start takes longer
-      terminationGracePeriodSeconds: 3900
+      terminationGracePeriodSeconds: 600
       # otherwise a service "rondo" sets RONDO_PORT to a URL, and commands in the pod fail
       enableServiceLinks: false
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 900
-        runAsGroup: 900
         fsGroup: 900
         fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 900
+        runAsNonRoot: true
+        runAsUser: 900
+        seccompProfile:
+          type: RuntimeDefault
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -109,7 +111,7 @@ spec:
             - name: RONDO_NODE_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - {name: RONDO_KUBERNETES_STATEFULSET, value: "yes"}
-            - {name: RONDO_SHUTDOWN_WAIT_TIME, value: "3600"}
+            - {name: RONDO_SHUTDOWN_WAIT_TIME, value: "480"}
             - name: RONDO_CAPACITY_MILLICORES
               valueFrom: {resourceFieldRef: {resource: requests.cpu, divisor: 1m}}
             - name: RONDO_SEEDS
@@ -122,6 +124,8 @@ spec:
               valueFrom: {secretKeyRef: {name: rondo, key: password}}
             - name: RONDO_CLUSTER_SECRET
               valueFrom: {secretKeyRef: {name: rondo, key: cluster}}
+            - name: RONDO_CLUSTER_PREVIOUS_SECRET
+              valueFrom: {secretKeyRef: {name: rondo, key: cluster-previous, optional: true}}
             - {name: RONDO_NODE_MEMORY, value: "3gb"}
             - {name: RONDO_SENTINEL_PORT, value: "26379"}
             - {name: RONDO_ADMIN_PORT, value: "9121"}
@@ -157,7 +161,9 @@ spec:
               memory: 4Gi
           securityContext:
             allowPrivilegeEscalation: false
-            capabilities: {drop: [ALL]}
+            capabilities:
+              drop:
+              - ALL
           volumeMounts:
             - {name: data, mountPath: /var/lib/rondo}
   volumeClaimTemplates:
@@ -167,4 +173,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 50Gi}
-# Written by "scripts/chart generate" from deploy/chart: 8a5c5f275dc8fc75
+# Written by "scripts/chart generate" from deploy/chart: 1cef7364d872bcf5

@@ -7,8 +7,13 @@ imagePullSecrets: []
 # If it is lowered, the last nodes move their data to the others before their pods end.
 nodes: 3
 
-# How long a pod may wait for the doctor, or move its data, before it stops anyway.
-stopWaitSeconds: 3600
+# How long a pod may wait for the doctor, or move its data, before it stops anyway. The grace period is
+# two minutes longer: ten minutes, which is what the cluster autoscaler allows for a drain.
+stopWaitSeconds: 480
+
+# For Argo CD and Flux, which revert changes of spec.replicas. With autoscaling, the chart omits that field.
+# Without it, the nodes may not change it.
+gitOps: false
 
 # The setting node-memory. Keep it below the container's limit.
 memory: 3gb
@@ -28,12 +33,26 @@ secret:
   # If both are given, the chart makes the Secret. Otherwise it must exist.
   password: ""
   cluster: ""
+  # The key "cluster-previous", only during a rotation.
+  clusterPrevious: ""
 
 # Further settings of docs/reference/SETTINGS.md, as strings: {cluster-keep-together: "yes"}
 settings: {}
 # Further variables of the container, as in a pod's "env".
 env: []
 podAnnotations: {}
+
+# These meet the restricted Pod Security Standard. Any ids work; set them to null where the platform assigns them.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 900
+  runAsGroup: 900
+  fsGroup: 900
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+securityContext:
+  allowPrivilegeEscalation: false
+  capabilities: {drop: [ALL]}
 
 tls:
   # A Secret with tls.crt, tls.key and ca.crt. With it, all ports accept only TLS.
@@ -109,3 +128,7 @@ backups:
   claim: ""
   schedule: "0 3 * * *"
   keep: 7
+  # The ACL user of the job; empty for "default".
+  user: ""
+  # The key of the chart's Secret that has this user's password.
+  passwordKey: password

@@ -8,7 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.security.Security;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -16,9 +18,10 @@ import java.util.stream.IntStream;
 
 /**
  * Clients that write, delete and read their own sessions, and check each read. Arguments: host and
- * port. Each line of the input is an order: {@code password WORD}, {@code rate N} for the requests
- * a second, or {@code report}. A report reads all sessions, and prints since the last one: requests,
- * wrong reads, failed requests, refused logins, broken connections, and the longest wait in ms.
+ * port. Each line of the input is an order: {@code password [USER] WORD}, {@code rate N} for the
+ * requests a second, {@code fill} to write all sessions, or {@code report}. A report reads all
+ * sessions, and prints since the last one: requests, wrong reads, failed requests, refused logins,
+ * broken connections, and the longest wait in ms.
  */
 final class CheckedLoad {
   private static final int CLIENTS = 8;
@@ -39,6 +42,7 @@ final class CheckedLoad {
   private static final AtomicLong refused = new AtomicLong();
   private static final AtomicLong broken = new AtomicLong();
   private static final AtomicLong longestMillis = new AtomicLong();
+  private static final Set<String> errorCodes = ConcurrentHashMap.newKeySet();
   private static volatile String password = "";
   private static volatile int rate;
 
@@ -46,7 +50,8 @@ final class CheckedLoad {
   private final int port;
   private final int client;
 
-  // For each session, the number of the last change that was acknowledged or read, and that was sent.
+  // For each session, the number of the last change that was acknowledged or read, and that was
+  // sent.
   private final int[] known = new int[SESSIONS];
   private final int[] sent = new int[SESSIONS];
 
@@ -76,10 +81,11 @@ final class CheckedLoad {
     BufferedReader orders =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line = orders.readLine(); line != null; line = orders.readLine()) {
-      String[] words = line.split(" ");
+      String[] words = line.split(" ", 2);
       switch (words[0]) {
         case "password" -> password = words[1];
         case "rate" -> rate = Integer.parseInt(words[1]);
+        case "fill" -> clients.forEach(each -> IntStream.range(0, SESSIONS).forEach(each::write));
         case "report" -> report(clients);
         default -> throw new IllegalArgumentException("no order: " + line);
       }
@@ -94,6 +100,7 @@ final class CheckedLoad {
     for (AtomicLong figure : List.of(requests, wrong, failed, refused, broken, longestMillis)) {
       System.out.print(figure.getAndSet(0) + " ");
     }
+    errorCodes.clear();
     System.out.println();
   }
 
@@ -157,7 +164,8 @@ final class CheckedLoad {
     if (reply != null && !reply.startsWith("-")) {
       return reply;
     }
-    if (failed.incrementAndGet() == 1) {
+    failed.incrementAndGet();
+    if (errorCodes.add(reply == null ? "" : reply.split(" ", 2)[0])) {
       System.err.printf("failed at %s: %s%n", Instant.now(), reply == null ? "no reply" : reply);
     }
     return null;

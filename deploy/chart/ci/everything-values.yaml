@@ -20,4 +20,5 @@ networkPolicy:
   monitoring: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
 serviceMonitor: {enabled: true, labels: {release: prometheus}}
 autoscaling: {enabled: true}
-backups: {claim: backups}
+backups: {claim: backups, user: backup}
+podSecurityContext: {runAsUser: null, runAsGroup: null, fsGroup: null}

@@ -26,11 +26,7 @@
 # otherwise a service "rondo" sets RONDO_PORT to a URL, and commands in the pod fail
 enableServiceLinks: false
 securityContext:
-  runAsNonRoot: true
-  runAsUser: 900
-  runAsGroup: 900
-  fsGroup: 900
-  fsGroupChangePolicy: OnRootMismatch
+  {{- required "podSecurityContext is missing: upgrade with --reset-then-reuse-values" .Values.podSecurityContext | toYaml | nindent 2 }}
 {{- range $field := list "imagePullSecrets" "nodeSelector" "tolerations" }}
 {{- with index $.Values $field }}
 {{ $field }}: {{ toJson . }}
@@ -40,19 +36,14 @@ securityContext:
 
 {{- define "rondo.privileges" -}}
 securityContext:
-  allowPrivilegeEscalation: false
-  capabilities: {drop: [ALL]}
+  {{- toYaml .Values.securityContext | nindent 2 }}
 {{- end }}
 
 {{/* Both a node and the command line read these. */}}
-{{- define "rondo.credentials" -}}
-- name: RONDO_REQUIREPASS
-  valueFrom: {secretKeyRef: {name: {{ include "rondo.secret" . }}, key: password}}
-{{- if .Values.tls.secret }}
+{{- define "rondo.certificates" -}}
 - {name: RONDO_TLS_CERT_FILE, value: /etc/rondo-tls/tls.crt}
 - {name: RONDO_TLS_KEY_FILE, value: /etc/rondo-tls/tls.key}
 - {name: RONDO_TLS_CA_CERT_FILE, value: /etc/rondo-tls/ca.crt}
-{{- end }}
 {{- end }}
 
 {{- define "rondo.tlsVolume" -}}

@@ -17,7 +17,9 @@ metadata:
   labels: {app: {{ $name }}}
 rules:
   - {apiGroups: [apps], resources: [statefulsets], resourceNames: [{{ $name }}], verbs: [get]}
+  {{- if or .Values.autoscaling.enabled (not .Values.gitOps) }}
   - {apiGroups: [apps], resources: [statefulsets/scale], resourceNames: [{{ $name }}], verbs: [patch]}
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

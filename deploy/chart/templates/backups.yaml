@@ -20,20 +20,30 @@ spec:
           labels: {app: {{ .Release.Name }}-backup}
         spec:
           restartPolicy: Never
+          automountServiceAccountToken: false
           {{- include "rondo.pod" . | nindent 10 }}
           containers:
             - name: backup
               image: {{ .Values.image }}
+              # other user ids may not enter the image's data directory
+              workingDir: /tmp
               args:
                 - backup
                 - --host={{ .Release.Name }}
                 - --all-nodes
+                {{- with .Values.backups.user }}
+                - {{ printf "--user=%s" . | quote }}
+                {{- end }}
                 - --keep={{ .Values.backups.keep }}
                 {{- if .Values.tls.secret }}
                 - --tls
                 {{- end }}
               env:
-                {{- include "rondo.credentials" . | nindent 16 }}
+                - name: RONDO_REQUIREPASS
+                  valueFrom: {secretKeyRef: {name: {{ include "rondo.secret" . }}, key: {{ .Values.backups.passwordKey }}}}
+                {{- if .Values.tls.secret }}
+                {{- include "rondo.certificates" . | nindent 16 }}
+                {{- end }}
               resources:
                 requests: {cpu: 100m, memory: 256Mi}
                 limits: {memory: 256Mi}

@@ -7,7 +7,9 @@ metadata:
   labels: {app: {{ $name }}}
 spec:
   serviceName: {{ $name }}-nodes
+  {{- if not (and .Values.gitOps .Values.autoscaling.enabled) }}
   replicas: {{ include "rondo.replicas" . }}
+  {{- end }}
   podManagementPolicy: Parallel
   # between two pods of an update, so that the first receives what it missed
   minReadySeconds: 30
@@ -24,7 +26,7 @@ spec:
       serviceAccountName: {{ $name }}
       {{- end }}
       # after the wait, a clean stop writes changed rows to the table; after a kill the next start takes longer
-      terminationGracePeriodSeconds: {{ add .Values.stopWaitSeconds 300 }}
+      terminationGracePeriodSeconds: {{ add .Values.stopWaitSeconds 120 }}
       {{- with .Values.affinity }}
       affinity: {{ toJson . }}
       {{- end }}
@@ -64,9 +66,15 @@ spec:
               value: "yes"
             - name: RONDO_CLUSTER_ANNOUNCE_IP
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
-            {{- include "rondo.credentials" . | nindent 12 }}
+            - name: RONDO_REQUIREPASS
+              valueFrom: {secretKeyRef: {name: {{ include "rondo.secret" . }}, key: password}}
+            {{- if .Values.tls.secret }}
+            {{- include "rondo.certificates" . | nindent 12 }}
+            {{- end }}
             - name: RONDO_CLUSTER_SECRET
               valueFrom: {secretKeyRef: {name: {{ include "rondo.secret" . }}, key: cluster}}
+            - name: RONDO_CLUSTER_PREVIOUS_SECRET
+              valueFrom: {secretKeyRef: {name: {{ include "rondo.secret" . }}, key: cluster-previous, optional: true}}
             - {name: RONDO_NODE_MEMORY, value: {{ quote .Values.memory }}}
             {{- if .Values.sentinel.enabled }}
             - {name: RONDO_SENTINEL_PORT, value: "26379"}

@@ -7,4 +7,7 @@ metadata:
 data:
   password: {{ required "secret.cluster needs secret.password" .Values.secret.password | b64enc | quote }}
   cluster: {{ required "secret.password needs secret.cluster" .Values.secret.cluster | b64enc | quote }}
+  {{- with .Values.secret.clusterPrevious }}
+  cluster-previous: {{ b64enc . | quote }}
+  {{- end }}
 {{- end }}

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,5 +110,34 @@ class PackageTest {
     assertThat(shell("dpkg-deb --info rondo_*.deb conffiles")).isEqualTo("/etc/rondo/rondo.conf\n");
     assertThat(shell("dpkg-deb --fsys-tarfile rondo_*.deb | tar -xO ./etc/rondo/rondo.conf"))
         .contains("\ndir /var/lib/rondo\n");
+  }
+
+  @Test
+  void everyDependencyComesWithItsLicense() throws IOException {
+    assertThat(shell("tar -tzf rondo-*.tar.gz"))
+        .contains("/lib/licenses/Apache-2.0.txt", "/lib/licenses/EPL-2.0.txt");
+    String index =
+        shell(
+            "dpkg-deb --fsys-tarfile rondo_*.deb | tar -xO ./usr/lib/rondo/lib/licenses/README.md");
+    List<String> listed =
+        Pattern.compile("`([\\w-]+)\\*`")
+            .matcher(index)
+            .results()
+            .map(match -> match.group(1))
+            .toList();
+    try (DirectoryStream<Path> jars =
+        Files.newDirectoryStream(RondoProcess.libDirectory(), "*.jar")) {
+      for (Path jar : jars) {
+        String name = jar.getFileName().toString();
+        if (!name.startsWith("rondo-") && listed.stream().noneMatch(name::startsWith)) {
+          try (ZipFile zip = new ZipFile(jar.toFile())) {
+            assertThat(
+                    zip.stream().anyMatch(entry -> entry.getName().startsWith("META-INF/LICENSE")))
+                .as("%s includes its license, or deploy/licenses lists it", name)
+                .isTrue();
+          }
+        }
+      }
+    }
   }
 }

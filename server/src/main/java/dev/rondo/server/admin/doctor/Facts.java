@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param hints for each node that misses writes
  * @param limits of all databases together, and of each that has data or a limit; null from the
  *     previous release
- * @param maxClients {@code maxclients}; null from the previous release
+ * @param maxClients the limit of clients; null from the previous release
  * @param pod null without {@code kubernetes-statefulset}
  * @param certificateExpiresMillis of the certificate that expires first; null without TLS
  * @param backupMillis when it last wrote its part of a backup; null for never
