@@ -169,17 +169,21 @@ fail_over() { # port directory name
   local node dir=(--dir "$work/$2")
   fill "$1" get
   {
-    sleep 20 && echo "$3: warming up"
-    sleep 15 && echo "$3: before"
+    echo "$3: warming up" && sleep 20
+    echo "$3: before" && sleep 15
+    echo "$3: the minute after kill -9"
     "$here/scripts/cluster" kill "$cluster" "${dir[@]}" >&2
-    sleep 60 && echo "$3: the minute after kill -9"
+    sleep 60
+    echo "$3: the rolling restart"
     for ((node = cluster; node > 0; node--)); do
       "$here/scripts/cluster" restart "$node" "${dir[@]}" >&2
       "$here/scripts/cluster" await "${dir[@]}" >&2
     done
-    echo "$3: the rolling restart"
-    sleep 60 && echo "$3: the minute after it"
-  } | run_java FailoverLoad "$1" "$cluster" "$clients" "$keys" "$bytes"
+    echo "$3: the minute after it" && sleep 60
+  } | rondo_bench --servers "$(seq -s, -f '127.0.0.1:%.0f' "$1" $(($1 + cluster - 1)))" --prefix "key$tag:" \
+    --clients "$clients" --bytes "$((bytes < 12 ? 12 : bytes))" --rate 0 --warm-up 0 --phases |
+    awk -v name="$3:" '/^errors:|writes lost/ { print "# " $0; next }
+      $12 == name { printf "%-40s %10d %7d %7d %10d\n", substr($0, index($0, name)), $2, $8 + $9, $11, $6 }'
   "$here/scripts/cluster" stop "${dir[@]}" >&2
 }
 
@@ -267,13 +271,16 @@ scenario_queues() {
 }
 
 scenario_soak() {
-  local minute rate
+  local second rate errors name
   redis-cli -p "$rondo_port" config set flush-undo-time 0 >/dev/null # retained data would count as disk use
   redis-cli -p "$rondo_port" flushall >/dev/null
   filled[$rondo_port]=""
   printf '%6s %10s %10s %10s %10s\n' minute visits/s sessions 'memory MB' 'disk MB'
-  run_java SoakLoad "$rondo_port" "$keys" "${minutes:-60}" | while read -r minute rate; do
-    printf '%6d %10d %10d %10d %10d\n' "$minute" "$rate" "$(redis-cli -p "$rondo_port" dbsize)" \
+  rondo_bench --workload growing --port "$rondo_port" --clients 1 --pipeline 200 --rate 0 --warm-up 0 \
+    --seconds $((60 * ${minutes:-60})) --interval 60 | while read -r second rate _ _ _ _ _ errors _ _ _ name; do
+    [[ $second == [0-9]* && -z $name ]] || continue
+    ((errors == 0)) || { echo "bench: $errors requests failed" >&2; exit 1; }
+    printf '%6d %10d %10d %10d %10d\n' $((second / 60 + 1)) $((rate / 2)) "$(redis-cli -p "$rondo_port" dbsize)" \
       "$(resident_megabytes "$rondo_port")" "$(du -sm "$work/rondo" 2>/dev/null | cut -f1)"
   done
 }

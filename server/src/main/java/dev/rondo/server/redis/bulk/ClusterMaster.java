@@ -17,7 +17,7 @@ import java.util.Map;
  */
 public record ClusterMaster(ServerAddress address, BitSet slots) {
   /** A server that has all keys. */
-  static ClusterMaster alone(ServerAddress address) {
+  public static ClusterMaster alone(ServerAddress address) {
     BitSet all = new BitSet(Slots.COUNT);
     all.set(0, Slots.COUNT);
     return new ClusterMaster(address, all);
@@ -29,7 +29,7 @@ public record ClusterMaster(ServerAddress address, BitSet slots) {
    * @param asked the address of the connected node
    * @throws IOException when slots have no master
    */
-  static List<ClusterMaster> all(RedisConnection connection, ServerAddress asked)
+  public static List<ClusterMaster> all(RedisConnection connection, ServerAddress asked)
       throws IOException {
     Map<String, ClusterMaster> masters = new LinkedHashMap<>();
     BitSet covered = new BitSet(Slots.COUNT);

@@ -96,6 +96,11 @@ final class NodeOptions {
     return new Address(host, port);
   }
 
+  /** The timeout of requests to that node. */
+  Duration timeout() {
+    return Duration.ofMillis(timeoutMillis == null ? PATIENT_MILLIS : timeoutMillis);
+  }
+
   /** Sends requests to the node, each as its words, and gives the answers. */
   List<RedisValue> ask(List<List<String>> requests) throws IOException, InterruptedException {
     return askWithin(PATIENT_MILLIS, address(), requests);

@@ -60,6 +60,7 @@ public final class RondoCli implements Runnable {
             new HotspotsCommand(),
             new RebalanceCommand(),
             new PlanCommand(),
+            new BenchCommand(environment),
             new ConfigCommand(),
             new VersionCommand())
         .forEach(command -> line.addSubcommand(withHelp(new CommandLine(command))));

@@ -7,9 +7,9 @@
  * two more. Standard output is meant for scripts. {@link dev.rondo.server.tools.cli.NodeStarter}
  * starts the node, so this package does not create one itself.
  *
- * <p>In this module it may use {@code backup}, {@code bulk}, {@code capacity}, {@code client},
- * {@code command}, {@code config}, {@code doctor}, {@code json}, {@code metrics}, {@code
- * migration}, {@code rdb}, {@code net} and {@code tls}.
+ * <p>In this module it may use {@code backup}, {@code bench}, {@code bulk}, {@code capacity},
+ * {@code client}, {@code command}, {@code config}, {@code doctor}, {@code json}, {@code metrics},
+ * {@code migration}, {@code rdb}, {@code net} and {@code tls}.
  */
 @NullMarked
 package dev.rondo.server.tools.cli;

@@ -1,0 +1,37 @@
+package dev.rondo.server.tools.bench;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The results of a run.
+ *
+ * @param writes null if the workload does not check them
+ * @param errors how often each message occurred
+ */
+public record Report(
+    Figures total,
+    @Nullable Writes writes,
+    Map<String, Long> errors,
+    List<Figures> phases,
+    List<Figures> intervals) {
+  /**
+   * The updates of sessions, including the warm-up.
+   *
+   * @param lost found by reads during the run or after it
+   * @param unverifiedSessions those that could not be read after the run
+   */
+  public record Writes(long acknowledged, long lost, long unverifiedSessions) {
+    @Override
+    public String toString() {
+      return lost
+          + " of "
+          + acknowledged
+          + " acknowledged writes lost"
+          + (unverifiedSessions == 0
+              ? ""
+              : "; " + unverifiedSessions + " sessions could not be verified");
+    }
+  }
+}

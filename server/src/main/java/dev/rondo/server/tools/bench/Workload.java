@@ -1,0 +1,209 @@
+package dev.rondo.server.tools.bench;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The requests of an application. Every key begins with the prefix. */
+public final class Workload {
+  public static final int MIN_BYTES = Versions.STAMP_BYTES;
+
+  private static final int KEY_DIGITS = 12;
+  private static final int NOISE_BYTES = 8 << 20;
+  private static final byte[] GET = bytes("GET");
+  private static final byte[] SET = bytes("SET");
+  private static final byte[] EX = bytes("EX");
+  private static final byte[] DEL = bytes("DEL");
+  private static final byte[] EXPIRE = bytes("EXPIRE");
+  private static final byte[] HGETALL = bytes("HGETALL");
+  private static final byte[] HSET = bytes("HSET");
+  private static final byte[] USER = bytes("user");
+  private static final byte[] ACCESSED = bytes("lastAccessedTime");
+  private static final byte[] LOGIN_SECONDS = bytes("30");
+  private static final byte[] GROWING_SECONDS = bytes("60");
+
+  /** The mixes, which {@code docs/operating/BENCH.md} describes. */
+  public enum Mix {
+    STRINGS,
+    HASHES,
+    GROWING
+  }
+
+  final int valueBytes;
+  final Versions versions;
+
+  private final Mix mix;
+  private final byte[] prefix;
+  private final int sessions;
+  private final byte[] ttl;
+  private final RandomGenerator random;
+  private final byte[] noise;
+  private final BitSet updated = new BitSet();
+  private long logins;
+  private @Nullable Request secondOfVisit;
+
+  public Workload(
+      Mix mix,
+      String prefix,
+      int sessions,
+      int valueBytes,
+      int ttlSeconds,
+      RandomGenerator random) {
+    this.mix = mix;
+    this.prefix = bytes(prefix);
+    this.sessions = sessions;
+    this.valueBytes = valueBytes;
+    this.ttl = bytes(Integer.toString(ttlSeconds));
+    this.random = random;
+    this.versions = new Versions(mix == Mix.STRINGS ? sessions : 0, random.nextLong());
+    this.noise = new byte[NOISE_BYTES + valueBytes];
+    random.nextBytes(noise);
+  }
+
+  /** Whether missing sessions and lost writes are detected. */
+  boolean isChecked() {
+    return mix == Mix.STRINGS;
+  }
+
+  /** The passes that create the sessions; each must end before the next begins. */
+  List<Iterator<Request>> fill() {
+    return switch (mix) {
+      case STRINGS -> List.of(forAll(this::set));
+      case HASHES -> List.of(forAll(this::newHash), forAll(this::touch));
+      case GROWING -> List.of();
+    };
+  }
+
+  private Iterator<Request> forAll(IntFunction<Request> request) {
+    return IntStream.range(0, sessions).mapToObj(request).iterator();
+  }
+
+  /** A read of each session that was updated after the fill. */
+  Iterator<Request> readBack() {
+    return updated.stream().mapToObj(this::get).iterator();
+  }
+
+  /** A read that makes a client connect before the measurement. */
+  Request probe(int client) {
+    return new Request(true, bytes("EXISTS"), key(client));
+  }
+
+  int updatedSessions() {
+    return updated.cardinality();
+  }
+
+  Request next() {
+    return switch (mix) {
+      case STRINGS -> nextOfStrings(random.nextInt(120), random.nextInt(sessions));
+      case HASHES -> nextOfHashes(random.nextInt(100), random.nextInt(sessions));
+      case GROWING -> nextOfGrowing(random.nextInt(20));
+    };
+  }
+
+  private Request nextOfStrings(int draw, int session) {
+    if (draw < 100) {
+      return get(session);
+    } else if (draw < 109 || (draw < 118 && versions.isWriting(session))) {
+      return touch(session);
+    } else if (draw < 118) {
+      updated.set(session);
+      return set(session);
+    } else if (draw < 119) {
+      return new Request(false, SET, loginKey(++logins), value(valueBytes), EX, LOGIN_SECONDS);
+    }
+    return new Request(false, DEL, loginKey(Math.max(0, logins - 100) & ~1L));
+  }
+
+  private Request nextOfHashes(int draw, int session) {
+    if (draw < 45) {
+      return new Request(true, HGETALL, key(session));
+    } else if (draw < 85) {
+      return touch(session);
+    } else if (draw < 97) {
+      return new Request(false, HSET, key(session), ACCESSED, timestamp());
+    }
+    return draw < 99 ? newHash(session) : new Request(false, DEL, key(session));
+  }
+
+  private Request nextOfGrowing(int draw) {
+    Request second = secondOfVisit;
+    if (second != null) {
+      secondOfVisit = null;
+      return second;
+    }
+    boolean isNew = draw == 0 || logins == 0;
+    byte[] key = key(isNew ? ++logins : logins - random.nextLong(Math.min(logins, sessions)));
+    secondOfVisit = new Request(false, EXPIRE, key, GROWING_SECONDS);
+    return draw <= 5
+        ? new Request(
+            false,
+            HSET,
+            key,
+            bytes("attribute" + random.nextInt(8)),
+            value(1 + random.nextInt(1 + valueBytes * 2 / 5)))
+        : new Request(false, HSET, key, ACCESSED, timestamp());
+  }
+
+  /** Whether the next request must follow the previous one on its connection. */
+  boolean isInVisit() {
+    return secondOfVisit != null;
+  }
+
+  private Request get(int session) {
+    Request request = new Request(true, GET, key(session));
+    request.session = session;
+    request.version = versions.acknowledged(session);
+    return request;
+  }
+
+  private Request set(int session) {
+    byte[] value = value(valueBytes);
+    Request request = new Request(false, SET, key(session), value, EX, ttl);
+    request.session = session;
+    request.version = versions.beginWrite(session, value);
+    return request;
+  }
+
+  private Request touch(int session) {
+    return new Request(false, EXPIRE, key(session), ttl);
+  }
+
+  private Request newHash(int session) {
+    return new Request(false, HSET, key(session), USER, value(valueBytes), ACCESSED, timestamp());
+  }
+
+  private byte[] key(long number) {
+    byte[] key = Arrays.copyOf(prefix, prefix.length + KEY_DIGITS);
+    long rest = number;
+    for (int i = key.length - 1; i >= prefix.length; i--, rest /= 10) {
+      key[i] = (byte) ('0' + rest % 10);
+    }
+    return key;
+  }
+
+  private byte[] loginKey(long number) {
+    byte[] key = key(number);
+    key[prefix.length] = 'n';
+    return key;
+  }
+
+  private byte[] value(int length) {
+    int from = random.nextInt(NOISE_BYTES);
+    return Arrays.copyOfRange(noise, from, from + length);
+  }
+
+  private byte[] timestamp() {
+    return bytes(Long.toString(random.nextLong() >>> 20));
+  }
+
+  static byte[] bytes(String text) {
+    return text.getBytes(UTF_8);
+  }
+}

@@ -1,0 +1,294 @@
+package dev.rondo.server.tools.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.rondo.server.redis.client.NettyClientLoop;
+import dev.rondo.server.redis.client.RedisConnection;
+import dev.rondo.server.redis.client.ServerAddress;
+import dev.rondo.server.support.json.Json;
+import dev.rondo.server.tools.bench.Bench;
+import dev.rondo.server.tools.bench.DiscoveredRoutes;
+import dev.rondo.server.tools.bench.Figures;
+import dev.rondo.server.tools.bench.Plot;
+import dev.rondo.server.tools.bench.Report;
+import dev.rondo.server.tools.bench.Routes;
+import dev.rondo.server.tools.bench.Workload;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code rondo bench}: a session workload for any server that speaks Redis's protocol. */
+@Command(
+    name = "bench",
+    sortOptions = false,
+    description = {
+      "Sends a session workload at a fixed rate to Rondo or Redis.",
+      "Reports latency from the time when each request was due, errors, missing sessions and lost writes."
+    })
+final class BenchCommand implements Callable<Integer> {
+  private static final String HEADER =
+      " second requests/s   p50 ms   p99 ms p99.9 ms   max ms  late % errors missing   lost disconnects";
+  private static final String DEFAULT = " Default: ${DEFAULT-VALUE}";
+
+  @Mixin private NodeOptions node = new NodeOptions();
+
+  @Option(
+      names = "--servers",
+      split = ",",
+      paramLabel = "HOST:PORT",
+      description = "Several servers or Sentinels, instead of --host and --port.")
+  private List<String> servers = new ArrayList<>();
+
+  @Option(names = "--cluster", description = "Act as a Redis Cluster client.")
+  private boolean isCluster;
+
+  @Option(
+      names = "--sentinel-master",
+      paramLabel = "NAME",
+      description = "The addresses are those of Sentinels; follow this master.")
+  private String master = "";
+
+  @Option(
+      names = "--sentinel-password",
+      description = "The Sentinels' password. Default: REDIS_SENTINEL_AUTH, or none")
+  private String sentinelPassword;
+
+  @Option(names = "--workload", description = "strings, hashes or growing." + DEFAULT)
+  private String mix = "strings";
+
+  @Option(names = "--prefix", description = "The prefix of all keys." + DEFAULT)
+  private String prefix = "rondo-bench:";
+
+  @Option(names = "--sessions", description = "The number of sessions." + DEFAULT)
+  private int sessions = 10_000;
+
+  @Option(names = "--bytes", description = "The size of a session." + DEFAULT)
+  private int bytes = 2000;
+
+  @Option(names = "--ttl", description = "A session's TTL in seconds." + DEFAULT)
+  private int ttl = 86_400;
+
+  @Option(names = "--no-fill", description = "Use the sessions of an earlier run.")
+  private boolean skipsFill;
+
+  @Option(
+      names = "--rate",
+      description = "Requests per second; 0 for as many as are answered." + DEFAULT)
+  private int rate = 1000;
+
+  @Option(names = "--clients", description = "The number of clients." + DEFAULT)
+  private int clients = 48;
+
+  @Option(names = "--pipeline", description = "Requests that a client sends at once." + DEFAULT)
+  private int pipeline = 1;
+
+  @Option(names = "--warm-up", description = "Seconds of load before the measurement." + DEFAULT)
+  private int warmUp = 2;
+
+  @Option(
+      names = "--seconds",
+      description = "The duration. Default: 30, unless --requests or --phases is given")
+  private @Nullable Integer seconds;
+
+  @Option(names = "--requests", description = "End after so many requests.")
+  private long requests = Long.MAX_VALUE;
+
+  @Option(
+      names = "--phases",
+      description = "Each line of standard input names a new phase; its end ends the run.")
+  private boolean readsPhases;
+
+  @Option(names = "--interval", description = "Seconds per row and point of the plot." + DEFAULT)
+  private int interval = 1;
+
+  @Option(names = "--json", description = "Print JSON instead of the table.")
+  private boolean json;
+
+  @Option(names = "--svg", paramLabel = "FILE", description = "Write a plot over time.")
+  private @Nullable Path svg;
+
+  @Option(names = "--title", description = "The plot's title.")
+  private String title = "rondo bench";
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  BenchCommand(Map<String, String> environment) {
+    sentinelPassword = environment.getOrDefault("REDIS_SENTINEL_AUTH", "");
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    Bench.Load load = load();
+    Workload workload = workload();
+    Path directory = svg == null ? null : svg.toAbsolutePath().getParent();
+    require(
+        directory == null || Files.isWritable(directory), "--svg: cannot write to " + directory);
+    Report report;
+    try (Routes routes = routes();
+        NettyClientLoop loop = new NettyClientLoop()) {
+      Bench bench = new Bench(loop, routes, workload, load);
+      if (!skipsFill) {
+        bench.fill();
+      }
+      if (readsPhases) {
+        Thread reader = new Thread(() -> readPhases(bench), "rondo-phases");
+        reader.setDaemon(true);
+        reader.start();
+      }
+      printTable(HEADER);
+      report = bench.measure(this::printRow);
+    }
+    print(report);
+    if (svg != null) {
+      Files.writeString(svg, Plot.svg(title, report));
+    }
+    return 0;
+  }
+
+  private Bench.Load load() {
+    requireRange("--clients", clients, 1, 10_000);
+    requireRange("--pipeline", pipeline, 1, 10_000);
+    requireRange("--rate", rate, 0, 10_000_000);
+    requireRange("--warm-up", warmUp, 0, 86_400);
+    requireRange("--interval", interval, 1, 3600);
+    requireRange("--timeout", node.timeout().toMillis(), 1, 3_600_000);
+    require(requests > 0, "--requests must be positive");
+    int longest = interval * Bench.MAX_INTERVALS;
+    int duration =
+        Objects.requireNonNullElse(
+            seconds, readsPhases || requests != Long.MAX_VALUE ? longest : 30);
+    requireRange("with this --interval, --seconds", duration, 1, longest);
+    return new Bench.Load(
+        clients,
+        pipeline,
+        rate,
+        Duration.ofSeconds(warmUp),
+        Duration.ofSeconds(duration),
+        requests,
+        Duration.ofSeconds(interval),
+        node.timeout());
+  }
+
+  private Workload workload() {
+    requireRange("--sessions", sessions, 1, 100_000_000);
+    requireRange("--bytes", bytes, mix.equals("strings") ? Workload.MIN_BYTES : 1, 1 << 20);
+    require(ttl > 0, "--ttl must be positive");
+    require(!prefix.isEmpty(), "--prefix must not be empty");
+    Optional<Workload.Mix> named =
+        Arrays.stream(Workload.Mix.values()).filter(each -> Json.name(each).equals(mix)).findAny();
+    require(named.isPresent(), "--workload must be strings, hashes or growing");
+    return new Workload(named.orElseThrow(), prefix, sessions, bytes, ttl, new SplittableRandom());
+  }
+
+  private Routes routes() throws IOException {
+    require(!isCluster || master.isEmpty(), "--cluster and --sentinel-master exclude each other");
+    ServerAddress first = node.server(node.timeout());
+    List<ServerAddress> all =
+        servers.isEmpty()
+            ? List.of(first)
+            : servers.stream().map(text -> address(first, text)).toList();
+    if (isCluster) {
+      return DiscoveredRoutes.ofCluster(all, this::note);
+    } else if (!master.isEmpty()) {
+      return DiscoveredRoutes.ofSentinel(all, master, sentinelPassword, this::note);
+    } else if (all.size() == 1) {
+      RedisConnection.openAndPing(all.get(0)).close(); // a wrong address or password fails at once
+    }
+    return Routes.plain(all, clients);
+  }
+
+  private ServerAddress address(ServerAddress template, String text) {
+    Matcher parts = Pattern.compile("\\[?([^/@\\[\\]]+)]?:(\\d{1,5})").matcher(text);
+    require(parts.matches(), "--servers takes HOST:PORT,HOST:PORT,...");
+    int port = Integer.parseInt(parts.group(2));
+    requireRange("a port", port, 1, 65_535);
+    return template.at(parts.group(1), port);
+  }
+
+  private void readPhases(Bench bench) {
+    try {
+      BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+      for (String name = input.readLine(); name != null; name = input.readLine()) {
+        bench.beginPhase(name);
+      }
+    } catch (IOException | InterruptedException e) {
+      note("cannot read the phases: " + e);
+    } finally {
+      bench.stop();
+    }
+  }
+
+  private void print(Report report) {
+    if (json) {
+      spec.commandLine().getOut().println(Json.of(report));
+    }
+    printTable("");
+    printTable(HEADER);
+    report.phases().forEach(this::printRow);
+    printRow(report.total());
+    report.errors().forEach((message, count) -> printTable("errors: " + count + " x " + message));
+    if (report.writes() != null) {
+      printTable(report.writes().toString());
+    }
+  }
+
+  private void printRow(Figures row) {
+    printTable(
+        String.format(
+            Locale.ROOT,
+            "%7.0f %10.0f %8.2f %8.2f %8.2f %8.2f %7.2f %6d %7d %6d %11d  %s",
+            row.startSeconds(),
+            row.perSecond(),
+            row.p50Millis(),
+            row.p99Millis(),
+            row.p999Millis(),
+            row.maxMillis(),
+            row.latePercent(),
+            row.errors(),
+            row.missing(),
+            row.lost(),
+            row.disconnects(),
+            row.name()));
+  }
+
+  private void printTable(String line) {
+    if (!json) {
+      spec.commandLine().getOut().println(line.stripTrailing());
+    }
+  }
+
+  private void note(String line) {
+    spec.commandLine().getErr().println("rondo: " + line);
+  }
+
+  private void requireRange(String option, long value, long min, long max) {
+    require(value >= min && value <= max, option + " must be from " + min + " to " + max);
+  }
+
+  private void require(boolean condition, String otherwise) {
+    if (!condition) {
+      throw new ParameterException(spec.commandLine(), otherwise);
+    }
+  }
+}

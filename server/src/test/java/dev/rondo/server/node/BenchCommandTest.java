@@ -1,0 +1,70 @@
+package dev.rondo.server.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code rondo bench} on sockets. */
+class BenchCommandTest {
+  @TempDir Path directory;
+
+  private static LocalNode.Ran bench(LocalNode node, String options) {
+    return node.rondo(
+        ("bench --sessions 50 --clients 3 --warm-up 0 --requests 200 --password secret " + options)
+            .split(" "));
+  }
+
+  @Test
+  void runsAsEachKindOfClient() throws IOException {
+    int sentinel = LocalNode.freePort();
+    String sentinels = "--servers 127.0.0.1:" + sentinel + " --sentinel-master ";
+    try (LocalNode node =
+        new LocalNode(directory)
+            .start(
+                "--requirepass",
+                "secret",
+                "--cluster-enabled",
+                "yes",
+                "--sentinel-port",
+                "" + sentinel)) {
+      // an overloaded machine may cause errors, but no losses
+      assertThat(bench(node, "--json").out())
+          .contains("\"requests\":200,", "\"lost\":0,\"unverified-sessions\":0");
+      assertThat(bench(node, "--cluster --rate 0 --pipeline 7").out())
+          .containsPattern("\n0 of \\d+ acknowledged writes lost\n");
+      LocalNode.await()
+          .until(
+              () -> bench(node, sentinels + "other").err().contains("knows no master named other"));
+      Path svg = directory.resolve("plot.svg");
+      assertThat(
+              bench(node, sentinels + "mymaster --workload hashes --prefix h: --svg " + svg).out())
+          .contains("total")
+          .doesNotContain("unexpected", "writes lost");
+      assertThat(svg).content().startsWith("<svg");
+      assertThat(bench(node, "--no-fill --prefix absent: --json").out())
+          .containsPattern("\"missing\":[1-9]");
+      assertThat(node.rondo("bench").err()).contains("NOAUTH");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--prefix=",
+        "--rate -1",
+        "--bytes 3",
+        "--workload lists",
+        "--servers nonsense",
+        "--cluster --sentinel-master m"
+      })
+  void refusesWrongOptions(String options) {
+    LocalNode.Ran ran = bench(new LocalNode(directory), options);
+    assertThat(ran.status()).isEqualTo(2);
+    assertThat(ran.err()).startsWith(options.substring(0, 6));
+  }
+}
