@@ -15,6 +15,9 @@ public enum Feature {
    */
   FORGET_BY_PLAN(10),
 
+  /** A node reports the keys that were read without their leaseholder. */
+  USE_REPORTS(10),
+
   /** The message FetchUnloggedRows. */
   FETCH_UNLOGGED_ROWS(10),
 

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.keyspace;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.DataType;
@@ -62,6 +63,24 @@ public interface Keyspace {
           }
         };
     read(key, true, consistency, simple);
+  }
+
+  /** Reads a key's version and size; in a transaction, as {@link Transaction.View#estimate}. */
+  @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
+  default void estimate(Key key, Consistency consistency, Completion<@Nullable Entry> done) {
+    read(
+        key,
+        false,
+        consistency,
+        Completions.<@Nullable Entry>then(
+            done,
+            entry -> {
+              if (entry == null || entry.hasSize()) {
+                done.success(entry);
+              } else {
+                read(key, true, consistency, done);
+              }
+            }));
   }
 
   /** Commands on some keys run next; see {@link dev.rondo.storage.store.Store#prefetch}. */

@@ -108,6 +108,14 @@ public interface Transaction<T extends @Nullable Object> {
       return read(key);
     }
 
+    /**
+     * As {@link #read}, for statistics. The entry may be the one that the last scan found, so that
+     * the key is neither fetched nor a cause of conflicts.
+     */
+    default @Nullable Entry estimate(Key key) {
+      return read(key);
+    }
+
     /** As {@link #peek}, but also a tombstone or an expired entry, where the view has them. */
     default @Nullable Entry stored(Key key) {
       return peek(key);

@@ -79,6 +79,9 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
 
   private long readBytes;
 
+  /** The versions in the last page of a scan, by their real keys. */
+  private Map<Key, Entry> scanned = Map.of();
+
   /** The keyspace notifications; null when no client wants any. */
   private final @Nullable RecordedEvents events;
 
@@ -244,6 +247,18 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
     return copy(outside(key), false).entry();
   }
 
+  @Override
+  public @Nullable Entry estimate(Key key) {
+    Key real = outside(key);
+    Entry found = scanned.get(real);
+    return found == null
+            || !found.hasSize()
+            || keys.containsKey(real)
+            || flushed.contains(real.database())
+        ? read(key)
+        : found;
+  }
+
   private Key outside(Key key) {
     return key.inDatabase(outside(key.database()));
   }
@@ -399,7 +414,9 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
             ? new ScanPage(ScanPage.END, List.of())
             : host.<ScanPage>await(done -> keyspace.scan(there, cursor, maxKeys, done));
     List<ScanPage.Row> rows = new ArrayList<>();
+    scanned = new HashMap<>();
     for (ScanPage.Row row : page.rows()) {
+      scanned.put(row.key(), row.entry());
       ScratchKey copy = keys.get(row.key());
       Entry entry = copy == null ? row.entry() : copy.entry();
       if (entry != null) {

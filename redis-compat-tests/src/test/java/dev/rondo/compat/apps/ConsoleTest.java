@@ -110,6 +110,7 @@ class ConsoleTest {
             cluster.nodes().stream().map(node -> "127.0.0.1:" + node.port()).toList());
     assertThat(browser.texts(".centre h3, .rack"))
         .containsExactly("Data centre east", "Rack r0", "Rack r1", "Rack r2");
+    browser.await(".graph.keys strong:text-matches('[0-9]')");
     browser.await(".graph.disk canvas");
     browser.await(".graph.requests strong:text-matches('[0-9]')");
 
@@ -118,6 +119,9 @@ class ConsoleTest {
     browser.await(".found:has-text('127.0.0.1:" + cluster.node(2).port() + " is down.')");
     browser.await(".may-stop:has-text('Do not stop.')");
     browser.await(".may-stop:has-text('Down since')");
+    String colour = "getComputedStyle(document.querySelector('.node.down %s')).color";
+    assertThat(browser.run("evaluate", colour.formatted(".may-stop strong")))
+        .isEqualTo(browser.run("evaluate", colour.formatted(".badge")));
     goTo("events");
     browser.await("#page-events:has-text('is down.')");
     goTo("ring");
@@ -155,13 +159,14 @@ class ConsoleTest {
 
   @Test
   void namesStayTextAndEveryPageFitsAPhone() throws IOException {
-    String key = MARKUP + "x".repeat(80);
+    String key = "session:" + MARKUP + "x".repeat(80);
     awaitVerdict("Safe");
     browser.run("width", "360");
     try (RawClient client = connect(1)) {
       client.call("CLIENT", "SETNAME", MARKUP);
       client.call("AT", "ALL", "SET", key, VALUE.repeat(10_000));
 
+      assertMaskedUntilRevealed(key);
       for (String page : List.of("clients", "slow", "keys")) {
         goTo(page);
         browser.await("td:has-text('" + MARKUP + "')");
@@ -171,6 +176,7 @@ class ConsoleTest {
       browser.await("[role=alert]:has-text('The replicas agree.')");
       assertThat(browser.texts("h1")).containsExactly(key);
       assertThat(browser.texts("td .badge")).containsExactly("Live", "Live", "Live");
+      browser.await(".version summary:has-text('A, on 3 of 3')");
       assertPlainAndNarrow();
 
       goTo("ring");
@@ -182,6 +188,20 @@ class ConsoleTest {
     } finally {
       browser.run("width", "1280");
     }
+  }
+
+  private void assertMaskedUntilRevealed(String key) throws IOException {
+    for (String page : List.of("slow", "keys", "key")) {
+      if (page.equals("key")) {
+        enter("[name=key]", key);
+      } else {
+        goTo(page);
+      }
+      browser.await("#page-" + page + " .key:text-matches('^session:.{4}xxxx$')");
+      assertThat(browser.run("evaluate", "location.href + document.body.innerHTML"))
+          .doesNotContain("xxxxxxxxxxxx");
+    }
+    enter("#reveal", "");
   }
 
   private void assertPlainAndNarrow() throws IOException {

@@ -347,6 +347,11 @@ public final class Invocation {
     keyspace.read(key, needsElements, consistency, new EntryAnswer(null, reply, null));
   }
 
+  /** As {@link #inspect}, for statistics: see {@link Keyspace#estimate}. */
+  public void estimate(Key key, BiConsumer<@Nullable Entry, ReplyWriter> reply) {
+    keyspace.estimate(key, consistency, new EntryAnswer(null, reply, null));
+  }
+
   /** Records an access to a key, if the eviction policy needs it. */
   private void noteUse(Key key) {
     if (dispatcher.checks().dataLimit().countsUses() && !session.noTouch()) {

@@ -103,6 +103,7 @@ final class ClusterMember implements OtherNodes {
   private final ClusterClock clock;
   private final RoutingSettings routing;
   private final Peers peers;
+  private final ClusterRouting commands;
   private final ClusterBus bus;
   private final ThreadScheduler scheduler;
   private final Node node;
@@ -142,6 +143,7 @@ final class ClusterMember implements OtherNodes {
     ClusterState state = node.state();
     Forwarder forwarder = node.forwarder();
     this.peers = new Peers(state, forwarder, scheduler, System::nanoTime, routing);
+    this.commands = new ClusterRouting(peers, replica, this::needsOneSlot);
     this.keyspace = new FanOutKeyspace(peers, node.keyspace(), replica, node.flushes()::flush);
     this.settings = new ClusterWideSettings(config, node, peers, replica, scheduler);
     this.libraries = CatalogExchange.ofLibraries(peers, base.background(), base.data().libraries());
@@ -250,7 +252,7 @@ final class ClusterMember implements OtherNodes {
 
   @Override
   public CommandRouting routing() {
-    return new ClusterRouting(peers, base.replica(), this::needsOneSlot);
+    return commands;
   }
 
   @Override
@@ -489,6 +491,7 @@ final class ClusterMember implements OtherNodes {
     settings.tick();
     clusterView.tick();
     remoteTracking.tick();
+    commands.tick();
     Objects.requireNonNull(forwards).tick();
     Topology topology = node.topology();
     if (topology != null && topology.plan() == null) {

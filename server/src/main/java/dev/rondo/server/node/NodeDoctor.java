@@ -16,6 +16,7 @@ import dev.rondo.server.admin.status.NodeInquiry;
 import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.support.process.Threads;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -62,7 +63,13 @@ final class NodeDoctor {
     this.config = base.config();
     NodeId self = new NodeId(base.store().actor());
     ClusterView clusterView = parts.others().clusterView();
-    this.history = new LoadHistory(parts.metrics(), base.store(), parts.capacity(), base.clock());
+    this.history =
+        new LoadHistory(
+            parts.metrics(),
+            base.store(),
+            base.config().get(StorageSettings.DATABASES),
+            parts.capacity(),
+            base.clock());
     NodeFacts facts =
         new NodeFacts(
             new NodeFacts.Sources(

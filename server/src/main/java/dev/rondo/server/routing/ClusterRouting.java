@@ -23,6 +23,7 @@ public final class ClusterRouting implements CommandRouting {
 
   private final Peers peers;
   private final Router router;
+  private final UseReports uses;
   private final Replica local;
   private final ScriptLines scripts;
   private final TimedOutSlots timedOut;
@@ -33,13 +34,19 @@ public final class ClusterRouting implements CommandRouting {
    */
   public ClusterRouting(Peers peers, Replica local, BooleanSupplier needsOneSlot) {
     this.peers = peers;
-    this.router = new Router(peers.state(), needsOneSlot);
+    this.uses = new UseReports(peers);
+    this.router = new Router(peers.state(), needsOneSlot, uses);
     this.local = local;
     this.timedOut = new TimedOutSlots(peers::nanoTime);
     this.scripts =
         new ScriptLines(
             this::start,
             (first, next, nanos) -> !needsOneSlot.getAsBoolean() && mayShareCommit(first, next));
+  }
+
+  /** To be called four times per second. */
+  public void tick() {
+    uses.tick();
   }
 
   @Override

@@ -83,7 +83,7 @@ final class ForwardReplyCodec {
     FieldWriter out = begin();
     out.i64(page.nextCursor()).varint(page.rows().size());
     for (ScanPage.Row row : page.rows()) {
-      out.bytes(row.key().bytes()).bytes(EntryCodec.encodeVersion(row.entry()));
+      out.bytes(row.key().bytes()).bytes(EntryCodec.encodeSizedVersion(row.entry()));
     }
     return out.done();
   }

@@ -372,6 +372,15 @@ sealed interface ForwardRequest {
             11, (m, out) -> out.i64(m.watcher.actor()), in -> new Watch(new NodeId(in.i64())));
   }
 
+  /** Keys that clients have read without this node, their leaseholder; answered with nothing. */
+  record Used(List<Key> keys) implements ForwardRequest {
+    static final Kind<Used, RequestReader> KIND =
+        new Kind<>(
+            40,
+            (m, out) -> out.list(m.keys, key -> out.u8(key.database()).bytes(key.bytes())),
+            in -> new Used(in.list(2, MAX_BATCH, () -> new Key(in.u8(), in.bulk()))));
+  }
+
   /** Keys that have changed, whatever their database; no answer. */
   record Changed(List<byte[]> keys) implements ForwardRequest {
     static final Kind<Changed, RequestReader> KIND =

@@ -65,7 +65,6 @@ public final class ForwardService implements ForwardHandler {
   private final Dispatcher coordinating;
   private final Dispatcher local;
   private final Replica replica;
-  private final ClientPause pause;
   private final RemoteTracking remoteTracking;
   private final ForeignAccounts accounts = new ForeignAccounts();
   private final Account unrestricted = Account.unrestricted();
@@ -103,7 +102,6 @@ public final class ForwardService implements ForwardHandler {
     this.coordinating = coordinating;
     this.local = local;
     this.replica = replica;
-    this.pause = pause;
     this.remoteTracking = remoteTracking;
     this.clock = clock;
     this.databases = databases;
@@ -152,6 +150,7 @@ public final class ForwardService implements ForwardHandler {
       List<RequestHandlers.Feature> features) {
     RequestHandlers table = new RequestHandlers();
     remoteTracking.addHandlers(table);
+    new UseService(replica.store(), coordinating.checks().dataLimit(), checks).addHandlers(table);
     features.forEach(feature -> feature.addHandlers(table));
     return table
         .on(ForwardRequest.Command.class, this::command)
@@ -318,14 +317,12 @@ public final class ForwardService implements ForwardHandler {
 
   private void transaction(Arrival at, Transaction request, Completion<byte[]> done) {
     List<Queued> commands = new ArrayList<>(request.queue().size());
-    boolean writes = false;
     for (byte[][] arguments : request.queue()) {
       Queued queued = new Queued(coordinating.table().command(arguments), null);
       if (!mayBeQueued(queued)) {
         throw new MalformedMessageException(
             "this command cannot be part of a forwarded transaction");
       }
-      writes |= queued.command().mayWrite();
       commands.add(queued);
     }
     for (Key key : request.watched().keys()) {
@@ -335,7 +332,7 @@ public final class ForwardService implements ForwardHandler {
         new QueuedTransaction(request.caller().database(), commands, request.watched());
     Session session = session(at, request.caller());
     noteOtherAttempt(session, request.caller(), transaction.isRepeatable(), at.lateMillis());
-    run(transaction, writes, session, request.caller(), at.deadlineMillis(), done);
+    run(transaction, session, request.caller(), done);
   }
 
   private static boolean mayBeQueued(Queued queued) {
@@ -348,20 +345,7 @@ public final class ForwardService implements ForwardHandler {
   }
 
   private void run(
-      QueuedTransaction transaction,
-      boolean writes,
-      Session session,
-      Caller caller,
-      long deadlineMillis,
-      Completion<byte[]> done) {
-    ClientPause.Mode mode = pause.mode();
-    if (mode == ClientPause.Mode.ALL || (mode == ClientPause.Mode.WRITE && writes)) {
-      checks.afterPause(
-          deadlineMillis,
-          () -> run(transaction, writes, session, caller, deadlineMillis, done),
-          done);
-      return;
-    }
+      QueuedTransaction transaction, Session session, Caller caller, Completion<byte[]> done) {
     if (transaction.has(CommandFlag.DENYOOM) && coordinating.checks().refusesData(session)) {
       done.success(ForwardReplyCodec.failed(ErrorReplies.execAbort(DataLimit.REFUSAL)));
       return;

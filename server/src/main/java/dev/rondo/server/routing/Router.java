@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides where a command runs, from the present view of the cluster and the command's flags.
- * Stateless and thread-safe.
+ * Thread-safe.
  */
 final class Router {
   static final String NO_REPLICA = "CLUSTERDOWN no replica of the key can be reached";
@@ -31,8 +31,10 @@ final class Router {
   private final ClusterState state;
 
   private final BooleanSupplier needsOneSlot;
+  private final UseReports uses;
 
-  Router(ClusterState state, BooleanSupplier needsOneSlot) {
+  Router(ClusterState state, BooleanSupplier needsOneSlot, UseReports uses) {
+    this.uses = uses;
     this.needsOneSlot = needsOneSlot;
     this.state = state;
   }
@@ -41,6 +43,11 @@ final class Router {
   static boolean mayRunElsewhere(CommandSpec spec) {
     return spec.is(CommandFlag.EVERYWHERE)
         || (spec.hasKeys() && (spec.changesData() || spec.is(CommandFlag.READONLY)));
+  }
+
+  /** Only the leaseholder knows of all uses of a key. */
+  private static boolean readsUses(CommandSpec spec) {
+    return spec.name().equals("object|idletime") || spec.name().equals("object|freq");
   }
 
   /** Whether a command may read a large value in parts. */
@@ -74,13 +81,17 @@ final class Router {
       return toClaimant(spec, keys, consistency.write());
     }
     if (slot < 0) {
+      if (slot == SEVERAL_SLOTS
+          && state.readCoordinator(keys.get(0).slot(), consistency.read()) == null) {
+        uses.bypassed(call);
+      }
       return Route.HERE;
     }
     boolean isSnapshot =
         keys.size() > 1 && spec.readsSnapshot() && state.readsSnapshots(slot, consistency);
     return call.writes() || isSnapshot
         ? toCoordinator(slot, consistency.write())
-        : toReader(spec, slot, consistency.read());
+        : toReader(call, slot, consistency.read());
   }
 
   /** A large RESTORE would use up the buffer for all requests to its coordinator. */
@@ -102,9 +113,14 @@ final class Router {
    * because any node can read from the replicas; but those of a collection run on the nearest
    * replica, which need not send all of it.
    */
-  private Route toReader(CommandSpec spec, int slot, Level level) {
+  private Route toReader(RoutedCall call, int slot, Level level) {
+    CommandSpec spec = call.command.spec();
     // a client that waits, as in XREAD, is woken by the replica that it reads from
     NodeId reader = spec.waiting() == null ? state.readCoordinator(slot, level) : null;
+    if (reader == null) {
+      uses.bypassed(call);
+      reader = readsUses(spec) ? state.writeCoordinator(slot) : null;
+    }
     if (reader == null && readsCollection(spec) && !isReplica(slot)) {
       reader = state.nearest(slot, level);
     }

@@ -118,8 +118,8 @@ class ValueTypeTest {
         "maxmemory-pattern | c:* | 'c:*' needs policy=<policy>",
         "maxmemory-pattern | c:* limit=1mb | a database can have a limit, a pattern cannot",
         "maxmemory-pattern | c:* policy=lru | argument(s) must be one of the following: volatile-lru,"
-            + " volatile-lfu, volatile-random, volatile-ttl, allkeys-lru, allkeys-lfu, allkeys-random,"
-            + " noeviction"
+            + " volatile-lfu, volatile-random, volatile-ttl, volatile-lrm, allkeys-lru, allkeys-lfu,"
+            + " allkeys-random, allkeys-lrm, noeviction"
       })
   void refusesInTheWordsOfRedis(String name, String text, String reason) {
     Config config = Config.defaults();

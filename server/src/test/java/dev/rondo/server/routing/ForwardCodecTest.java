@@ -171,6 +171,9 @@ final class ForwardCodecTest {
     assertThat(hex(ForwardCodec.encode(PUBLISH))).isEqualTo("010501" + "026368" + "00");
     assertThat(hex(ForwardCodec.encode(new ForwardRequest.Time()))).isEqualTo("0106");
     assertThat(hex(ForwardCodec.encode(new ForwardRequest.AwaitUnpaused()))).isEqualTo("011e");
+    assertThat(
+            hex(ForwardCodec.encode(new ForwardRequest.Used(List.of(new Key(2, new byte[] {7}))))))
+        .isEqualTo("012801020107");
     assertThat(hex(ForwardCodec.encode(FLUSH))).isEqualTo("0107" + "020005" + "0000000000000102");
     assertThat(hex(ForwardCodec.encode(AWAIT)))
         .isEqualTo("0108" + "0504" + "016b" + "0000000000000007" + "e807");
@@ -230,6 +233,7 @@ final class ForwardCodecTest {
             FOR_USER,
             new ForwardRequest.Time(),
             new ForwardRequest.AwaitUnpaused(),
+            new ForwardRequest.Used(List.of(new Key(2, new byte[] {7}))),
             new ForwardRequest.Count(3))) {
       byte[] bytes = ForwardCodec.encode(request);
       assertThat(ForwardCodec.encode(decode(bytes))).isEqualTo(bytes);

@@ -21,11 +21,14 @@ import dev.rondo.server.admin.logbook.Logbook;
 import dev.rondo.server.admin.logbook.MemoryFile;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandHarness.SettableClock;
+import dev.rondo.server.command.access.AccessControl;
 import dev.rondo.server.command.consistency.ConsistencyCommands;
 import dev.rondo.server.command.dispatch.Audit;
 import dev.rondo.server.command.dispatch.CommandChecks;
 import dev.rondo.server.command.dispatch.CommandReports;
+import dev.rondo.server.command.dispatch.DataLimit;
 import dev.rondo.server.command.dispatch.Dispatcher;
+import dev.rondo.server.command.dispatch.MinReplicas;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.CommandTable;
@@ -48,6 +51,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /** One node of {@link FrontEnds}, with the session of one client. */
@@ -66,6 +70,8 @@ final class FrontEnd implements AutoCloseable {
   final ReplicatedKeyspace coordinator;
   final ReadService reads;
   final WriteService writes;
+  final ClusterRouting routing;
+  final Limit limit = new Limit();
 
   private final FrontEnds cluster;
   private final SettableClock clock;
@@ -114,6 +120,7 @@ final class FrontEnd implements AutoCloseable {
             SlotLeases.NONE);
 
     keyspace = new FanOutKeyspace(peers, coordinator, replica, coordinator::flush);
+    routing = new ClusterRouting(peers, replica, () -> true);
     dispatcher = routingDispatcher(FrontEndCommands.rows(cluster, this));
     forwardService = newForwardService(number);
   }
@@ -125,7 +132,7 @@ final class FrontEnd implements AutoCloseable {
         CommandChecks.withoutLimits(pause, clock),
         new CommandReports(observer, monitors, Audit.NONE, cluster.nanos::get),
         () -> cluster.policy,
-        new ClusterRouting(peers, replica, () -> true),
+        routing,
         null);
   }
 
@@ -133,7 +140,7 @@ final class FrontEnd implements AutoCloseable {
     return Dispatcher.local(
         table(),
         keys,
-        CommandChecks.withoutLimits(pause, clock),
+        new CommandChecks(AccessControl.withoutLog(), pause, limit, MinReplicas.NONE, clock),
         new CommandReports(observer, monitors, Audit.NONE, cluster.nanos::get),
         () -> cluster.policy);
   }
@@ -238,5 +245,36 @@ final class FrontEnd implements AutoCloseable {
   @Override
   public void close() {
     store.close();
+  }
+
+  /** The data limit that the requests of other nodes meet. */
+  static final class Limit implements DataLimit {
+    final List<Key> uses = new CopyOnWriteArrayList<>();
+    volatile boolean awaitsEviction;
+
+    @Override
+    public boolean isSet() {
+      return awaitsEviction;
+    }
+
+    @Override
+    public boolean refuses(int database) {
+      return false;
+    }
+
+    @Override
+    public boolean holdsBack(int database) {
+      return awaitsEviction;
+    }
+
+    @Override
+    public boolean countsUses() {
+      return false;
+    }
+
+    @Override
+    public void used(Key key) {
+      uses.add(key);
+    }
   }
 }

@@ -50,7 +50,7 @@ final class FrontEndCommands {
                 FrontEnds.DATABASES,
                 cluster.clock,
                 new Random(1),
-                key -> -1,
+                node.replica.store()::idleMillis,
                 cluster::after,
                 new NoLog())
             .rows());

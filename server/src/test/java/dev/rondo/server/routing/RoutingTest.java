@@ -2,6 +2,8 @@ package dev.rondo.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.resp.InlineArguments;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.edge.acl.Account;
@@ -10,9 +12,12 @@ import dev.rondo.server.edge.session.Session;
 import dev.rondo.server.routing.DirectNetwork.Fault;
 import dev.rondo.server.routing.DirectNetwork.Forwarded;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.ScanPage;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -314,37 +319,64 @@ final class RoutingTest {
   }
 
   @Test
-  void aPauseOfTheOtherNodeHoldsBackWhatIsHandedToIt() {
-    there.pause.pause(ClientPause.Mode.WRITE, cluster.clock.millis() + 1000);
-    var answer = here.start(here.session, "set %s v".formatted(theirs));
-    assertThat(answer).isNotDone();
-    there.pause.unpause();
-    assertThat(DirectClient.encode(answer.join(), here.session)).isEqualTo("+OK\r\n");
+  void aPauseHoldsBackOnlyTheClientsOfItsNode() {
+    there.pause.pause(ClientPause.Mode.ALL, cluster.clock.millis() + 8000);
+    assertThat(here.run("set %s v".formatted(theirs))).isEqualTo("+OK\r\n");
+    here.run("multi");
+    here.run("del " + theirs);
+    assertThat(here.run("exec")).isEqualTo("*1\r\n:1\r\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"get %s", "at one get %s", "at one mget %s other", "at one touch %s"})
+  void idleTimeIncludesReadsThroughAnyNode(String read) {
+    String idleTime = "at one object idletime " + theirs;
+    here.run("at all set %s v".formatted(theirs));
+    cluster.clock.advanceMillis(60_000);
+    here.run("at one ttl " + theirs);
+    here.routing.tick();
+    assertThat(third.run(idleTime)).isEqualTo(":60\r\n");
+    here.run(read.formatted(theirs));
+    here.routing.tick();
+    assertThat(third.run(idleTime)).isEqualTo(":0\r\n");
+  }
+
+  @Test
+  void reportsOfUsesAreBatchedAndBounded() {
+    for (int i = 0; i < UseReports.MAX_KEYS_PER_TICK + 10; i++) {
+      here.run("at one get {%s}%d".formatted(theirs, i));
+    }
+    here.routing.tick();
+    assertThat(cluster.network.forwarded).containsExactly(new Forwarded(here.id, there.id));
+    assertThat(there.limit.uses).hasSize(UseReports.MAX_KEYS_PER_TICK);
   }
 
   @Test
   void writeThatIsHeldBackIsNotOvertakenByTheNextOfItsClient() {
     String next = cluster.keyOf(there, "c");
-    there.pause.pause(ClientPause.Mode.WRITE, cluster.clock.millis() + 100);
+    there.limit.awaitsEviction = true;
+    there.pause.awaitEviction(true);
     var first = here.start(here.session, "set %s v".formatted(theirs));
-    cluster.clock.advanceMillis(100);
+    there.limit.awaitsEviction = false;
 
     var second = here.start(here.session, "set %s v".formatted(next));
 
     assertThat(second).isNotDone();
-    there.pause.tick();
+    there.pause.awaitEviction(false);
     assertThat(List.of(first, second))
         .map(answer -> DirectClient.encode(answer.join(), here.session))
         .containsOnly("+OK\r\n");
   }
 
   @Test
-  void commandThatWaitedTooLongInAPauseIsNotRun() {
-    there.pause.pause(ClientPause.Mode.ALL, cluster.clock.millis() + 5000);
+  void commandThatWaitedTooLongForEvictionIsNotRun() {
+    there.limit.awaitsEviction = true;
+    there.pause.awaitEviction(true);
     var answer = here.start(here.session, "set %s v".formatted(theirs));
     cluster.clock.advanceMillis(5001);
+    there.limit.awaitsEviction = false;
     cluster.network.faults.addAll(Collections.nCopies(20, Fault.UNAVAILABLE));
-    there.pause.tick();
+    there.pause.awaitEviction(false);
     assertThat(DirectClient.encode(answer.join(), here.session)).startsWith("-CLUSTERDOWN");
     assertThat(here.run("get " + theirs)).isEqualTo("$-1\r\n");
     cluster.network.faults.clear();
@@ -430,5 +462,26 @@ final class RoutingTest {
     here.run("set %s v".formatted(theirs));
     assertThat(lines).hasSize(1);
     assertThat(lines.get(0)).contains("[0 127.0.0.1:50000] \"set\"");
+  }
+
+  @Test
+  void sizesAreKnownOnANodeWithoutACopy() {
+    try (FrontEnds two = new FrontEnds(2, 1)) {
+      String key = two.keyOf(two.node(1), "k");
+      two.node(1).run("set %s %s".formatted(key, "v".repeat(2000)));
+      Entry stored = two.node(1).localCopy(key);
+      Key named = new Key(0, Bytes.of(key));
+      CompletableFuture<Entry> read = new CompletableFuture<>();
+      two.node(0)
+          .coordinator
+          .estimate(
+              named, Consistency.ONE, Completions.of(read::complete, read::completeExceptionally));
+      byte[] page =
+          ForwardReplyCodec.page(
+              new ScanPage(ScanPage.END, List.of(new ScanPage.Row(named, stored))));
+      assertThat(List.of(read.join(), ForwardReplyCodec.decodePage(0, page).rows().get(0).entry()))
+          .map(Entry::loadedBytes)
+          .containsOnly(stored.loadedBytes());
+    }
   }
 }

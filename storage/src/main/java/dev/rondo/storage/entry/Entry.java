@@ -378,4 +378,14 @@ public record Entry(
   public long weightBytes() {
     return 64L + 16L * clock.size() + elements.memoryBytes();
   }
+
+  /** Whether the size of the contents is known. A version from another node may lack it. */
+  public boolean hasSize() {
+    return isLoaded() || elements.weightBytes() > 0;
+  }
+
+  /** As {@link #weightBytes}, if all its contents were in memory. */
+  public long loadedBytes() {
+    return weightBytes() - elements.memoryBytes() + elements.weightBytes();
+  }
 }

@@ -47,6 +47,14 @@ public final class EntryCodec {
     return bytes;
   }
 
+  /** As {@link #encodeVersion}, with the time of creation and the size of the contents. */
+  public static byte[] encodeSizedVersion(Entry entry) {
+    StoredRow row = StoredRow.of(entry);
+    byte[] bytes = new byte[RowHeader.sizeOf(row) + RowHeader.sizeOfStoredFields(entry)];
+    RowHeader.encode(row, RowHeader.STORED, ByteCursor.wrap(bytes));
+    return bytes;
+  }
+
   /** Decodes the rest of the buffer as a row with its contents. */
   public static StoredRow decode(ByteCursor from) {
     StoredRow row =

@@ -25,6 +25,7 @@ public final class History {
    * @param diskBytes the size of the table files and the body log
    * @param processorPermille of the node's processors; null from the previous release
    * @param capacityPermille of its scarcest resource; the same
+   * @param keys on the node, in all databases; the same
    */
   public record Sample(
       long timeMillis,
@@ -35,7 +36,8 @@ public final class History {
       long diskReads,
       long diskBytes,
       @Nullable Long processorPermille,
-      @Nullable Long capacityPermille) {}
+      @Nullable Long capacityPermille,
+      @Nullable Long keys) {}
 
   /** Some samples, the oldest first. */
   public record Samples(List<Sample> samples) {}

@@ -154,8 +154,10 @@ final class InfoSections {
         figures.store().cacheBytes()
             + figures.store().memtableBytes()
             + figures.store().blockCacheBytes();
+    // alerts divide used_memory by maxmemory, which limits the stored data
+    long limited = figures.data().maxmemory() > 0 ? figures.data().bytes() : used;
     section
-        .addMemory("used_memory", used)
+        .addMemory("used_memory", limited)
         .addMemory("used_memory_rss", figures.process().residentBytes())
         .addMemory("used_memory_peak", peak)
         .add("used_memory_peak_perc", "%.2f%%", 100.0 * ratio(used, peak))

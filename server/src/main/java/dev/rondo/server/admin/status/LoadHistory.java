@@ -7,6 +7,7 @@ import dev.rondo.storage.store.StoreStatistics;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 
 /** Takes the samples of this node's {@link History}; on one thread. */
 public final class LoadHistory {
@@ -19,13 +20,19 @@ public final class LoadHistory {
   private final History history = new History();
   private final CommandMetrics metrics;
   private final DiskStore store;
+  private final int databases;
   private final NodeCapacity capacity;
   private final InstantSource clock;
   private Totals last;
   private long lastPeriod;
 
   public LoadHistory(
-      CommandMetrics metrics, DiskStore store, NodeCapacity capacity, InstantSource clock) {
+      CommandMetrics metrics,
+      DiskStore store,
+      int databases,
+      NodeCapacity capacity,
+      InstantSource clock) {
+    this.databases = databases;
     this.capacity = capacity;
     this.metrics = metrics;
     this.store = store;
@@ -52,7 +59,8 @@ public final class LoadHistory {
             now.diskReads() - last.diskReads(),
             now.diskBytes(),
             Math.round(1000 * capacity.sampleProcessor()),
-            Math.round(1000 * capacity.now().used())));
+            Math.round(1000 * capacity.now().used()),
+            IntStream.range(0, databases).mapToLong(store::size).sum()));
     last = now;
     lastPeriod = period;
   }

@@ -108,14 +108,13 @@ public final class MemoryCommands {
   private static void usage(Invocation call) {
     checkSamples(call);
     byte[] key = call.argument(2);
-    call.inspect(
+    call.estimate(
         call.key(2),
-        true,
         (entry, out) -> {
           if (entry == null) {
             out.nil();
           } else {
-            out.integer(key.length + entry.weightBytes());
+            out.integer(key.length + entry.loadedBytes());
           }
         });
   }

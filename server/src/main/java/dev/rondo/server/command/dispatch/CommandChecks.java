@@ -2,6 +2,7 @@ package dev.rondo.server.command.dispatch;
 
 import static dev.rondo.server.command.table.CommandFlag.DENYOOM;
 import static dev.rondo.server.command.table.CommandFlag.ENDS_TRANSACTION;
+import static dev.rondo.server.command.table.CommandFlag.FOR_DOCTOR;
 import static dev.rondo.server.command.table.CommandFlag.FOR_SUBSCRIBERS;
 import static dev.rondo.server.command.table.CommandFlag.MAY_REPLICATE;
 import static dev.rondo.server.command.table.CommandFlag.NO_AUTH;
@@ -150,6 +151,9 @@ public final class CommandChecks {
         && spec.is(DENYOOM)
         && dataLimit.holdsBack(session.database())) {
       return true;
+    }
+    if (session.access().isCheckedElsewhere() && !spec.is(FOR_DOCTOR)) {
+      return false; // CLIENT PAUSE is for this node's clients; those of others would time out
     }
     return switch (pause.mode()) {
       case NONE -> false;

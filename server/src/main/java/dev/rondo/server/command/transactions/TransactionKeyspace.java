@@ -73,6 +73,11 @@ public final class TransactionKeyspace implements Keyspace, EnclosingTransaction
   }
 
   @Override
+  public void estimate(Key key, Consistency consistency, Completion<@Nullable Entry> done) {
+    complete(() -> view.estimate(key), done);
+  }
+
+  @Override
   public <T extends @Nullable Object> void update(
       Key key, Consistency consistency, Update<T> update, Completion<T> done) {
     complete(() -> view.update(key, update), done);

@@ -60,7 +60,7 @@ public final class ClientPause {
    */
   public void awaitEviction(boolean begins) {
     awaitsEviction = begins;
-    if (!begins && mode() == Mode.NONE) {
+    if (!begins) {
       resumeWaiting();
     }
   }

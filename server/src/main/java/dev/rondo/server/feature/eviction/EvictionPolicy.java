@@ -8,9 +8,11 @@ public enum EvictionPolicy {
   VOLATILE_LFU(Scope.WITH_EXPIRY, Order.FREQUENCY),
   VOLATILE_RANDOM(Scope.WITH_EXPIRY, Order.RANDOM),
   VOLATILE_TTL(Scope.WITH_EXPIRY, Order.EXPIRY),
+  VOLATILE_LRM(Scope.WITH_EXPIRY, Order.MODIFICATION),
   ALLKEYS_LRU(Scope.ALL, Order.IDLE_TIME),
   ALLKEYS_LFU(Scope.ALL, Order.FREQUENCY),
   ALLKEYS_RANDOM(Scope.ALL, Order.RANDOM),
+  ALLKEYS_LRM(Scope.ALL, Order.MODIFICATION),
   NOEVICTION(Scope.NONE, Order.RANDOM);
 
   /** Which keys may be evicted. */
@@ -24,6 +26,8 @@ public enum EvictionPolicy {
   enum Order {
     /** Keys that were not used for the longest time. */
     IDLE_TIME,
+    /** Keys that were not written for the longest time. */
+    MODIFICATION,
     /** Keys that are used least often. */
     FREQUENCY,
     /** Keys that expire first. */

@@ -269,6 +269,7 @@ final class Evictor {
     long rank =
         switch (order) {
           case IDLE_TIME -> idleMillis(key, entry, nowMillis);
+          case MODIFICATION -> -entry.latestHybridTime();
           case FREQUENCY -> -ranking.useCount(key);
           case EXPIRY -> -entry.expireAtMillis();
           case RANDOM -> random.nextLong();

@@ -3,6 +3,7 @@
 import {get} from './api.js';
 import {h} from './dom.js';
 import {count, date, duration, micros, whole} from './format.js';
+import {revealButton, shownKey} from './masking.js';
 import {empty, heading, nodeName, rowsOf, section, table, withoutNodes} from './parts.js';
 
 const MAX_ROWS = 100;
@@ -43,12 +44,12 @@ export const slowPage = {
     const rows = data && rowsOf(data, (answer) => answer.commands).sort((a, b) => b.timeMillis - a.timeMillis).slice(0, MAX_ROWS);
     return [
       heading('Slow commands', 'Commands that took longer than ', h('code', 'slowlog-log-slower-than'),
-        '. Of their arguments, only the first keys that you may read are shown.'),
+        '. Of their arguments, only the first keys that you may read are shown. ', revealButton()),
       data && withoutNodes(verdict, data.missing),
       data && rows.length > FEW_ROWS && section('By command', '', summary(rows)),
       data && section('Latest', 'The newest first', rows.length
         ? table([
-          ['Command', (row) => [command(row.command), row.keys.map((key) => [' ', h('span.key', key)])], 'main'],
+          ['Command', (row) => [command(row.command), row.keys.map((key) => [' ', h('span.key', shownKey(key))])], 'main'],
           ['Duration', (row) => micros(row.micros), 'number'],
           ['Time', (row) => date(row.timeMillis)],
           ['Node', (row) => nodeName(verdict, row.node)],

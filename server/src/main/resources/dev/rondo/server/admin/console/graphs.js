@@ -24,6 +24,8 @@ const GRAPHS = [
     of: (samples) => perSecond(sum(samples, 'errors'))},
   {id: 'hits', title: 'Memory hits', unit: 'of all reads', text: percent, least: 1, isShare: true,
     of: (samples) => (sum(samples, 'reads') ? Math.max(0, 1 - sum(samples, 'diskReads') / sum(samples, 'reads')) : null)},
+  {id: 'keys', title: 'Keys', unit: 'on the node with the most', text: short, least: 10,
+    of: (samples) => (samples.some((each) => 'keys' in each) ? Math.max(...samples.map((each) => each.keys ?? 0)) : null)},
   {id: 'disk', title: 'Disk', unit: 'of stored data', text: bytes, least: 1 << 20, isBinary: true,
     of: (samples) => sum(samples, 'diskBytes')},
   {id: 'processor', title: 'Processor', unit: 'of its share, busiest node', text: percent, least: 1,

@@ -3,23 +3,25 @@
 import {get} from './api.js';
 import {h} from './dom.js';
 import {bytes, capital, date, whole} from './format.js';
+import {fieldsOf, keyOf, revealButton, shownKey} from './masking.js';
 import {badge, bar, empty, heading, nodeName, notice, rowsOf, section, table, withoutNodes} from './parts.js';
 
 const MAX_ROWS = 25;
 const STATES = {live: 'ok', unreadable: 'critical'};
 
-const addressOf = (key, database) => `#/key?${new URLSearchParams({key, database})}`;
+const addressOf = (key, database) => `#/key?${new URLSearchParams({...fieldsOf(key), database})}`;
 
-const keyLink = (key, database = 0) => h('a.key', {href: addressOf(key, database)}, key || '""');
+const keyLink = (key, database = 0) => h('a.key', {href: addressOf(key, database)}, shownKey(key));
 
 function search({key = '', database = 0}) {
   function submit(event) {
     event.preventDefault();
     const fields = event.target.elements;
     location.hash = addressOf(fields.key.value, fields.database.value);
+    event.target.reset();
   }
   return h('form.search', {role: 'search', onsubmit: submit},
-    h('label.wide', 'Key', h('input', {name: 'key', value: key, autocomplete: 'off', autocapitalize: 'none', spellcheck: 'false'})),
+    h('label.wide', 'Key', h('input', {name: 'key', value: shownKey(key) === key ? key : '', autocomplete: 'off', autocapitalize: 'none', spellcheck: 'false'})),
     h('label', 'Database', h('input', {name: 'database', value: database, type: 'number', min: 0})),
     h('button', 'Show replicas'));
 }
@@ -59,7 +61,7 @@ export const keysPage = {
   showsFailure: true,
   load: () => get('keys'),
   view: ({verdict}, data, fields, failure) => [
-    heading('Keys', 'Only keys that you may read are listed. Write a byte that you cannot type as \\xNN, and a backslash twice.'),
+    heading('Keys', 'Only keys that you may read are listed. Write a byte that you cannot type as \\xNN, and a backslash twice. ', revealButton()),
     search({}),
     refusal(failure),
     data && lists(verdict, data),
@@ -69,11 +71,15 @@ export const keysPage = {
 function replicas(verdict, {slot, replicas: ids, agreement, copies}) {
   const moment = (field) => ({fields}) => (fields?.[field] >= 0 ? date(fields[field]) : '–');
   const state = ({fields}) => (fields ? badge(STATES[fields.state] ?? 'unknown', capital(fields.state ?? 'absent')) : badge('warning', 'No answer'));
+  const versions = ids.map((id) => copies[id]?.fields?.version).filter(Boolean);
+  const letter = (clock) => String.fromCharCode(65 + [...new Set(versions)].indexOf(clock));
+  const version = (clock) => h('details.version',
+    h('summary', `${letter(clock)}, on ${versions.filter((each) => each === clock).length} of ${ids.length}`), h('code', clock));
   const kind = /differ|answer/.test(agreement) ? 'warning' : /agree/.test(agreement) ? 'ok' : 'advice';
   return [
     notice(kind, `${capital(agreement)}.`, /differ/.test(agreement)
       && [' That is usual for a moment while the key is written. If it lasts, run ', h('code', 'rondo repair'), '.']),
-    section(`Replicas of slot ${slot}`, 'The primary first', table([
+    section(`Replicas of slot ${slot}`, 'The primary first. Equal versions have the same letter', table([
       ['Node', ({id}) => nodeName(verdict, id), 'main'],
       ['State', state],
       ['Type', ({fields}) => fields?.type ?? '–'],
@@ -81,7 +87,7 @@ function replicas(verdict, {slot, replicas: ids, agreement, copies}) {
       ['Created', moment('created')],
       ['Changed', moment('changed')],
       ['Expires', moment('expires')],
-      ['Version', ({fields}) => h('code.version', fields?.version ?? '–')],
+      ['Version', ({fields}) => (fields?.version ? version(fields.version) : '–')],
     ], ids.map((id) => ({id, ...copies[id]})))),
   ];
 }
@@ -91,11 +97,16 @@ export const keyPage = {
   tab: 'keys',
   periodMillis: 2000,
   showsFailure: true,
-  load: (fields) => get('key', fields),
-  view: ({verdict}, data, fields, failure) => [
-    heading(h('span.key', fields.key || '""'), 'Which replica has which version. The value is never shown.'),
-    search(fields),
-    refusal(failure),
-    data && replicas(verdict, data),
-  ],
+  load: (fields) => keyOf(fields) !== undefined && get('key', {key: keyOf(fields), database: fields.database ?? 0}),
+  view({verdict}, data, fields, failure) {
+    const key = keyOf(fields);
+    return [
+      key === undefined
+        ? heading('Key', 'The address does not contain the key. Enter it again.')
+        : heading(h('span.key', shownKey(key)), 'Which replica has which version. The value is never shown. ', revealButton()),
+      search({...fields, key}),
+      refusal(failure),
+      data && replicas(verdict, data),
+    ];
+  },
 };

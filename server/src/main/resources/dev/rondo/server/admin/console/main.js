@@ -144,6 +144,7 @@ addEventListener('hashchange', () => {
 });
 
 addEventListener('resize', draw);
+addEventListener('redraw', draw);
 matchMedia('(prefers-color-scheme: dark)').addEventListener('change', draw);
 
 route = routeOf(location.hash);

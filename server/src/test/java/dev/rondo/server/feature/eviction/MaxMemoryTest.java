@@ -156,6 +156,18 @@ class MaxMemoryTest {
   }
 
   @Test
+  void evictsLeastRecentlyModifiedWhateverWasRead() throws Exception {
+    setMany(0, "old");
+    clock.advanceMillis(HOUR_MILLIS);
+    setMany(0, "new");
+    clock.advanceMillis(HOUR_MILLIS);
+    IntStream.range(0, KEYS).forEach(i -> store.setIdleMillis(key(0, "old" + i), 0));
+    evict(limits(bytes() * 8 / 10, EvictionPolicy.ALLKEYS_LRM, List.of(), List.of()));
+
+    assertThat(left(0, "new", 0, KEYS)).isGreaterThan(KEYS * 9 / 10);
+  }
+
+  @Test
   void evictsLeastFrequentlyUsed() throws Exception {
     limits = limits(0, EvictionPolicy.ALLKEYS_LFU, List.of(), List.of());
     maxMemory.enforce(limits);

@@ -1,0 +1,88 @@
+package dev.rondo.server.routing;
+
+import dev.rondo.cluster.Feature;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.server.command.table.CommandGroup;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.storage.key.Key;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Tells leaseholders, which choose the keys to evict, of the reads that bypass them: those at a low
+ * level or in another data centre. Reports are batched, and may be lost. Above a fixed rate they
+ * are a sample, so that fast reads stay fast. Thread-safe.
+ */
+final class UseReports {
+  static final int MAX_KEYS_PER_TICK = 2500;
+  private static final int MAX_KEY_BYTES = 1024;
+
+  private final Peers peers;
+  private final ClusterState state;
+  private final Set<NodeId> awaited = ConcurrentHashMap.newKeySet();
+
+  /** Guarded by this. */
+  private Set<Key> keys = new LinkedHashSet<>();
+
+  private volatile boolean isFull;
+
+  UseReports(Peers peers) {
+    this.peers = peers;
+    this.state = peers.state();
+  }
+
+  /** Notes the keys of a command that does not run on their leaseholder. */
+  void bypassed(RoutedCall read) {
+    if (!isFull && usesValues(read.command.spec()) && !read.session.noTouch()) {
+      add(read.keys());
+    }
+  }
+
+  /** As in Redis, commands such as TTL, OBJECT and MEMORY USAGE are no use of a key. */
+  private static boolean usesValues(CommandSpec spec) {
+    return (spec.group() != CommandGroup.GENERIC && spec.group() != CommandGroup.SERVER)
+        || spec.name().equals("touch");
+  }
+
+  private synchronized void add(List<Key> used) {
+    for (Key key : used) {
+      if (!isFull
+          && key.bytes().length <= MAX_KEY_BYTES
+          && keys.add(key)
+          && keys.size() == MAX_KEYS_PER_TICK) {
+        isFull = true;
+      }
+    }
+  }
+
+  private synchronized Set<Key> take() {
+    Set<Key> taken = keys;
+    keys = new LinkedHashSet<>();
+    isFull = false;
+    return taken;
+  }
+
+  /** Sends the reports, except to nodes that have not answered the last one. */
+  void tick() {
+    Map<NodeId, List<Key>> byNode = new LinkedHashMap<>();
+    for (Key key : take()) {
+      NodeId holder = state.writeCoordinator(key.slot());
+      if (holder != null && !holder.equals(state.self())) {
+        byNode.computeIfAbsent(holder, first -> new ArrayList<>()).add(key);
+      }
+    }
+    byNode.forEach(
+        (node, used) -> {
+          if (state.has(Feature.USE_REPORTS) && awaited.add(node)) {
+            peers.tell(
+                List.of(node), new ForwardRequest.Used(used), missed -> awaited.remove(node));
+          }
+        });
+  }
+}
