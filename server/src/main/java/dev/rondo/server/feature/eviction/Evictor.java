@@ -173,7 +173,7 @@ final class Evictor {
           }
           Search current = search;
           if (current == null || current.scope != scope) {
-            int slot = random.nextInt(Slots.COUNT);
+            int slot = Search.randomSlot(coordinates, random);
             current = new Search(scope, ScanPage.cursorAt(slot, random.nextInt()));
             search = current;
           }

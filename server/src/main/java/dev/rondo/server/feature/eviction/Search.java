@@ -3,6 +3,7 @@ package dev.rondo.server.feature.eviction;
 import dev.rondo.server.feature.eviction.EvictionPolicy.Order;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
@@ -11,6 +12,8 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
+import java.util.random.RandomGenerator;
 
 /**
  * One search for keys to evict: page by page from a random position of the ring, until there are
@@ -19,6 +22,8 @@ import java.util.Map;
 final class Search {
   /** After so many pages without an evictable key, a search ends. */
   private static final int MAX_PAGES = 50;
+
+  private static final int MAX_DRAWS = 1000;
 
   /**
    * An evictable key.
@@ -52,6 +57,18 @@ final class Search {
     this.scope = scope;
     this.start = start;
     this.cursor = start;
+  }
+
+  /**
+   * Where to begin: in one of the node's own slots, if it has any. From other slots, most searches
+   * would arrive at the same few keys, and evict even the active ones among them.
+   */
+  static int randomSlot(IntPredicate isOwn, RandomGenerator random) {
+    int slot = random.nextInt(Slots.COUNT);
+    for (int i = 0; i < MAX_DRAWS && !isOwn.test(slot); i++) {
+      slot = random.nextInt(Slots.COUNT);
+    }
+    return slot;
   }
 
   /** Where the next page begins. */

@@ -167,6 +167,16 @@ class MaxMemoryTest {
     assertThat(left(0, "new", 0, KEYS)).isGreaterThan(KEYS * 9 / 10);
   }
 
+  /** Searches that begin in other nodes' slots would all sample the first of this node's keys. */
+  @Test
+  void searchesBeginInTheNodesOwnSlots() {
+    Random random = new Random(1);
+    assertThat(
+            IntStream.range(0, 200).map(i -> Search.randomSlot(slot -> slot < 4000, random) / 1000))
+        .containsOnly(0, 1, 2, 3);
+    assertThat(Search.randomSlot(slot -> false, random)).isNotNegative();
+  }
+
   @Test
   void evictsLeastFrequentlyUsed() throws Exception {
     limits = limits(0, EvictionPolicy.ALLKEYS_LFU, List.of(), List.of());
