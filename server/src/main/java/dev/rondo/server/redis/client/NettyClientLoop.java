@@ -2,12 +2,14 @@ package dev.rondo.server.redis.client;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.epoll.Epoll;
@@ -15,19 +17,19 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.handler.codec.redis.RedisDecoder;
-import io.netty.handler.codec.redis.RedisMessage;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /** A {@link ClientLoop} on sockets. It prefers epoll, whose timer is finer than a millisecond. */
 public final class NettyClientLoop implements ClientLoop, AutoCloseable {
-  private static final int END_OF_LINE = '\r' << 8 | '\n';
+  private static final int MAX_FRAMING_BYTES = 16;
 
+  private final byte[] received = new byte[32 << 10];
   private final long originNanos = System.nanoTime();
   private final EventLoopGroup loop =
       new MultiThreadIoEventLoopGroup(
@@ -73,11 +75,12 @@ public final class NettyClientLoop implements ClientLoop, AutoCloseable {
     var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 
-  private final class SocketLink extends SimpleChannelInboundHandler<RedisMessage> implements Link {
+  private final class SocketLink extends SimpleChannelInboundHandler<ByteBuf> implements Link {
     private final Listener listener;
     private final Channel channel;
-    private final ReplyOutline replies = new ReplyOutline();
-    private @Nullable ByteBuf unsent;
+    private final ReplyOutline replies = new ReplyOutline(this::replied);
+    private byte[] unsent = new byte[4096];
+    private int unsentBytes;
     private boolean isClosed;
 
     SocketLink(ServerAddress address, Listener listener) {
@@ -86,6 +89,9 @@ public final class NettyClientLoop implements ClientLoop, AutoCloseable {
           new Bootstrap()
               .group(loop)
               .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
+              .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
+              .option(
+                  ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(received.length))
               .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, address.timeoutMillis())
               .handler(
                   new ChannelInitializer<>() {
@@ -98,7 +104,7 @@ public final class NettyClientLoop implements ClientLoop, AutoCloseable {
                             .addLast(
                                 new SslHandler(encryption.engine(address.host(), address.port())));
                       }
-                      opened.pipeline().addLast(new RedisDecoder(), SocketLink.this);
+                      opened.pipeline().addLast(SocketLink.this);
                     }
                   })
               .connect(address.host(), address.port());
@@ -116,23 +122,43 @@ public final class NettyClientLoop implements ClientLoop, AutoCloseable {
 
     @Override
     public void send(byte[]... words) {
-      if (unsent == null) {
-        unsent = channel.alloc().ioBuffer(4096);
-      }
-      writeNumber(unsent.writeByte('*'), words.length).writeShort(END_OF_LINE);
+      writeHeader('*', words.length);
       for (byte[] word : words) {
-        writeNumber(unsent.writeByte('$'), word.length)
-            .writeShort(END_OF_LINE)
-            .writeBytes(word)
-            .writeShort(END_OF_LINE);
+        writeHeader('$', word.length);
+        System.arraycopy(word, 0, unsent, unsentBytes, word.length);
+        unsentBytes += word.length;
+        endLine();
       }
+    }
+
+    /** Also makes room for a string of that length. */
+    private void writeHeader(char kind, int length) {
+      int needed = unsentBytes + length + MAX_FRAMING_BYTES;
+      if (needed > unsent.length) {
+        unsent = Arrays.copyOf(unsent, 2 * needed);
+      }
+      unsent[unsentBytes++] = (byte) kind;
+      writeDigits(length);
+      endLine();
+    }
+
+    private void writeDigits(int number) {
+      if (number >= 10) {
+        writeDigits(number / 10);
+      }
+      unsent[unsentBytes++] = (byte) ('0' + number % 10);
+    }
+
+    private void endLine() {
+      unsent[unsentBytes++] = '\r';
+      unsent[unsentBytes++] = '\n';
     }
 
     @Override
     public void flush() {
-      ByteBuf bytes = unsent;
-      unsent = null;
-      if (bytes != null) {
+      if (unsentBytes > 0 && !isClosed) {
+        ByteBuf bytes = channel.alloc().ioBuffer(unsentBytes).writeBytes(unsent, 0, unsentBytes);
+        unsentBytes = 0;
         var unused = channel.writeAndFlush(bytes, channel.voidPromise());
       }
     }
@@ -140,19 +166,22 @@ public final class NettyClientLoop implements ClientLoop, AutoCloseable {
     @Override
     public void close() {
       isClosed = true;
-      if (unsent != null) {
-        unsent.release();
-        unsent = null;
-      }
       if (channel.isRegistered()) {
         var unused = channel.close();
       }
     }
 
     @Override
-    protected void channelRead0(ChannelHandlerContext context, RedisMessage message) {
-      RedisValue reply = replies.add(message);
-      if (reply != null && !isClosed) {
+    protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) throws IOException {
+      while (bytes.isReadable()) {
+        int length = Math.min(received.length, bytes.readableBytes());
+        bytes.readBytes(received, 0, length);
+        replies.add(received, length);
+      }
+    }
+
+    private void replied(RedisValue reply) {
+      if (!isClosed) {
         listener.replied(reply);
       }
     }
@@ -173,9 +202,5 @@ public final class NettyClientLoop implements ClientLoop, AutoCloseable {
         listener.closed(reason);
       }
     }
-  }
-
-  private static ByteBuf writeNumber(ByteBuf out, int number) {
-    return (number < 10 ? out : writeNumber(out, number / 10)).writeByte('0' + number % 10);
   }
 }

@@ -48,14 +48,14 @@ public final class Plot {
         "",
         String.format(
                 Locale.ROOT,
-                "%,.0f requests per second; %.2f%% late; longest %,.0f ms; %,d errors",
+                "%,.0f requests per second; %.2f%% late; longest %,.0f ms; errors: %,d",
                 total.perSecond(),
                 total.latePercent(),
                 total.maxMillis(),
                 total.errors())
             + (report.writes() == null
                 ? ""
-                : "; " + total.missing() + " missing sessions; " + report.writes()));
+                : "; missing: " + total.missing() + "; " + report.writes()));
     axes();
     series(2, "maximum", "#9aa4af", Figures::maxMillis);
     series(1, "99th percentile", "#0969da", Figures::p99Millis);

@@ -156,6 +156,8 @@ final class BenchCommand implements Callable<Integer> {
         reader.setDaemon(true);
         reader.start();
       }
+      // loading the formatter with the first row would delay requests
+      var unused = String.format(Locale.ROOT, "%5.2f %5d", 0.1, 1L);
       printTable(HEADER);
       report = bench.measure(this::printRow);
     }
