@@ -306,6 +306,11 @@ public final class Requests {
     abandoned(node, Long.MAX_VALUE);
   }
 
+  /** The id of the latest request. */
+  public long lastId() {
+    return ids.get();
+  }
+
   /** Ends the requests to a node up to an id, because their connection was closed. */
   public void abandoned(NodeId node, long lastId) {
     pending.forEach(

@@ -132,28 +132,32 @@ public final class Detours {
           // what waits in the connections must not arrive when the link works again
           actions.add(() -> paths.reset(node.busAddress()));
         }
-        use(node, hop, watch);
-        actions.add(() -> requests.disconnected(node.id()));
+        long lastId = use(node, hop, watch);
+        actions.add(() -> requests.abandoned(node.id(), lastId));
         return;
       }
     }
   }
 
-  private void use(Member node, Member hop, Watch watch) {
+  /** Returns the id of the last request that may have taken the former path. */
+  private long use(Member node, Member hop, Watch watch) {
     watch.path = hop.id();
     watch.silentTicks = 0;
     watch.answers.clear();
-    if (hop.id().equals(node.id())) {
+    boolean isDirect = hop.id().equals(node.id());
+    paths.relay(node, isDirect ? null : hop);
+    long lastId = requests.lastId();
+    if (isDirect) {
       LOG.info("node {} at {} is reached directly again", node.id(), node.busAddress());
-      paths.relay(node, null);
+
     } else {
       LOG.warn(
           "the link to node {} at {} has failed: node {} relays the messages",
           node.id(),
           node.busAddress(),
           hop.id());
-      paths.relay(node, hop);
     }
+    return lastId;
   }
 
   private List<Member> pathsToProbe(Member node, Watch watch, MembershipView view) {
