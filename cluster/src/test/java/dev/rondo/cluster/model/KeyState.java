@@ -125,6 +125,9 @@ final class KeyState {
   boolean hasLostPower;
   boolean isPastExpiry;
 
+  /** Whether the holder has found the slot clean in its term. */
+  boolean isClean;
+
   /** The longest value that a reply was based on. */
   int shown;
 
@@ -146,6 +149,7 @@ final class KeyState {
     copy.read = read;
     copy.hasLostPower = hasLostPower;
     copy.isPastExpiry = isPastExpiry;
+    copy.isClean = isClean;
     copy.shown = shown;
     copy.hasWrongReply = hasWrongReply;
     return copy;
@@ -222,7 +226,11 @@ final class KeyState {
     if (read != null) {
       hash = SplitMix.mix(hash ^ bytes(1, read.row.number, read.value, read.shownBefore));
     }
-    int facts = (hasLostPower ? 1 : 0) | (isPastExpiry ? 2 : 0) | (hasWrongReply ? 4 : 0);
+    int facts =
+        (hasLostPower ? 1 : 0)
+            | (isPastExpiry ? 2 : 0)
+            | (hasWrongReply ? 4 : 0)
+            | (isClean ? 8 : 0);
     hash = SplitMix.mix(hash ^ phase.name().hashCode());
     return SplitMix.mix(hash ^ bytes(gone, term, shown, facts));
   }

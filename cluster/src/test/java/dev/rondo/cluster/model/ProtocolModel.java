@@ -42,6 +42,8 @@ record ProtocolModel(
     EXPIRY,
     /** One node loses its row, once. Not together with a move. */
     POWER,
+    /** The holder may find the slot clean. Its replies about rows must also be final. */
+    CLEAN,
     /** A further node replaces node 0. */
     MOVE
   }
@@ -79,7 +81,7 @@ record ProtocolModel(
 
   @Override
   public @Nullable String violation(KeyState state) {
-    return state.hasWrongReply ? "this reply is not linearizable" : null;
+    return state.hasWrongReply ? "this reply is not linearizable, or not final" : null;
   }
 
   @Override
@@ -156,6 +158,7 @@ record ProtocolModel(
 
   private static void endTerm(KeyState state) {
     state.clearAll(HOLDER | HEARD | AGREES);
+    state.isClean = false;
   }
 
   /** A node that grants a later term no longer counts its own copy of its open write. */
@@ -184,7 +187,7 @@ record ProtocolModel(
 
   private void holderSteps(KeyState state, int h, Steps<KeyState> steps) {
     Node holder = state.nodes[h];
-    boolean isOfTerm = holder.row.term() >= state.term;
+    boolean isOfTerm = holder.row.term() >= state.term || state.isClean;
     boolean hasRead = isOfTerm || isMajority(state.count(HEARD | state.ring()));
     for (int i = 0; i < state.nodes.length; i++) {
       Node node = state.nodes[i];
@@ -192,10 +195,19 @@ record ProtocolModel(
       if (i != h && counts(state, node) && hasGranted && (!hasRead || !obeys(Rule.WRITE_BACK))) {
         steps.add(learn(state, h, i), "node %d gives the holder %s", i, node.row);
       }
+      if (has(Feature.CLEAN)
+          && !isOfTerm
+          && !state.hasBothRings()
+          && counts(state, node)
+          && hasGranted
+          && node.row.equals(holder.row)) {
+        steps.add(reportEqual(state, i), "node %d has the holder's root", i);
+      }
     }
     if (hasRead && mayShow(state, holder, isOfTerm)) {
       KeyState next = state.copy();
       next.reply(state.present(holder.value), state.shown);
+      next.hasWrongReply |= state.isClean && mayBeReplaced(state, holder.row);
       steps.add(next, "node %d replies from its own copy, %s", h, holder.row);
     }
     if (hasRead && state.versions.size() < writes) {
@@ -205,6 +217,23 @@ record ProtocolModel(
         steps.add(write(state, h, false), "node %d writes %s back as v%d", h, holder.row, number);
       }
     }
+  }
+
+  /** The first report follows the members' answers that they have no hints. */
+  private KeyState reportEqual(KeyState state, int i) {
+    KeyState next = state.copy();
+    if (state.count(AGREES) == 0 && obeys(Rule.CLEAN_NEEDS_NO_HINTS)) {
+      loseVersionsThatNoReplicaCovers(next);
+    }
+    next.nodes[i].flags |= AGREES;
+    int equal = next.count(AGREES);
+    next.isClean = obeys(Rule.CLEAN_NEEDS_ALL_REPLICAS) ? equal == replicas : isMajority(equal);
+    return next;
+  }
+
+  private static boolean mayBeReplaced(KeyState state, Version shown) {
+    return state.versions.stream()
+        .anyMatch(other -> other.ballot() > shown.ballot() && (state.gone & other.bit()) == 0);
   }
 
   private boolean mayShow(KeyState state, Node holder, boolean isOfTerm) {
@@ -444,16 +473,22 @@ record ProtocolModel(
     node.row = Version.NONE;
     node.value = 0;
     node.flags |= obeys(Rule.RECOVERY) ? RECOVERING | FETCHED : 0;
-    int highest = 0;
-    for (Node each : next.nodes) {
-      highest = Math.max(highest, each.row.ballot());
-    }
-    for (Version version : next.versions) {
-      if (version.ballot() > highest && obeys(Rule.RECOVERY_OUTLASTS_MESSAGES)) {
-        next.gone |= version.bit();
-      }
+    if (obeys(Rule.RECOVERY_OUTLASTS_MESSAGES)) {
+      loseVersionsThatNoReplicaCovers(next);
     }
     return next;
+  }
+
+  private static void loseVersionsThatNoReplicaCovers(KeyState state) {
+    int highest = 0;
+    for (Node each : state.nodes) {
+      highest = Math.max(highest, each.is(state.ring()) ? each.row.ballot() : 0);
+    }
+    for (Version version : state.versions) {
+      if (version.ballot() > highest) {
+        state.gone |= version.bit();
+      }
+    }
   }
 
   private boolean mayChangePhase(KeyState state) {

@@ -20,6 +20,10 @@ class ProtocolModelTest {
     "3, 2, 2, READERS EXPIRY",
     "3, 2, 2, READERS POWER",
     "3, 2, 1, MOVE",
+    "3, 3, 3, CLEAN",
+    "3, 2, 2, CLEAN POWER",
+    "3, 2, 2, CLEAN READERS EXPIRY",
+    "3, 2, 1, CLEAN MOVE",
   })
   void isLinearizable(int replicas, int terms, int writes, @Nullable String features) {
     assertThat(counterexample(replicas, terms, writes, features, null)).isEmpty();
@@ -33,6 +37,9 @@ class ProtocolModelTest {
     "3, 3, 3, READERS EXPIRY",
     "5, 2, 2, READERS",
     "3, 3, 3, POWER",
+    "3, 3, 4, CLEAN",
+    "5, 3, 2, CLEAN",
+    "3, 3, 3, CLEAN POWER",
     "3, 2, 1, MOVE READERS",
     "3, 2, 2, MOVE READERS_IN_SWITCH",
   })
@@ -56,6 +63,8 @@ class ProtocolModelTest {
     "READERS_CHECK_TERM, 3, 3, 3, READERS",
     "READERS_NEED_LIVE_VERSION, 3, 1, 2, READERS EXPIRY",
     "WRITES_WAIT_FOR_LEASE, 3, 1, 2,",
+    "CLEAN_NEEDS_ALL_REPLICAS, 3, 2, 2, CLEAN",
+    "CLEAN_NEEDS_NO_HINTS, 3, 2, 1, CLEAN MOVE",
     "RECOVERY, 3, 2, 2, POWER",
     "RECOVERY_OUTLASTS_MESSAGES, 3, 2, 2, READERS POWER",
   })

@@ -20,6 +20,10 @@ enum Rule {
   SHOW_ONLY_CONFIRMED,
   /** 5. */
   WRITE_BACK_EXPIRED,
+  /** 12. Without it, a majority of equal copies makes a slot clean. */
+  CLEAN_NEEDS_ALL_REPLICAS,
+  /** 12. Without it, a hint may outlive the copy of its writer. */
+  CLEAN_NEEDS_NO_HINTS,
   /** 7. Without it, a delta fits any row that covers its base. */
   DELTA_NEEDS_ITS_BALLOT,
   /** 8. */
