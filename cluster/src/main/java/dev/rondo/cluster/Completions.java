@@ -75,6 +75,11 @@ public final class Completions {
       public boolean borrows() {
         return done.borrows();
       }
+
+      @Override
+      public boolean isAbandoned() {
+        return done.isAbandoned();
+      }
     };
   }
 

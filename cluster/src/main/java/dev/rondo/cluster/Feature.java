@@ -32,6 +32,12 @@ public enum Feature {
 
   /** Nodes retain flushed rows, note later removals in vector clocks, and can undo a flush. */
   FLUSH_UNDO(10),
+
+  /** A member may report a reduced lease share, and other replicas request the remaining leases. */
+  LEASE_SHARES(10),
+
+  /** The message AskOpenWrites, with which a leaseholder finds clean slots. */
+  CLEAN_SLOTS(10),
   ;
 
   private final int version;

@@ -27,7 +27,7 @@ public final class Main {
   }
 
   static NodeStarter.Node start(Config config) throws IOException {
-    return new Running(RondoServer.startCold(config));
+    return new Running(RondoServer.start(config));
   }
 
   private record Running(RondoServer server) implements NodeStarter.Node {

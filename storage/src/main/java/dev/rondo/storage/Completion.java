@@ -25,4 +25,9 @@ public interface Completion<T extends @Nullable Object> {
   default boolean borrows() {
     return false;
   }
+
+  /** Whether nobody waits for the result any more. A read that has not started may fail then. */
+  default boolean isAbandoned() {
+    return false;
+  }
 }

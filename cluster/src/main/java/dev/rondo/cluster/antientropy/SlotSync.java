@@ -7,6 +7,7 @@ import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.antientropy.RepairClient.Purpose;
 import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Pacing;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.Completion;
@@ -67,7 +68,7 @@ public final class SlotSync {
     new Run(peer, Purpose.PLAN, SyncRule.MERGE, bandwidth, PLAN_SLOTS_AT_ONCE).start(slots, done);
   }
 
-  /** Syncs for a recovery, at full speed. */
+  /** Syncs for a recovery, without a limit on its bandwidth. */
   public void forRecovery(NodeId peer, BitSet slots, PullRule rule, Consumer<Result> done) {
     Bandwidth unlimited = Bandwidth.unlimited(timers::nowNanos, scheduler);
     new Run(peer, Purpose.RECOVERY, rule::of, unlimited, RECOVERY_SLOTS_AT_ONCE).start(slots, done);
@@ -78,6 +79,7 @@ public final class SlotSync {
     private final NodeId peer;
     private final RepairParts parts;
     private final int slotsAtOnce;
+    private final boolean isRecovery;
     private final long epoch = state.epoch();
 
     // Guarded by this.
@@ -90,6 +92,7 @@ public final class SlotSync {
               state, local, requests, timers, bandwidth, settings.timeoutMillis(), purpose);
       this.peer = peer;
       this.slotsAtOnce = slotsAtOnce;
+      this.isRecovery = purpose == Purpose.RECOVERY;
       this.parts =
           new RepairParts(
               local.store(),
@@ -129,6 +132,7 @@ public final class SlotSync {
         return;
       }
       RepairCounts tally = new RepairCounts();
+      long beganMillis = timers.monotonicMillis();
       SlotComparison.run(
           parts,
           slot,
@@ -136,7 +140,11 @@ public final class SlotSync {
           tally,
           () -> {
             noteCompared(slot, tally);
-            done.success(Done.DONE);
+            if (isRecovery) {
+              new Pacing(state, timers, peer).next(beganMillis, () -> done.success(Done.DONE));
+            } else {
+              done.success(Done.DONE);
+            }
           });
     }
 

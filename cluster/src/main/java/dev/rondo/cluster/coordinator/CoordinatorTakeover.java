@@ -17,7 +17,6 @@ import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.RowVersion;
-import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -102,7 +101,7 @@ public final class CoordinatorTakeover {
     List<NodeId> granters = state.readers(replicas);
     granters.removeIf(node -> node.equals(state.self()) || !leases.hasGranted(node, slot));
     // a node that hangs counts as live for half a second
-    granters.sort(Comparator.comparing(requests::isOverdue));
+    granters.sort(requests.promptFirst(state));
     int needed = replicas.size() / 2;
     if (granters.size() < needed && request.isLeased(state)) {
       done.failure(new LeaseEndedException("most replicas cannot be reached"));

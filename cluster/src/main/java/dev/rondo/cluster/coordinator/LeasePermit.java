@@ -70,7 +70,9 @@ record LeasePermit(
       return node.missingRows.needTombstone(key.slot(), isSerialRead);
     }
     long term = Math.min(node.leases.term(key.slot()), lease.number());
-    return !clock.version().isOfTerm(node.state.leasedActor(), term)
+    return !clock
+            .version()
+            .isOfTerm(node.state.leasedActor(), node.leases.lowestFinalBallot(key.slot(), term))
         || node.unconfirmed.isDoubtful(key);
   }
 

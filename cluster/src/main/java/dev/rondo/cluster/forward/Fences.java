@@ -18,6 +18,10 @@ import dev.rondo.storage.Done;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +42,12 @@ public final class Fences {
   private final Requests requests;
   private final Timers timers;
   private final LongUnaryOperator machineOffset;
+
+  /** Those of the batches that were not answered at once. */
+  private final Queue<BatchFence> unanswered = new ConcurrentLinkedQueue<>();
+
+  /** Whether a write has met an expired fence since the last tick. */
+  private final AtomicBoolean isLate = new AtomicBoolean();
 
   private volatile long lastOffsetNanos;
   private volatile long trustedFromMillis = Long.MIN_VALUE;
@@ -72,6 +82,26 @@ public final class Fences {
     return new BatchFence(sender, batch.id(), new Grant(untilMillis, offsetNanos));
   }
 
+  /** Includes a fence in {@link #tick} until its batch is answered. */
+  public void watch(Fence fence, BooleanSupplier isAnswered) {
+    if (fence instanceof BatchFence own && !isAnswered.getAsBoolean()) {
+      own.isAnswered = isAnswered;
+      unanswered.add(own);
+    }
+  }
+
+  /**
+   * Renews all expired fences once a write has met one; called every 10 to 50 ms. A client's writes
+   * run in their order. If each asked only in its turn, a backlog would advance by one batch per
+   * round trip, and never end.
+   */
+  public void tick() {
+    unanswered.removeIf(fence -> fence.isClosed || fence.isAnswered.getAsBoolean());
+    if (isLate.getAndSet(false)) {
+      unanswered.stream().filter(fence -> !fence.isOpen()).forEach(fence -> fence.renew(List.of()));
+    }
+  }
+
   private long offsetNanos() {
     return machineOffset.applyAsLong(timers.nowNanos());
   }
@@ -81,6 +111,7 @@ public final class Fences {
     private final long batchId;
     private volatile Grant grant;
     private volatile boolean isClosed;
+    private BooleanSupplier isAnswered = () -> true;
 
     /** Those that wait for the renewal in flight; null without one. Guarded by this. */
     private @Nullable List<Completion<Done>> waiting;
@@ -105,6 +136,7 @@ public final class Fences {
       if (isClosed) {
         throw new ClosedException();
       }
+      isLate.set(true);
       renew(List.of());
       throw new LeaseEndedException("the node that forwarded the command did not answer");
     }

@@ -13,6 +13,7 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.store.Store;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Runs the commands that other nodes forward to this one, and replies. Thread-safe. */
@@ -33,8 +34,12 @@ public final class ForwardReceiver {
     this.handler = handler;
   }
 
-  /** Starts the commands of a batch, in their order, while its sender may still wait. */
-  public void run(ForwardMessages.ForwardBatch batch, Fence fence, ReplyTo replyTo) {
+  /**
+   * Starts the commands of a batch, in their order, while its sender may still wait.
+   *
+   * @return tells whether all of them are answered
+   */
+  public BooleanSupplier run(ForwardMessages.ForwardBatch batch, Fence fence, ReplyTo replyTo) {
     List<byte[]> commands = batch.commands();
     accepted.addAndGet(commands.size());
     ReplyBatches replies =
@@ -45,7 +50,7 @@ public final class ForwardReceiver {
       if (i % Store.PREFETCHED_KEYS == 0 && i + 1 < commands.size()) {
         handler.prefetch(commands.subList(i, Math.min(commands.size(), i + Store.PREFETCHED_KEYS)));
       }
-      Answer answer = new Answer(i, replies);
+      Answer answer = new Answer(i, replies, timers, endMillis);
       long nowMillis = timers.monotonicMillis();
       if (nowMillis < endMillis) {
         run(batch, commands.get(i), nowMillis - batch.sentMillis(), fence, answer);
@@ -54,6 +59,7 @@ public final class ForwardReceiver {
       }
     }
     replies.send();
+    return replies::areComplete;
   }
 
   /** The command is counted before the flag is read, so that a stop waits or this refuses. */
@@ -86,7 +92,13 @@ public final class ForwardReceiver {
   }
 
   /** Turns the end of a command into its reply. */
-  private record Answer(long id, Consumer<ForwardReply> replies) implements Completion<byte[]> {
+  private record Answer(long id, Consumer<ForwardReply> replies, Timers timers, long endMillis)
+      implements Completion<byte[]> {
+    @Override
+    public boolean isAbandoned() {
+      return timers.monotonicMillis() >= endMillis;
+    }
+
     @Override
     public void success(byte[] reply) {
       replies.accept(new ForwardReply(id, Status.OK, reply));

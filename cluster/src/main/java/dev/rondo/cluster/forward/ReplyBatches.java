@@ -59,6 +59,10 @@ final class ReplyBatches implements Consumer<ForwardReply> {
     }
   }
 
+  synchronized boolean areComplete() {
+    return unanswered == 0;
+  }
+
   /** Sends the replies that are ready. */
   void send() {
     List<ForwardReply> replies;

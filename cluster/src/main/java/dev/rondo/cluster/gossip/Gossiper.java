@@ -21,9 +21,6 @@ final class Gossiper {
   /** A packet and its address. */
   record Outgoing(NodeAddress to, GossipPacket packet) {}
 
-  /** Smaller changes of the load are not sent. */
-  private static final int LOAD_STEP_PERMILLE = 25;
-
   /**
    * How many suspects are notified at once that they are suspected, at most once in a quarter of an
    * interval; the others learn of it in the next rounds.
@@ -244,12 +241,8 @@ final class Gossiper {
     return finish(nowNanos);
   }
 
-  List<Outgoing> setLoad(int loadPermille, long nowNanos) {
-    Member self = table.self().member();
-    if (Math.abs(loadPermille - self.loadPermille()) >= LOAD_STEP_PERMILLE) {
-      rewriteSelf(self.withLoad(loadPermille));
-    }
-    return finish(nowNanos);
+  List<Outgoing> setShare(LeaseShare share, int delayMillis, long nowNanos) {
+    return become(table.self().member().withShare(share, delayMillis), nowNanos);
   }
 
   /** Ends an event, and returns its packets. */

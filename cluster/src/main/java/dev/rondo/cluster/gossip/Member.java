@@ -19,12 +19,13 @@ import java.nio.charset.StandardCharsets;
  * @param rack at most 255 bytes of UTF-8; empty if there are none
  * @param dataCentre at most 255 bytes of UTF-8; empty if there are none
  * @param weight its capacity in comparison to other members; 1 to 1,000,000
- * @param loadPermille how busy it is, 0 to 1000
+ * @param delayMillis how long work usually waits in it, up to {@link #MAX_DELAY_MILLIS}
  * @param protocolVersion the messages that it knows, 0 to 255; see {@link
  *     dev.rondo.cluster.ClusterVersion}
  * @param tlsPort where it listens for clients that use TLS; 0 if it does not
  * @param sentinelPort where it answers as a Sentinel; 0 while no clients should be sent to it
  * @param isFull whether it refuses new data because of their limit, or did so seconds ago
+ * @param share the leases that it accepts
  */
 public record Member(
     NodeId id,
@@ -36,11 +37,14 @@ public record Member(
     String rack,
     String dataCentre,
     int weight,
-    int loadPermille,
+    int delayMillis,
     int protocolVersion,
     int tlsPort,
     int sentinelPort,
-    boolean isFull) {
+    boolean isFull,
+    LeaseShare share) {
+  /** Longer delays are reported as this one. */
+  public static final int MAX_DELAY_MILLIS = 1000;
 
   /** Refutations are a second apart, and each arrives soon. */
   static final long MAX_REFUTATION_STEPS = 10;
@@ -58,7 +62,7 @@ public record Member(
     checkRange("incarnation", incarnation, 1, MAX_COUNTER);
     checkRange("heartbeat", heartbeat, 0, MAX_COUNTER);
     checkRange("weight", weight, 1, MAX_WEIGHT);
-    checkRange("load", loadPermille, 0, 1000);
+    checkRange("delay", delayMillis, 0, MAX_DELAY_MILLIS);
     checkRange("protocol version", protocolVersion, 0, 255);
     checkRange("TLS port", tlsPort, 0, MAX_PORT);
     checkRange("Sentinel port", sentinelPort, 0, MAX_PORT);
@@ -92,6 +96,11 @@ public record Member(
     return steps > MAX_REFUTATION_STEPS || (steps != 0 && heartbeat < other.heartbeat);
   }
 
+  /** Whether it has all its data and all its leases, so that clients should prefer it. */
+  public boolean isInFullService() {
+    return state == MemberState.UP && share.isFull();
+  }
+
   /** Whether it left permanently. */
   public boolean hasLeft() {
     return state == MemberState.LEFT;
@@ -103,24 +112,24 @@ public record Member(
   }
 
   Member at(long newIncarnation, long newHeartbeat) {
-    return with(newIncarnation, newHeartbeat, state, clientAddress, loadPermille, sentinelPort);
+    return with(newIncarnation, newHeartbeat, state, clientAddress, sentinelPort);
   }
 
   /** The same member in another state. */
   public Member withState(MemberState newState) {
-    return with(incarnation, heartbeat, newState, clientAddress, loadPermille, sentinelPort);
+    return with(incarnation, heartbeat, newState, clientAddress, sentinelPort);
   }
 
   /** The same member, which offers this Sentinel port. */
   public Member withSentinelPort(int port) {
-    return with(incarnation, heartbeat, state, clientAddress, loadPermille, port);
+    return with(incarnation, heartbeat, state, clientAddress, port);
   }
 
   /** The same member as clients see it that use TLS. */
   public Member forEncryptedClients() {
     NodeAddress address =
         tlsPort == 0 ? clientAddress : new NodeAddress(clientAddress.host(), tlsPort);
-    return with(incarnation, heartbeat, state, address, loadPermille, sentinelPort);
+    return with(incarnation, heartbeat, state, address, sentinelPort);
   }
 
   /** The same member, which is full or not. */
@@ -135,15 +144,32 @@ public record Member(
         rack,
         dataCentre,
         weight,
-        loadPermille,
+        delayMillis,
         protocolVersion,
         tlsPort,
         sentinelPort,
-        full);
+        full,
+        share);
   }
 
-  Member withLoad(int newLoadPermille) {
-    return with(incarnation, heartbeat, state, clientAddress, newLoadPermille, sentinelPort);
+  /** The same member with another share and delay. */
+  public Member withShare(LeaseShare newShare, int newDelayMillis) {
+    return new Member(
+        id,
+        incarnation,
+        heartbeat,
+        state,
+        busAddress,
+        clientAddress,
+        rack,
+        dataCentre,
+        weight,
+        newDelayMillis,
+        protocolVersion,
+        tlsPort,
+        sentinelPort,
+        isFull,
+        newShare);
   }
 
   /** The fields that may differ in a copy. */
@@ -152,7 +178,6 @@ public record Member(
       long newHeartbeat,
       MemberState newState,
       NodeAddress newClientAddress,
-      int newLoad,
       int newSentinelPort) {
     return new Member(
         id,
@@ -164,10 +189,11 @@ public record Member(
         rack,
         dataCentre,
         weight,
-        newLoad,
+        delayMillis,
         protocolVersion,
         tlsPort,
         newSentinelPort,
-        isFull);
+        isFull,
+        share);
   }
 }

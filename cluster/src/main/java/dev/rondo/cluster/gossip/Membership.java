@@ -156,9 +156,9 @@ public final class Membership {
     act(() -> gossiper.declareLeft(node, nanoClock.getAsLong()));
   }
 
-  /** Sets the load of this node, 0 to 1000; small changes are not sent. */
-  public void setLoad(int loadPermille) {
-    act(() -> gossiper.setLoad(loadPermille, nanoClock.getAsLong()));
+  /** Changes this node's share and delay, and notifies some other members at once. */
+  public void setShare(LeaseShare share, int delayMillis) {
+    act(() -> gossiper.setShare(share, delayMillis, nanoClock.getAsLong()));
   }
 
   /** The cluster as this node sees it now. Takes no lock. */

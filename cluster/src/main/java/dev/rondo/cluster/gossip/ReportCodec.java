@@ -19,6 +19,8 @@ final class ReportCodec {
 
   private static final int SUSPICION_BYTES = 16;
   private static final byte FULL = 1;
+  private static final byte HAS_SHARE = 2;
+  private static final List<LeaseShare.Phase> PHASES = List.of(LeaseShare.Phase.values());
 
   private ReportCodec() {}
 
@@ -26,7 +28,7 @@ final class ReportCodec {
     FieldWriter into = new FieldWriter();
     into.u8(member.state().code());
     into.i32(member.weight());
-    into.u16(member.loadPermille());
+    into.u16(member.delayMillis());
     writeAddress(member.busAddress(), into);
     writeAddress(member.clientAddress(), into);
     writeText(member.rack(), into);
@@ -37,15 +39,21 @@ final class ReportCodec {
       into.i64(suspicion.incarnation());
     }
     into.u8(member.protocolVersion());
-    boolean hasMore = member.sentinelPort() > 0 || member.isFull();
+    LeaseShare share = member.share();
+    int flags = (member.isFull() ? FULL : 0) | (share.isFull() ? 0 : HAS_SHARE);
+    boolean hasMore = member.sentinelPort() > 0 || flags != 0;
     if (member.tlsPort() > 0 || hasMore) {
       into.u16(member.tlsPort());
     }
     if (hasMore) {
       into.u16(member.sentinelPort());
     }
-    if (member.isFull()) {
-      into.u8(FULL);
+    if (flags != 0) {
+      into.u8(flags);
+    }
+    if (!share.isFull()) {
+      into.u8(PHASES.indexOf(share.phase()));
+      into.u8(share.steps());
     }
     byte[] contents = into.done();
     if (contents.length > MAX_CONTENTS_BYTES) {
@@ -78,12 +86,16 @@ final class ReportCodec {
     FieldReader from = new FieldReader(contents);
     MemberState state = MemberState.ofCode((byte) from.u8());
     int weight = from.i32();
-    int loadPermille = (short) from.u16();
+    int delayMillis = (short) from.u16();
     NodeAddress busAddress = readAddress(from);
     NodeAddress clientAddress = readAddress(from);
     String rack = readText(from);
     String dataCentre = readText(from);
     List<Suspicion> suspicions = readSuspicions(from);
+    int protocolVersion = from.remaining() > 0 ? from.u8() : 0;
+    int tlsPort = readOptionalPort(from);
+    int sentinelPort = readOptionalPort(from);
+    int flags = from.remaining() > 0 ? from.u8() : 0;
     Member member =
         new Member(
             id,
@@ -95,12 +107,21 @@ final class ReportCodec {
             rack,
             dataCentre,
             weight,
-            loadPermille,
-            from.remaining() > 0 ? from.u8() : 0,
-            readOptionalPort(from),
-            readOptionalPort(from),
-            from.remaining() > 0 && (from.u8() & FULL) != 0);
+            delayMillis,
+            protocolVersion,
+            tlsPort,
+            sentinelPort,
+            (flags & FULL) != 0,
+            (flags & HAS_SHARE) == 0 ? LeaseShare.FULL : readShare(from));
     return Report.received(member, suspicions, contents);
+  }
+
+  private static LeaseShare readShare(FieldReader from) {
+    int phase = from.u8();
+    if (phase == 0 || phase >= PHASES.size()) {
+      throw new MalformedMessageException("no such phase of a lease share: " + phase);
+    }
+    return new LeaseShare(PHASES.get(phase), from.u8());
   }
 
   private static int readOptionalPort(FieldReader from) {

@@ -5,6 +5,7 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Pacing;
 import dev.rondo.cluster.peer.Placement;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Replica;
@@ -32,9 +33,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Delivers hints to nodes that are live again, one page at a time for each node. The next page
- * follows when all of the page is acknowledged; hints are removed up to the first one that failed.
- * For a hint without contents this node sends its present row, or only the latest changes if the
- * target misses no others. Thread-safe.
+ * follows when all of the page is acknowledged, as {@link Pacing} allows; hints are removed up to
+ * the first one that failed. For a hint without contents this node sends its present row, or only
+ * the latest changes if the target misses no others. Thread-safe.
  *
  * <p>A hint that its target refuses must not block later ones forever. After {@value #MAX_REFUSALS}
  * attempts with growing pauses it is dropped, and the target is marked as needing repair.
@@ -44,6 +45,10 @@ public final class HintDelivery {
 
   private static final Logger LOG = LoggerFactory.getLogger(HintDelivery.class);
   private static final int PAGE_HINTS = 256;
+
+  /** A page occupies an event loop of its target, which a congested one notices. */
+  private static final int SMALL_PAGE_HINTS = 64;
+
   private static final int PAGE_BYTES = 1 << 20;
   private static final long FIRST_WAIT_MILLIS = 250;
   private static final long MAX_WAIT_MILLIS = 8000;
@@ -105,11 +110,15 @@ public final class HintDelivery {
     }
   }
 
+  private Pacing pacing(NodeId target) {
+    return new Pacing(state, timers, target);
+  }
+
   private void page(NodeId target) {
     hints.next(
         target.actor(),
         0,
-        PAGE_HINTS,
+        pacing(target).yields() ? SMALL_PAGE_HINTS : PAGE_HINTS,
         PAGE_BYTES,
         Completions.of(
             page -> {
@@ -141,6 +150,7 @@ public final class HintDelivery {
   }
 
   private void deliver(NodeId target, List<Hint> page) {
+    long beganMillis = timers.monotonicMillis();
     Map<Long, Outcome> failures = new ConcurrentHashMap<>();
     AllOf.each(
         page,
@@ -154,7 +164,8 @@ public final class HintDelivery {
                   }
                   ended.success(Done.DONE);
                 }),
-        Completions.always(() -> delivered(target, page, failures)));
+        Completions.always(
+            () -> pacing(target).next(beganMillis, () -> delivered(target, page, failures))));
   }
 
   /**

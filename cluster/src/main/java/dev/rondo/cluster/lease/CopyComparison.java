@@ -1,8 +1,11 @@
 package dev.rondo.cluster.lease;
 
 import dev.rondo.cluster.Answers;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
@@ -10,16 +13,19 @@ import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.RepairMessages;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.store.MerkleStore;
 import dev.rondo.storage.store.SlotLeaves;
 import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
+import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongSupplier;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
@@ -28,100 +34,134 @@ import java.util.stream.IntStream;
  * write is on a majority as well, so at least one of the equal copies has it, and then all have.
  *
  * <p>Compares some runs of slots at a time. A slot that is being written often differs for a
- * moment, and is compared again in the next pass. Anti-entropy repairs lasting differences. Called
- * by one thread; answers may come on others.
+ * moment, and is compared again in the next pass. Anti-entropy repairs lasting differences. One
+ * thread calls {@link #tick}; answers may come on others.
  */
 public final class CopyComparison {
+  static final long TIMEOUT_MILLIS = 1000;
+
   /** The most slots that one message may ask for; see {@code PROTOCOL.md}. */
   private static final int MAX_SLOTS = 64;
 
   /** How many runs are compared at once. */
   private static final int MAX_RUNS = 64;
 
-  private static final long TIMEOUT_MILLIS = 1000;
-
-  /** The pause between two passes that found differences. */
-  private static final long PAUSE_NANOS = 250_000_000;
+  /** The pause between two passes, unless new terms have begun. */
+  private static final long PAUSE_MILLIS = 250;
 
   private final ClusterState state;
   private final Leases leases;
   private final Requests requests;
   private final Timers timers;
   private final MerkleStore store;
-  private final LongSupplier nanoClock;
-  private final AtomicInteger underWay = new AtomicInteger();
-  private int next;
-  private long nextPassNanos;
+  private Terms compared = Terms.NONE;
+  private volatile boolean isInFlight;
+  private volatile long nextPassNanos;
 
   public CopyComparison(
-      ClusterState state,
-      Leases leases,
-      Requests requests,
-      Timers timers,
-      MerkleStore store,
-      LongSupplier nanoClock) {
+      ClusterState state, Leases leases, Requests requests, Timers timers, MerkleStore store) {
     this.state = state;
     this.leases = leases;
     this.requests = requests;
     this.timers = timers;
     this.store = store;
-    this.nanoClock = nanoClock;
-    this.nextPassNanos = nanoClock.getAsLong();
+    this.nextPassNanos = timers.nowNanos();
   }
 
-  /** Begins to compare more runs, if there are any. */
+  /** Begins a pass over the unsettled slots when it is due. */
   public void tick() {
-    if (nanoClock.getAsLong() - nextPassNanos < 0 || underWay.get() >= MAX_RUNS) {
+    Terms terms = leases.terms();
+    if (isInFlight || (terms == compared && timers.nowNanos() - nextPassNanos < 0)) {
       return;
     }
-    BitSet open = leases.unsettled();
-    while (underWay.get() < MAX_RUNS) {
-      int first = open.nextSetBit(next);
-      if (first < 0) {
-        next = 0;
-        nextPassNanos = nanoClock.getAsLong() + PAUSE_NANOS;
-        return;
-      }
-      List<NodeId> replicas = state.replicas(first);
-      int limit = Math.min(first + MAX_SLOTS, open.nextClearBit(first));
-      int end = SlotRuns.endOfSameReplicas(first, limit, state::replicas);
-      next = end;
-      underWay.incrementAndGet();
-      new Run(first, end - 1, replicas, leases.terms()).begin();
+    compared = terms;
+    isInFlight = true;
+    compare(
+        leases.unsettled(),
+        Level.Named.QUORUM,
+        MAX_RUNS,
+        equal -> leases.settle(equal, terms),
+        () -> {
+          nextPassNanos = timers.deadlineIn(PAUSE_MILLIS);
+          isInFlight = false;
+        });
+  }
+
+  /**
+   * Compares this node's copy of some slots with those of the replicas that have granted them.
+   *
+   * @param level how many copies must be equal
+   * @param width how many runs are compared at once
+   * @param equal receives slots as soon as they reach the level, so that a slow replica delays no
+   *     majority
+   */
+  void compare(BitSet slots, Level level, int width, Consumer<BitSet> equal, Runnable done) {
+    List<Run> runs = new ArrayList<>();
+    int end = 0;
+    for (int first = slots.nextSetBit(0); first >= 0; first = slots.nextSetBit(end)) {
+      end =
+          SlotRuns.endOfSameReplicas(
+              first, Math.min(first + MAX_SLOTS, slots.nextClearBit(first)), state::replicas);
+      runs.add(new Run(first, end - 1, level, equal));
     }
+    Loop.forEach(runs, width, Run::begin, Completions.always(done));
   }
 
   /** Neighbouring slots with the same replicas. */
-  private final class Run implements Completion<List<SlotLeaves>> {
+  private final class Run {
     private final int first;
     private final int last;
     private final List<NodeId> replicas;
-    private final Terms terms;
+    private final int required;
+    private final Consumer<BitSet> equal;
 
-    /**
-     * @param terms when it began
-     */
-    Run(int first, int last, List<NodeId> replicas, Terms terms) {
+    /** The number of equal copies of each slot. */
+    private final AtomicIntegerArray copies;
+
+    private final AtomicInteger unequalSlots;
+    private final AtomicBoolean hasEnded = new AtomicBoolean();
+
+    Run(int first, int last, Level level, Consumer<BitSet> equal) {
       this.first = first;
       this.last = last;
-      this.replicas = replicas;
-      this.terms = terms;
+      this.replicas = state.replicas(first);
+      this.required = level.required(replicas.size());
+      this.equal = equal;
+      this.copies = new AtomicIntegerArray(last - first + 1);
+      this.unequalSlots = new AtomicInteger(copies.length());
     }
 
-    void begin() {
-      store.leaves(first, last, this);
+    void begin(Completion<Done> done) {
+      Runnable end =
+          () -> {
+            if (!hasEnded.getAndSet(true)) {
+              done.success(Done.DONE);
+            }
+          };
+      // the store logs its failures
+      store.leaves(first, last, Completions.of(mine -> askOthers(mine, end), cause -> end.run()));
     }
 
-    @Override
-    public void success(List<SlotLeaves> mine) {
+    private void askOthers(List<SlotLeaves> mine, Runnable end) {
+      count(index -> true, end);
       List<NodeId> others = state.live(replicas);
       others.removeIf(node -> node.equals(state.self()) || !hasGrantedAll(node));
-      Answers.gather(others, this::ask, answers -> compare(mine, answers.values().values()));
-    }
-
-    @Override
-    public void failure(Throwable cause) {
-      underWay.decrementAndGet(); // the store has logged it
+      Answers.<Done>gather(
+          others,
+          (node, answered) ->
+              ask(
+                  node,
+                  Completions.then(
+                      answered,
+                      reply -> {
+                        if (reply.status() == Status.OK
+                            && reply.hashes().length == mine.size() * Long.BYTES) {
+                          LongBuffer roots = ByteBuffer.wrap(reply.hashes()).asLongBuffer();
+                          count(index -> roots.get(index) == mine.get(index).root(), end);
+                        }
+                        answered.success(Done.DONE);
+                      })),
+          all -> end.run());
     }
 
     private boolean hasGrantedAll(NodeId node) {
@@ -138,25 +178,20 @@ public final class CopyComparison {
           new ReplyCallback<>(RepairMessages.HashesReply.class, done));
     }
 
-    private void compare(List<SlotLeaves> mine, Collection<RepairMessages.HashesReply> replies) {
-      int slots = last - first + 1;
-      List<LongBuffer> roots =
-          replies.stream()
-              .filter(
-                  reply ->
-                      reply.status() == Status.OK && reply.hashes().length == slots * Long.BYTES)
-              .map(reply -> ByteBuffer.wrap(reply.hashes()).asLongBuffer())
-              .toList();
-      BitSet same = new BitSet(Slots.COUNT);
-      for (int i = 0; i < slots; i++) {
-        int equal = 1;
-        for (LongBuffer theirs : roots) {
-          equal += theirs.get(i) == mine.get(i).root() ? 1 : 0;
+    /** Counts one replica's copies. */
+    private void count(IntPredicate isEqual, Runnable end) {
+      BitSet reached = new BitSet();
+      for (int index = 0; index < copies.length(); index++) {
+        if (isEqual.test(index) && copies.incrementAndGet(index) == required) {
+          reached.set(first + index);
         }
-        same.set(first + i, equal > replicas.size() / 2);
       }
-      leases.settle(same, terms);
-      underWay.decrementAndGet();
+      if (!reached.isEmpty()) {
+        equal.accept(reached);
+      }
+      if (unequalSlots.addAndGet(-reached.cardinality()) == 0) {
+        end.run();
+      }
     }
   }
 }

@@ -57,6 +57,9 @@ final class LeaseStates {
   /** Replaced, never changed. */
   private volatile BitSet settled = new BitSet();
 
+  /** The present terms of the clean slots. A term and its state are so read in one step. */
+  private volatile Terms clean = Terms.NONE;
+
   /**
    * The last answer of a replica.
    *
@@ -159,11 +162,25 @@ final class LeaseStates {
    * @param before the terms when it began; it is void for a slot whose term has ended
    */
   void settle(BitSet slots, Terms before) {
-    BitSet more = (BitSet) settled.clone();
+    BitSet more = inSameTerm(slots, before);
+    more.or(settled);
+    settled = more;
+  }
+
+  /** As {@link #settle}, for slots that were found clean. */
+  void markClean(BitSet slots, Terms before) {
+    settle(slots, before);
+    BitSet unclean = clean.missing(wanted);
+    unclean.andNot(inSameTerm(slots, before));
+    clean = terms.without(unclean);
+  }
+
+  private BitSet inSameTerm(BitSet slots, Terms before) {
+    BitSet same = new BitSet();
     slots.stream()
         .filter(slot -> before.of(slot) != SlotLeases.NO_TERM && before.of(slot) == terms.of(slot))
-        .forEach(more::set);
-    settled = more;
+        .forEach(same::set);
+    return same;
   }
 
   /** All slots get new terms, which are not lower than a hybrid time. */
@@ -174,6 +191,7 @@ final class LeaseStates {
 
   private void endTerms(BitSet slots) {
     terms = terms.without(slots);
+    clean = clean.without(slots);
     if (settled.intersects(slots)) {
       BitSet rest = (BitSet) settled.clone();
       rest.andNot(slots);
@@ -202,6 +220,16 @@ final class LeaseStates {
     return settled.get(slot);
   }
 
+  /** Whether a slot is clean in a term. On any thread. */
+  boolean isClean(int slot, long term) {
+    return term != SlotLeases.NO_TERM && clean.of(slot) == term;
+  }
+
+  /** The slots that are SETTLED, and not clean. */
+  BitSet unclean() {
+    return clean.missing(settled);
+  }
+
   Terms terms() {
     return terms;
   }
@@ -228,10 +256,10 @@ final class LeaseStates {
     return (BitSet) wanted.clone();
   }
 
-  /** The slots that are HELD. */
+  /** The slots that have a term, and are not SETTLED. */
   BitSet unsettled() {
     BitSet open = wanted();
-    open.andNot(missing);
+    open.andNot(terms.missing(wanted));
     open.andNot(settled);
     return open;
   }

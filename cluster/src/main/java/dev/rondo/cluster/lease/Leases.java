@@ -202,6 +202,21 @@ public final class Leases implements SlotLeases {
     return states.terms().of(slot);
   }
 
+  @Override
+  public long lowestFinalBallot(int slot, long term) {
+    return states.isClean(slot, term) ? 1 : term;
+  }
+
+  /** The settled slots that are not clean. */
+  synchronized BitSet unclean() {
+    return states.unclean();
+  }
+
+  /** See {@link LeaseStates#markClean}. */
+  synchronized void markClean(BitSet slots, Terms before) {
+    states.markClean(slots, before);
+  }
+
   Terms terms() {
     return states.terms();
   }
@@ -327,6 +342,9 @@ public final class Leases implements SlotLeases {
     slots.andNot(wanted);
     if (!slots.isEmpty()) {
       slots.and(slotsBeingWritten.get());
+      if (!slots.isEmpty()) {
+        isAwaited = true; // by their next holder
+      }
     }
     slots.or(wanted);
     Predicate<HeldLeases.@Nullable Round> isValid = last -> isValid(last, now);

@@ -1,15 +1,15 @@
 package dev.rondo.cluster.lease;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.gossip.LeaseShare;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.storage.key.Slots;
 import java.util.BitSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 
 /**
- * The slots whose lease this node should hold: it is the first of their replicas that is live and
- * caught up, and a majority can grant one. Thread-safe.
+ * The slots whose lease this node should hold: it is their {@linkplain ClusterState#preferred
+ * preferred} replica, and a majority can grant one. Thread-safe.
  */
 final class WantedSlots {
   private final ClusterState state;
@@ -28,7 +28,7 @@ final class WantedSlots {
   boolean contains(int slot) {
     return !isStopping
         && state.isReady()
-        && shouldCoordinate(state.replicas(slot))
+        && shouldCoordinate(slot, state.replicas(slot))
         && !isMoving(slot);
   }
 
@@ -38,15 +38,15 @@ final class WantedSlots {
     if (isStopping || !state.isReady()) {
       return slots;
     }
-    IdentityHashMap<List<NodeId>, Boolean> known =
-        new IdentityHashMap<>(); // a ring shares equal lists
+
     List<NodeId> last = List.of();
     boolean isMine = false;
     for (int slot = 0; slot < Slots.COUNT; slot++) {
       List<NodeId> replicas = state.replicas(slot);
-      if (replicas != last) {
+      // a ring shares equal lists
+      if (replicas != last || slot % LeaseShare.STRIPE_SLOTS == 0) {
         last = replicas;
-        isMine = known.computeIfAbsent(replicas, this::shouldCoordinate);
+        isMine = shouldCoordinate(slot, replicas);
       }
       if (isMine && !isMoving(slot)) {
         slots.set(slot);
@@ -55,9 +55,9 @@ final class WantedSlots {
     return slots;
   }
 
-  private boolean shouldCoordinate(List<NodeId> replicas) {
+  private boolean shouldCoordinate(int slot, List<NodeId> replicas) {
     return replicas.contains(state.self())
-        && state.self().equals(state.firstCaughtUp(replicas))
+        && state.self().equals(state.preferred(slot, replicas))
         && state.hasMajority(replicas);
   }
 

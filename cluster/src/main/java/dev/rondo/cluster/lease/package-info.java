@@ -13,12 +13,14 @@
  *     +- TermLog         logs and checks each change of these
  *     +- HeldLeases       which slots a majority granted, and until when
  *     +- CopyComparison  whether this node's copy of such a slot has every acknowledged write
+ *     +- CleanSlots      whether no failed write of an earlier term can replace its rows
  * </pre>
  *
  * <p>Weak writes need no lease; see {@code cluster/WRITES.md}. {@link
  * dev.rondo.cluster.peer.SlotLeases} is what the coordinator sees of it.
  *
- * <p>In this module it may use {@code peer}, {@code replica}, {@code time} and {@code transport}.
+ * <p>In this module it may use {@code gossip}, {@code keyspace}, {@code peer}, {@code replica},
+ * {@code time} and {@code transport}.
  */
 @NullMarked
 package dev.rondo.cluster.lease;

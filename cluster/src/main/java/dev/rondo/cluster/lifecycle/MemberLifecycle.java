@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  *   JOINING     -> CATCHING_UP  the ring has this node, or a plan gives it slots and it has fetched
  *                               their rows
  *   CATCHING_UP -> UP           most members of the ring are live, and each of them has delivered
- *                               its hints for this run of the node; and after a start the node is
- *                               warm, unless it is needed at once
+ *                               its hints for this run of the node
  *   UP          -> CATCHING_UP  this node was suspected and refuted that, or a node was removed from
  *                               the ring without a plan: this node may have missed writes; or its
  *                               store is stuck, refuses writes or may have lost some, for as
@@ -37,15 +36,13 @@ import org.jspecify.annotations.Nullable;
  * lease are described in {@code lease.LeaseStates}. Thread-safe.
  */
 public final class MemberLifecycle {
-  /** With so many replicas, a majority remains without this node. */
-  private static final int MIN_SPARE_REPLICAS = 3;
 
   /** See {@link #yieldsForItsDisk}. */
   static final long UP_FOR_PLAN_NANOS = 5_000_000_000L;
 
   private final long minNanos;
   private final long heardByAllNanos;
-  private final WarmUp warmUp;
+
   private final Set<NodeId> delivered = new HashSet<>();
   private final DataLimitState dataLimit = new DataLimitState();
   private long beganNanos;
@@ -58,9 +55,6 @@ public final class MemberLifecycle {
   private long trustFromNanos;
 
   private boolean isStopping;
-
-  /** Whether this node has yet to get its first leases, while others have served for some time. */
-  private boolean isCold = true;
 
   /**
    * What a node knows at one moment.
@@ -95,8 +89,8 @@ public final class MemberLifecycle {
    * @param minNanos the least time in CATCHING_UP, so that members with hints have time to report
    * @param heardByAllNanos how long it takes until all members know a new ring
    */
-  public MemberLifecycle(long minNanos, long heardByAllNanos, WarmUp warmUp, long nowNanos) {
-    this.warmUp = warmUp;
+  public MemberLifecycle(long minNanos, long heardByAllNanos, long nowNanos) {
+
     this.minNanos = minNanos;
     this.heardByAllNanos = heardByAllNanos;
     this.trustFromNanos = nowNanos;
@@ -171,9 +165,7 @@ public final class MemberLifecycle {
     if (isInService(state) && !topology.contains(now.self())) {
       return MemberState.JOINING;
     }
-    if (state == MemberState.JOINING && topology.ring().contains(now.self())) {
-      isCold = false; // no founder of a ring is warmer than the others
-    }
+
     // a full node misses no writes, so it can be up for the whole of a plan
     boolean yields =
         (dataLimit.yields(now.members(), topology.ring(), nowNanos) && !isChanging(now, topology))
@@ -187,11 +179,7 @@ public final class MemberLifecycle {
       return catchUp(nowNanos, nowNanos);
     }
     if (state == MemberState.CATCHING_UP && hasAllHints(now.members(), topology, nowNanos)) {
-      if (isCold && isDispensable(now, topology.ring()) && !warmUp.isOver()) {
-        return state;
-      }
-      isCold = false;
-      warmUp.abandon();
+
       becameUpNanos = nowNanos;
       return MemberState.UP;
     }
@@ -217,18 +205,6 @@ public final class MemberLifecycle {
                 member ->
                     member.state() == MemberState.JOINING
                         && topology.ring().hasRoomFor(RingKeeper.ringNode(member)));
-  }
-
-  /** Whether the other nodes of the ring are a majority of all replicas, and all of them are up. */
-  private static boolean isDispensable(Situation now, Ring ring) {
-    int others = ring.nodes().size() - (ring.contains(now.self()) ? 1 : 0);
-    long up =
-        now.members().live().stream()
-            .filter(member -> member.state() == MemberState.UP && ring.contains(member.id()))
-            .count();
-    return ring.replicas() >= MIN_SPARE_REPLICAS
-        && others >= MIN_SPARE_REPLICAS - 1
-        && up == others;
   }
 
   /** Whether the ring has this node, or a plan gives it slots and it has fetched their rows. */

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.netty;
 
+import dev.rondo.cluster.transport.ForwardMessages;
 import dev.rondo.cluster.transport.ForwardMessages.ForwardReply;
 import dev.rondo.cluster.transport.Frame;
 import dev.rondo.cluster.transport.Inbox;
@@ -91,7 +92,11 @@ final class ServedConnection implements Wire.Owner {
           ForwardReply.refusal(request.id(), Status.NOT_READY, "the command came too late"));
     } else {
       long sentMillis = lateness.isKnown(nowMillis) ? nowMillis - lateMillis : openedMillis;
-      inbox.receive(remote.node(), request.sentAt(sentMillis), answer);
+      Timed rest =
+          request instanceof ForwardMessages.ForwardBatch batch
+              ? batch.lateBy((int) lateMillis)
+              : request;
+      inbox.receive(remote.node(), rest.sentAt(sentMillis), answer);
     }
   }
 

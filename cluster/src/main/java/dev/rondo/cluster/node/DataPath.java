@@ -10,6 +10,7 @@ import dev.rondo.cluster.forward.ForwardReceiver;
 import dev.rondo.cluster.forward.PeerForwarder;
 import dev.rondo.cluster.hintedhandoff.HintDelivery;
 import dev.rondo.cluster.keyspace.Fence;
+import dev.rondo.cluster.lease.CleanSlots;
 import dev.rondo.cluster.lease.CopyComparison;
 import dev.rondo.cluster.lease.Leases;
 import dev.rondo.cluster.peer.Requests;
@@ -32,6 +33,7 @@ import dev.rondo.cluster.undo.ClusterUndo;
 import dev.rondo.storage.Completion;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** The parts of a node that serve requests for keys: its own clients', and those of other nodes. */
 final class DataPath {
@@ -47,14 +49,16 @@ final class DataPath {
 
   private final Fences fences;
   private final CopyComparison copies;
+  private final CleanSlots clean;
   private final ReadService reads;
   private final WriteService writes;
   private final RangeService ranges;
 
   /**
    * @param forwards runs commands of other nodes' clients
+   * @param isMoving whether slots move
    */
-  DataPath(Node.Core node, ForwardHandler forwards) {
+  DataPath(Node.Core node, ForwardHandler forwards, BooleanSupplier isMoving) {
     Node.World world = node.world();
     NodeState state = node.state();
     Replica local = node.local();
@@ -81,8 +85,18 @@ final class DataPath {
             this::slotsInUse);
     this.unconfirmed = new UnconfirmedKeys(leases);
     state.leases(leases);
-    this.copies =
-        new CopyComparison(state, leases, requests, timers, world.store(), world.nanoClock());
+    this.copies = new CopyComparison(state, leases, requests, timers, world.store());
+    this.clean =
+        new CleanSlots(
+            state,
+            leases,
+            copies,
+            requests,
+            timers,
+            new CleanSlots.Sources(
+                node.rings()::members,
+                () -> !world.hints().targets().isEmpty() || isMoving.getAsBoolean(),
+                this::slotsInUse));
     this.keyspace =
         new ReplicatedKeyspace(
             state,
@@ -161,6 +175,7 @@ final class DataPath {
     reads.addHandlers(table);
     writes.addHandlers(table);
     leases.addHandlers(table);
+    clean.addHandlers(table);
     flushes.addHandlers(table);
     undo.addHandlers(table);
     table
@@ -173,10 +188,9 @@ final class DataPath {
   }
 
   private void runForwarded(NodeId from, ForwardMessages.ForwardBatch batch, ReplyTo replyTo) {
-    forwarded.run(
-        batch,
-        fences.of(from, batch),
-        keyspace.streams().whileAnswering(from, batch.parts(), replyTo));
+    Fence fence = fences.of(from, batch);
+    ReplyTo replies = keyspace.streams().whileAnswering(from, batch.parts(), replyTo);
+    fences.watch(fence, forwarded.run(batch, fence, replies));
   }
 
   private void readRanges(NodeId from, ReadMessages.ReadRanges read, ReplyTo replyTo) {
@@ -189,6 +203,8 @@ final class DataPath {
   void tick(long nowNanos) {
     leases.tick();
     copies.tick();
+    clean.tick();
+    fences.tick();
     flushes.tick();
     unconfirmed.tick(nowNanos);
     writes.tick(nowNanos);

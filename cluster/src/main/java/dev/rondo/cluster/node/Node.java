@@ -18,7 +18,6 @@ import dev.rondo.cluster.gossip.StatusLog;
 import dev.rondo.cluster.gossip.UnreachableNodes;
 import dev.rondo.cluster.lease.Leases;
 import dev.rondo.cluster.lifecycle.PlannedStop;
-import dev.rondo.cluster.lifecycle.WarmUp;
 import dev.rondo.cluster.movement.MoveProgress;
 import dev.rondo.cluster.movement.SlotReceiver;
 import dev.rondo.cluster.peer.ClusterState;
@@ -36,6 +35,8 @@ import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ringchange.NewSlots;
 import dev.rondo.cluster.ringchange.RingAdmin;
 import dev.rondo.cluster.ringchange.RingHolder;
+import dev.rondo.cluster.share.DelayProbe;
+import dev.rondo.cluster.share.ShareKeeper;
 import dev.rondo.cluster.time.ClockComparison;
 import dev.rondo.cluster.time.ClusterClock;
 import dev.rondo.cluster.time.HybridTime;
@@ -53,6 +54,7 @@ import dev.rondo.storage.store.Store;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +89,7 @@ public final class Node implements Inbox {
   private final RingHolder rings;
   private final Membership membership;
   private final NodeState state;
+  private final ShareKeeper shares;
   private final SlotReceiver receiver;
   private final ClockComparison clocks;
   private final HybridTime hybridTime;
@@ -133,7 +136,7 @@ public final class Node implements Inbox {
    * @param mergeFile stores which rows are still to be handed over to another cluster
    * @param clockFile stores an upper bound of hybrid time
    * @param flushFile stores whether a flush may be unfinished
-   * @param warmUp comes before the first leases, if other nodes serve meanwhile
+   * @param eventLoops those of the iterations, whose delay is measured
    */
   public record World(
       Transport transport,
@@ -151,7 +154,7 @@ public final class Node implements Inbox {
       StateFile mergeFile,
       StateFile clockFile,
       StateFile flushFile,
-      WarmUp warmUp) {}
+      List<Executor> eventLoops) {}
 
   /**
    * @param member this node with a new incarnation; its state is ignored, because it follows from
@@ -185,7 +188,9 @@ public final class Node implements Inbox {
     this.membership =
         new Membership(
             settings.membership(),
-            member.withState(inRing ? MemberState.CATCHING_UP : MemberState.JOINING),
+            member
+                .withState(inRing ? MemberState.CATCHING_UP : MemberState.JOINING)
+                .withShare(settings.shares().firstShare(), 0),
             seeds,
             world.transport(),
             world.scheduler(),
@@ -199,13 +204,16 @@ public final class Node implements Inbox {
     UnreachableNodes absences =
         new UnreachableNodes(world.nanoClock(), SHORT_ABSENCE_MILLIS * NANOS_PER_MILLI);
     membership.addListener(absences);
-    this.state = new NodeState(self, rings, membership, newSlots, absences);
-    local.notesDeletions(state::isProvisional);
+
     this.quickTimer = new QuickTimer(world.scheduler(), this::tickRequests);
     this.requests =
         new Requests(
             transport, world.nanoClock(), settings.requests().inFlight(), quickTimer::keepRunning);
     this.timers = new Timers(world.nanoClock(), quickTimer::keepRunning);
+    DelayProbe delays = new DelayProbe(timers, world.eventLoops(), world.store());
+    this.state = new NodeState(self, rings, membership, newSlots, absences, delays);
+    local.notesDeletions(state::isProvisional);
+    this.shares = new ShareKeeper(settings.shares(), state, membership, delays, this::isInRing);
     this.detours = new Detours(self, transport, requests, timers);
 
     for (int database = 0; database < settings.databases(); database++) {
@@ -253,7 +261,7 @@ public final class Node implements Inbox {
             membership,
             state,
             receiver);
-    this.data = new DataPath(core, forwards);
+    this.data = new DataPath(core, forwards, this::isMoving);
     this.recovery =
         new Recovery(
             new Recovery.Dependencies(
@@ -286,6 +294,11 @@ public final class Node implements Inbox {
             data.keyspace.transactions()::resolve);
     this.ringPart = new RingPart(core, data, recovery, repair, seeds);
     this.handlers = handlers();
+  }
+
+  private boolean isInRing() {
+    Ring ring = rings.ring();
+    return ring != null && ring.contains(state.self());
   }
 
   private boolean isMoving() {
@@ -342,12 +355,26 @@ public final class Node implements Inbox {
           ringPart.driver.tick();
         });
     every(TICK_MILLIS, this::tick);
+    every(DelayProbe.TICK_MILLIS, shares::tick);
     every(Detours.TICK_MILLIS, () -> detours.tick(membership.view()));
   }
 
   /** Notifies the members that this node should get no more clients and slots. It serves on. */
   public void announceStop() {
-    ringPart.member.announceStop();
+    drainLeases(() -> {});
+  }
+
+  private void drainLeases(Runnable then) {
+    Runnable drained =
+        () -> {
+          ringPart.member.announceStop();
+          then.run();
+        };
+    if (hasBegun) {
+      shares.drain(drained);
+    } else {
+      drained.run();
+    }
   }
 
   /**
@@ -366,10 +393,13 @@ public final class Node implements Inbox {
    * Passes this node's slots to other replicas and finishes the requests of other nodes, so that
    * {@link #stop} fails none of them; see {@link PlannedStop}.
    *
-   * @param done runs after a second, and after a request timeout more at the latest
+   * @param done runs after two seconds, and after a request timeout more at the latest
    */
   public void handOver(Runnable done) {
-    announceStop();
+    drainLeases(() -> finishRequests(done));
+  }
+
+  private void finishRequests(Runnable done) {
     boolean isAlone = membership.view().live().size() <= 1;
     new PlannedStop(
             world.scheduler(),
@@ -543,6 +573,16 @@ public final class Node implements Inbox {
   /** The leases that this node holds and grants. */
   public Leases leases() {
     return data.leases;
+  }
+
+  /** The share of its leases that this node accepts. */
+  public ShareKeeper shares() {
+    return shares;
+  }
+
+  /** See {@link Requests#roundTripNanos}. */
+  public long roundTripNanos(NodeId node) {
+    return requests.roundTripNanos(node);
   }
 
   /** Empties databases on all members. */

@@ -3,6 +3,7 @@ package dev.rondo.cluster.node;
 import dev.rondo.cluster.antientropy.RepairSettings;
 import dev.rondo.cluster.gossip.MembershipConfig;
 import dev.rondo.cluster.quorum.RequestSettings;
+import dev.rondo.cluster.share.ShareSettings;
 
 /**
  * The settings of a member.
@@ -20,6 +21,7 @@ import dev.rondo.cluster.quorum.RequestSettings;
  * @param membership of gossip and failure detection
  * @param requests of requests
  * @param repair of anti-entropy
+ * @param shares of the lease share
  */
 public record NodeSettings(
     int replicas,
@@ -33,7 +35,8 @@ public record NodeSettings(
     long moveBytesPerSecond,
     MembershipConfig membership,
     RequestSettings requests,
-    RepairSettings repair) {
+    RepairSettings repair,
+    ShareSettings shares) {
   /** The default limit for fetching: half the capacity of a gigabit network. */
   public static final long MOVE_BYTES_PER_SECOND = 64L << 20;
 

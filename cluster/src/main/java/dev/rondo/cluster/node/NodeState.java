@@ -17,7 +17,10 @@ import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ringchange.NewSlots;
 import dev.rondo.cluster.ringchange.RingHolder;
+import dev.rondo.cluster.share.Delay;
+import dev.rondo.cluster.share.DelayProbe;
 import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.storage.key.Slots;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +35,7 @@ final class NodeState implements ClusterState {
   private final Membership membership;
   private final NewSlots newSlots;
   private final UnreachableNodes absences;
+  private final DelayProbe delays;
   private volatile IntPredicate beingCleared = slot -> false;
   private volatile BooleanSupplier ready = () -> true;
   private volatile BooleanSupplier recovering = () -> false;
@@ -42,7 +46,9 @@ final class NodeState implements ClusterState {
       RingHolder rings,
       Membership membership,
       NewSlots newSlots,
-      UnreachableNodes absences) {
+      UnreachableNodes absences,
+      DelayProbe delays) {
+    this.delays = delays;
     this.self = self;
     this.rings = rings;
     this.membership = membership;
@@ -223,6 +229,28 @@ final class NodeState implements ClusterState {
   public boolean isCaughtUp(NodeId node) {
     Member member = membership.view().member(node);
     return member != null && member.state() == MemberState.UP;
+  }
+
+  /** Slots that are kept together move with the last one. */
+  @Override
+  public boolean accepts(NodeId node, int slot) {
+    Member member = membership.view().member(node);
+    return member != null && member.share().contains(keepsTogether() ? Slots.COUNT - 1 : slot);
+  }
+
+  @Override
+  public boolean isLagging(NodeId node) {
+    Member member = membership.view().member(node);
+    return member == null || !member.isInFullService();
+  }
+
+  @Override
+  public boolean isCongested(NodeId node) {
+    if (node.equals(self)) {
+      return delays.delay().latestMillis() >= Delay.CONGESTED_MILLIS;
+    }
+    Member member = membership.view().member(node);
+    return member != null && member.delayMillis() >= Delay.CONGESTED_MILLIS;
   }
 
   @Override

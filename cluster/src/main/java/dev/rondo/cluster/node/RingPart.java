@@ -91,7 +91,6 @@ final class RingPart {
         new MemberLifecycle(
             settings.catchUpMillis() * NANOS_PER_MILLI,
             settings.spreadMillis() * NANOS_PER_MILLI,
-            world.warmUp(),
             startedNanos);
     this.member =
         new RingMember(

@@ -11,8 +11,8 @@
  * <p>In this module it may use {@code antientropy}, {@code clone}, {@code flush}, {@code forward},
  * {@code gossip}, {@code hintedhandoff}, {@code keyspace}, {@code lease}, {@code lifecycle}, {@code
  * movement}, {@code peer}, {@code quorum}, {@code recovery}, {@code relay}, {@code replica}, {@code
- * replication}, {@code request}, {@code ring}, {@code ringchange}, {@code time}, {@code
- * transaction}, {@code transport} and {@code undo}.
+ * replication}, {@code request}, {@code ring}, {@code ringchange}, {@code share}, {@code time},
+ * {@code transaction}, {@code transport} and {@code undo}.
  */
 @NullMarked
 package dev.rondo.cluster.node;

@@ -143,6 +143,21 @@ public interface ClusterState {
   /** Whether a node has all writes that it missed, so that it may coordinate. */
   boolean isCaughtUp(NodeId node);
 
+  /** Whether a node's lease share includes a slot. */
+  default boolean accepts(NodeId node, int slot) {
+    return true;
+  }
+
+  /** Whether a node is catching up, warming up, slow or stopping, so that others answer sooner. */
+  default boolean isLagging(NodeId node) {
+    return !isCaughtUp(node);
+  }
+
+  /** Whether work waits in a node. It should get no extra work then, and background work yields. */
+  default boolean isCongested(NodeId node) {
+    return false;
+  }
+
   /** The address at which a node listens for other nodes; null when it is no longer known. */
   @Nullable NodeAddress addressOf(NodeId node);
 
@@ -209,7 +224,8 @@ public interface ClusterState {
     if (node.equals(self())) {
       return behind;
     }
-    return behind + (dataCentreOf(node).equals(here) ? 1 : 2);
+    int near = isLagging(node) ? 2 : 1;
+    return behind + (dataCentreOf(node).equals(here) ? near : 3);
   }
 
   /** The live replica that answers a read alone at some level; null when there is none. */
@@ -282,12 +298,11 @@ public interface ClusterState {
   }
 
   /**
-   * The coordinator of a slot's writes at some level: of the replicas that the level {@linkplain
-   * #replicasOfLevel concerns} the first one that is live and caught up; if there is none, the
-   * first live one; null when none is live.
+   * The coordinator of a slot's writes at some level: the {@link #preferred} one of the replicas
+   * that the level {@linkplain #replicasOfLevel concerns}.
    */
   default @Nullable NodeId writeCoordinator(int slot, Level level) {
-    return firstCaughtUp(replicasOfLevel(level, replicas(slot)));
+    return preferred(slot, replicasOfLevel(level, replicas(slot)));
   }
 
   /** Whether this node coordinates a slot, and enough replicas are live to grant it the lease. */
@@ -295,17 +310,26 @@ public interface ClusterState {
     return self().equals(writeCoordinator(slot)) && hasMajority(replicas(slot));
   }
 
-  /** The first replica that is live and caught up; if there is none, the first live one. */
-  default @Nullable NodeId firstCaughtUp(List<NodeId> replicas) {
+  /**
+   * The replica that should coordinate a slot: the first one that is live, is caught up and accepts
+   * the slot. If there is none, it is the first that is live and caught up, and then the first live
+   * one. So a share never leaves a slot without a coordinator.
+   */
+  default @Nullable NodeId preferred(int slot, List<NodeId> replicas) {
     NodeId firstLive = null;
+    NodeId firstCaughtUp = null;
     for (NodeId node : replicas) {
-      if (isLive(node)) {
-        if (isCaughtUp(node)) {
+      if (!isLive(node)) {
+        continue;
+      }
+      firstLive = firstLive == null ? node : firstLive;
+      if (isCaughtUp(node)) {
+        if (accepts(node, slot)) {
           return node;
         }
-        firstLive = firstLive == null ? node : firstLive;
+        firstCaughtUp = firstCaughtUp == null ? node : firstCaughtUp;
       }
     }
-    return firstLive;
+    return firstCaughtUp != null ? firstCaughtUp : firstLive;
   }
 }

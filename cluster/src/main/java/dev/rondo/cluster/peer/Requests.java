@@ -12,6 +12,7 @@ import dev.rondo.cluster.transport.RepairMessages;
 import dev.rondo.cluster.transport.Transport;
 import dev.rondo.cluster.transport.WriteMessages;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -31,6 +32,15 @@ public final class Requests {
 
   /** With 1, every twentieth read of a healthy cluster would be made twice. */
   private static final int SLOW_FACTOR = 2;
+
+  /**
+   * A forwarded read stays in its data centre. Without a limit, a slow node would raise its own
+   * threshold.
+   */
+  private static final long MAX_FORWARDED_SLOW_NANOS = 40_000_000;
+
+  /** As for TCP's round-trip time (RFC 6298). */
+  private static final int SMOOTHING = 8;
 
   private static final long NEVER = Long.MAX_VALUE;
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -126,6 +136,7 @@ public final class Requests {
   private static final class Peer {
     final InFlight inFlight;
     final ResponseTimes readTimes = new ResponseTimes();
+    final AtomicLong roundTripNanos = new AtomicLong();
 
     /** See {@link Requests#isOverdue}. */
     volatile boolean overdue;
@@ -186,7 +197,9 @@ public final class Requests {
       return;
     }
     boolean isRead = request instanceof ReadMessages.Read || outcome.isRead();
-    long slowNanos = isRead ? now + SLOW_FACTOR * peer.readTimes.slowNanos() : NEVER;
+    long limitNanos = outcome.isRead() ? MAX_FORWARDED_SLOW_NANOS : NEVER;
+    long slowNanos =
+        isRead ? now + Math.min(limitNanos, SLOW_FACTOR * peer.readTimes.slowNanos()) : NEVER;
     Pending entry =
         new Pending(
             node, address, connectionClass, bytes, now, slowNanos, deadlineNanos, request, outcome);
@@ -285,6 +298,10 @@ public final class Requests {
       }
       if (reply instanceof ReadMessages.ReadReply || request.outcome.isRead()) {
         peer.readTimes.add(nanoClock.getAsLong() - request.sentNanos);
+      } else if (request.connectionClass == ConnectionClass.GOSSIP) {
+        peer.roundTripNanos.accumulateAndGet(
+            nanoClock.getAsLong() - request.sentNanos,
+            (mean, last) -> mean == 0 ? last : mean + (last - mean) / SMOOTHING);
       }
       request.outcome.replied(reply);
     }
@@ -299,6 +316,20 @@ public final class Requests {
   /** Whether a read took longer than usual for a node, which has answered nothing since. */
   public boolean isOverdue(NodeId node) {
     return peer(node).overdue;
+  }
+
+  /**
+   * Orders replicas for a read. One that is catching up is slow and often stale, so it comes even
+   * after an overdue one.
+   */
+  public Comparator<NodeId> promptFirst(ClusterState state) {
+    return Comparator.comparing((NodeId node) -> !state.isCaughtUp(node))
+        .thenComparing(this::isOverdue);
+  }
+
+  /** The smoothed round-trip time of the requests for leases and clocks; 0 before the first. */
+  public long roundTripNanos(NodeId node) {
+    return peer(node).roundTripNanos.get();
   }
 
   /** The connection to a node broke. */

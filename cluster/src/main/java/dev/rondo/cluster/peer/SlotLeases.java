@@ -124,6 +124,14 @@ public interface SlotLeases {
    */
   long term(int slot);
 
+  /**
+   * The lowest ballot of a row that needs no write-back in a term of a slot. It is the term itself,
+   * unless the slot is clean: rules 5 and 12 of {@code cluster/WRITES.md}.
+   */
+  default long lowestFinalBallot(int slot, long term) {
+    return term;
+  }
+
   /** Whether another replica has granted a slot's lease in its present term. */
   boolean hasGranted(NodeId replica, int slot);
 

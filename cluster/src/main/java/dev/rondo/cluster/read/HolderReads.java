@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads this node's copy as the holder of the slot's lease. The result is a version of the present
- * term that a majority has confirmed, or that a settled slot has no row. Any other row is written
- * back first. At a mark the read waits. Thread-safe.
+ * term that a majority has confirmed, a leased version in a clean slot, or that a settled slot has
+ * no row. Any other row is written back first. At a mark the read waits. Thread-safe.
  */
 public final class HolderReads {
   /** How often a read starts again because its key keeps changing. */
@@ -103,13 +103,18 @@ public final class HolderReads {
     }
 
     @Override
+    public boolean isAbandoned() {
+      return done.isAbandoned();
+    }
+
+    @Override
     public void success(@Nullable Entry stored) {
       // checked after the read: this process may have paused before it
       if (leases.held(request.slot()) == null) {
         done.failure(new LeaseEndedException());
       } else if (stored != null && stored.isMarked() && !isMarkedSinceStart(stored)) {
         atMark(stored);
-      } else if (stored == null ? !isAbsenceCertain() : !isOfTerm(stored)) {
+      } else if (stored == null ? !isAbsenceCertain() : !isFinal(stored)) {
         writeBack();
       } else if (unconfirmed.isListed(request.key())) {
         awaitMajority(stored == null ? null : stored.owned());
@@ -151,6 +156,13 @@ public final class HolderReads {
       return stored.version().isOfTerm(state.leasedActor(), term);
     }
 
+    private boolean isFinal(Entry stored) {
+      return isOfTerm(stored)
+          || stored
+              .version()
+              .isOfTerm(state.leasedActor(), leases.lowestFinalBallot(request.slot(), term));
+    }
+
     private boolean isAbsenceCertain() {
       return leases.isSettled(request.slot())
           && !missingRows.needTombstone(request.slot(), request.isFinal());
@@ -186,6 +198,10 @@ public final class HolderReads {
 
     @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
     void writeBack() {
+      if (isAbandoned()) {
+        done.failure(ClusterException.unavailable("the read has passed its deadline"));
+        return;
+      }
       writeBack.run(
           request.key(),
           request.isFinal() && !state.isProvisional() ? Level.Named.SERIAL : Level.Named.QUORUM,

@@ -21,7 +21,6 @@ import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -196,6 +195,11 @@ public final class Reads {
           public boolean borrows() {
             return done.borrows();
           }
+
+          @Override
+          public boolean isAbandoned() {
+            return done.isAbandoned();
+          }
         });
   }
 
@@ -247,10 +251,22 @@ public final class Reads {
           && leases.term(request.slot()) != SlotLeases.NO_TERM
           && state.isAnsweredByHolder(request.level(), state.replicas(request.slot()))) {
         // the lease may have ended, or another node may be able to read what this one cannot
-        holder.read(request, Completions.orElse(done, this::askReplicas));
+        holder.read(request, Completions.orElseOn(Throwable.class, done, this::failedAsHolder));
       } else {
         askReplicas();
       }
+    }
+
+    private void failedAsHolder(Throwable cause) {
+      if (hasTimeFor(0)) {
+        askReplicas();
+      } else {
+        done.failure(cause);
+      }
+    }
+
+    private boolean hasTimeFor(long millis) {
+      return timers.deadlineIn(millis) - request.deadlineNanos() < 0 && !done.isAbandoned();
     }
 
     private TermCheck.Scope scope(List<NodeId> replicas) {
@@ -302,7 +318,7 @@ public final class Reads {
       }
       if (requirement.total() > 1) {
         // a node that hangs counts as live for half a second; reads need not wait for it meanwhile
-        candidates.sort(Comparator.comparing(requests::isOverdue));
+        candidates.sort(requests.promptFirst(state));
       }
       TermCheck check = termCheck();
       check.begin(scope);
@@ -348,7 +364,7 @@ public final class Reads {
 
     @Override
     public void failure(Throwable cause) {
-      if (attempts < ATTEMPTS && extraReads.retries().tryTake()) {
+      if (attempts < ATTEMPTS && hasTimeFor(0) && extraReads.retries().tryTake()) {
         attempts++;
         attempt();
       } else {
@@ -371,7 +387,7 @@ public final class Reads {
       NodeId node = state.writeCoordinator(request.slot());
       if (termCheck != null && termCheck.isDisputed()) {
         done.failure(new ExpiryDoubt.DisputedException());
-      } else if (node == null || state.isSwitching(request.slot())) {
+      } else if (node == null || state.isSwitching(request.slot()) || done.isAbandoned()) {
         attemptLater();
       } else if (node.equals(state.self())) {
         readAsHolder(request, Completions.orElse(done, this::attemptLater));
@@ -404,7 +420,7 @@ public final class Reads {
     private void attemptLater() {
       long millis = holderPauseMillis;
       holderPauseMillis = Math.min(2 * millis, WaitPolicy.RECHECK_MILLIS);
-      if (timers.deadlineIn(millis) - request.deadlineNanos() < 0) {
+      if (hasTimeFor(millis)) {
         timers.later(millis, this::attempt);
       } else {
         done.failure(new TermCheck.UncertainException());

@@ -83,6 +83,11 @@ final class RowRecovery {
           }
 
           @Override
+          public boolean isAbandoned() {
+            return done.isAbandoned();
+          }
+
+          @Override
           public void failure(Throwable cause) {
             if (lostBy(cause) == null) {
               done.failure(cause);

@@ -17,6 +17,9 @@ final class Confirmation {
   /** Long enough for rows from the disk. */
   static final long SLOW_MILLIS = 10;
 
+  /** In a congested node all records are slow, and sending them again would add to its load. */
+  static final long CONGESTED_SLOW_MILLIS = 500;
+
   private final long id;
   private final ReplyTo replyTo;
 
@@ -48,13 +51,13 @@ final class Confirmation {
   }
 
   /** All records were started. */
-  void started(Timers timers) {
+  void started(Timers timers, boolean isCongested) {
     synchronized (this) {
       if (isSent || statuses.length == 1) {
         return;
       }
     }
-    timers.later(SLOW_MILLIS, this::send);
+    timers.later(isCongested ? CONGESTED_SLOW_MILLIS : SLOW_MILLIS, this::send);
   }
 
   private void send() {

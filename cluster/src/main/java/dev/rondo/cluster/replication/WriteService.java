@@ -102,7 +102,7 @@ public final class WriteService {
       new Merge(from, batch.epoch(), records.get(i), status -> confirmation.ended(index, status))
           .start(null);
     }
-    confirmation.started(timers);
+    confirmation.started(timers, state.isCongested(state.self()));
   }
 
   private void prefetch(List<IncomingRecord> records) {

@@ -47,6 +47,11 @@ public interface ForwardMessages {
     public ForwardBatch sentAt(long millis) {
       return new ForwardBatch(id, millis, timeoutMillis, commands);
     }
+
+    /** The same batch without the part of its timeout that it has spent in transit. */
+    public ForwardBatch lateBy(int millis) {
+      return new ForwardBatch(id, sentMillis, timeoutMillis - millis, commands);
+    }
   }
 
   /**

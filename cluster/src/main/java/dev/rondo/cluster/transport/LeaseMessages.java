@@ -59,4 +59,26 @@ public interface LeaseMessages {
             (m, out) -> out.varint(m.id).varint(m.after).varint(m.changed).tail(m.slots),
             in -> new LeaseReply(in.varint(), in.varint(), in.varint(), in.tail()));
   }
+
+  /** Asks a member whether a write of an earlier term may still reach a replica through it. */
+  record AskOpenWrites(long id, long epoch) implements Request {
+    static final Kind<AskOpenWrites, MessageReader> KIND =
+        new Kind<>(
+            41,
+            (m, out) -> out.varint(m.id).varint(m.epoch),
+            in -> new AskOpenWrites(in.varint(), in.varint()));
+  }
+
+  /**
+   * The reply to {@link AskOpenWrites}.
+   *
+   * @param slots those in which that may happen
+   */
+  record OpenWrites(long id, byte[] slots) implements Reply {
+    static final Kind<OpenWrites, MessageReader> KIND =
+        new Kind<>(
+            42,
+            (m, out) -> out.varint(m.id).tail(m.slots),
+            in -> new OpenWrites(in.varint(), in.tail()));
+  }
 }

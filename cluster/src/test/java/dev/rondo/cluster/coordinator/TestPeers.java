@@ -74,6 +74,8 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   public Set<NodeId> far = Set.of();
 
   public Set<NodeId> suspected = Set.of();
+  public Set<NodeId> congested = Set.of();
+  public Set<NodeId> catchingUp = Set.of();
   public boolean keepsTogether;
 
   public final List<Sent> sent = new ArrayList<>();
@@ -238,7 +240,12 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
 
   @Override
   public boolean isCaughtUp(NodeId node) {
-    return true;
+    return !catchingUp.contains(node);
+  }
+
+  @Override
+  public boolean isCongested(NodeId node) {
+    return congested.contains(node);
   }
 
   @Override

@@ -134,7 +134,8 @@ final class GossiperTest {
             version,
             0,
             0,
-            false),
+            false,
+            LeaseShare.FULL),
         List.of());
   }
 

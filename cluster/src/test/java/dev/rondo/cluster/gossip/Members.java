@@ -27,7 +27,8 @@ final class Members {
         ClusterVersion.CURRENT,
         0,
         0,
-        false);
+        false,
+        LeaseShare.FULL);
   }
 
   static Member member(long actor, long incarnation, long heartbeat) {

@@ -35,13 +35,14 @@ final class MembershipTest {
   }
 
   @Test
-  void stateAndLoadSpread() {
+  void stateAndShareSpread() {
+    LeaseShare share = new LeaseShare(LeaseShare.Phase.SLOW, 7);
     Seeds.run(
         20,
         simulation -> {
           Cluster cluster = Cluster.of(simulation, 4).formed();
           cluster.peer(1).membership.setState(MemberState.LEAVING);
-          cluster.peer(1).membership.setLoad(700);
+          cluster.peer(1).membership.setShare(share, 700);
           simulation.runUntil(
               "all know",
               Duration.ofSeconds(2),
@@ -51,19 +52,10 @@ final class MembershipTest {
                       .allMatch(
                           second ->
                               second.state() == MemberState.LEAVING
-                                  && second.loadPermille() == 700));
+                                  && second.share().equals(share)
+                                  && second.delayMillis() == 700));
           assertThat(cluster.allLive()).isTrue();
         });
-  }
-
-  @Test
-  void smallLoadChangesAreNotSent() {
-    Cluster cluster = Cluster.of(new Simulation(1), 1).formed();
-    Membership membership = cluster.peer(0).membership;
-    membership.setLoad(24);
-    assertThat(membership.view().self().loadPermille()).isZero();
-    membership.setLoad(25);
-    assertThat(membership.view().self().loadPermille()).isEqualTo(25);
   }
 
   @Test

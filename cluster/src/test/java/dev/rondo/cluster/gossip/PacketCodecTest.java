@@ -39,7 +39,8 @@ final class PacketCodecTest {
         8,
         port,
         0,
-        false);
+        false,
+        LeaseShare.FULL);
   }
 
   private static final String DELTA_HEX =
@@ -52,7 +53,7 @@ final class PacketCodecTest {
           + "0029" // length of the contents
           + "04" // leaving
           + "00000064" // weight
-          + "03e8" // load
+          + "03e8" // delay
           + "02"
           + "6831"
           + "1f90" // bus address
@@ -110,6 +111,18 @@ final class PacketCodecTest {
     assertThat(read.version()).isEqualTo(Report.of(MEMBER, suspicions).version());
   }
 
+  @Test
+  void reducedLeaseShareFollowsTheFlags() {
+    Member slow = MEMBER.withShare(new LeaseShare(LeaseShare.Phase.SLOW, 7), 1000);
+    String start = DELTA_HEX.replace("0029" + "04", "0030" + "04") + "0000" + "0000" + "02";
+    Report report = Report.of(slow, List.of(new Suspicion(new NodeId(0xB2), 9)));
+    assertThat(hex(new Delta(List.of(report)))).isEqualTo(start + "0207");
+    assertThat(((Delta) PacketCodec.decode(bytes(start + "0207"))).reports().get(0).member())
+        .isEqualTo(slow);
+    assertRefused(bytes(start + "0407"));
+    assertRefused(bytes(start + "0221"));
+  }
+
   /** The first builds wrote none. They are refused, so their reports must be understood. */
   @Test
   void aMissingProtocolVersionIsZero() {
@@ -147,7 +160,7 @@ final class PacketCodecTest {
   void hashCoversContentsOnly() {
     Report report = Report.of(MEMBER, List.of());
     assertThat(report.at(9, 9).version().hash()).isEqualTo(report.version().hash());
-    assertThat(Report.of(MEMBER.withLoad(1), List.of()).version().hash())
+    assertThat(Report.of(MEMBER.withShare(LeaseShare.FULL, 1), List.of()).version().hash())
         .isNotEqualTo(report.version().hash());
     assertThat(Report.of(MEMBER, List.of(new Suspicion(new NodeId(3), 1))).version().hash())
         .isNotEqualTo(report.version().hash());
@@ -185,7 +198,7 @@ final class PacketCodecTest {
 
   @Test
   void unknownContentsAreForwarded() {
-    String longer = DELTA_HEX.replace("0029" + "04", "002f" + "04") + "00000000" + "beef";
+    String longer = DELTA_HEX.replace("0029" + "04", "002f" + "04") + "00000000" + "bcef";
     GossipPacket read = PacketCodec.decode(bytes(longer));
     assertThat(((Delta) read).reports().get(0).member()).isEqualTo(MEMBER);
     assertThat(hex(read)).isEqualTo(longer);
@@ -225,7 +238,7 @@ final class PacketCodecTest {
     assertRefused(bytes(DELTA_HEX.replace("0000000000000304", "ffffffffffffffff"))); // heartbeat
     assertRefused(bytes(DELTA_HEX.replace("0400000064", "0600000064"))); // state
     assertRefused(bytes(DELTA_HEX.replace("0400000064", "0400000000"))); // weight
-    assertRefused(bytes(DELTA_HEX.replace("03e8", "03e9"))); // load
+    assertRefused(bytes(DELTA_HEX.replace("03e8", "03e9"))); // delay
     assertRefused(bytes(DELTA_HEX.replace("1f90", "0000"))); // port
     assertRefused(bytes(DIGEST_HEX.replace("0000000000000304", "7fffffffffffffff")));
   }
@@ -287,7 +300,8 @@ final class PacketCodecTest {
             ClusterVersion.CURRENT,
             1,
             1,
-            false);
+            false,
+            LeaseShare.FULL);
     List<Suspicion> suspicions =
         LongStream.rangeClosed(1, Report.MAX_SUSPICIONS)
             .mapToObj(actor -> new Suspicion(new NodeId(actor), 1))

@@ -15,6 +15,8 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.HintStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -120,5 +122,17 @@ class HintDeliveryTest {
     }
     assertThat(hints.count(TARGET.actor())).isEqualTo(1);
     assertThat(hints.overflown(TARGET.actor())).isFalse();
+  }
+
+  @Test
+  void congestedTargetGetsSmallPagesWithPauses() {
+    peers.congested = Set.of(TARGET);
+    IntStream.range(0, 65).forEach(i -> add("k" + i));
+    round(64, Status.OK);
+    assertThat(arrived).hasSize(64);
+    assertThat(hints.count(TARGET.actor())).as("the page ends after the pause").isEqualTo(65);
+    peers.pass(1);
+    round(1, Status.OK);
+    assertThat(arrived).hasSize(65);
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.KeptInMemory;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.gossip.LeaseShare;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.gossip.Membership;
@@ -34,7 +35,7 @@ class MemberLifecycleTest {
 
   private final RingHolder rings = new RingHolder(SELF, new KeptInMemory());
   private final Membership membership = membership();
-  private final MemberLifecycle life = new MemberLifecycle(0, 0, WarmUp.NONE, 0);
+  private final MemberLifecycle life = new MemberLifecycle(0, 0, 0);
   private boolean refusesWrites;
 
   private static RingNode node(NodeId id) {
@@ -60,7 +61,8 @@ class MemberLifecycleTest {
             ClusterVersion.CURRENT,
             0,
             0,
-            false),
+            false,
+            LeaseShare.FULL),
         List.of(),
         machine.transport(),
         machine.scheduler(),

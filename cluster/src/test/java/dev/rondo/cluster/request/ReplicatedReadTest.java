@@ -4,6 +4,7 @@ import static dev.rondo.cluster.coordinator.TestPeers.written;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.TestPeers;
 import dev.rondo.cluster.coordinator.TestPeers.Sent;
 import dev.rondo.cluster.keyspace.Change;
@@ -15,6 +16,7 @@ import dev.rondo.storage.key.Key;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,6 +80,16 @@ class ReplicatedReadTest {
     assertThat(second.get(0).to()).isNotEqualTo(first.to());
     peers.answerRead(second.get(0), OLD);
     assertThat(answers).containsExactly("old");
+  }
+
+  @Test
+  void replicaThatCatchesUpIsAskedAfterOverdueOnes() {
+    peers.catchingUp = Set.of(new NodeId(3));
+    read(coordinator(0), Consistency.QUORUM);
+    peers.pass(41);
+    peers.takeSent();
+    read(coordinator(0), Consistency.QUORUM);
+    assertThat(peers.takeSent()).extracting(Sent::to).containsExactly(new NodeId(1), new NodeId(2));
   }
 
   @Test

@@ -350,6 +350,7 @@ public final class RondoProcess extends ServerProcess {
     }
     if (options.contains("--seeds") && lib.equals(libDirectory())) {
       line.addAll(List.of("--warm-up-time", "0")); // it would take most of each restart's time
+      line.addAll(List.of("--slow-node-delay", "0")); // the load of the machine decides no test
     }
     line.addAll(options);
     return line;

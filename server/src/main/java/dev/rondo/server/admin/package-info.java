@@ -1,7 +1,7 @@
 /**
  * What serves operators. They observe a cluster with {@code metrics}, {@code status}, {@code
  * capacity}, the {@code doctor}, the {@code console} and the {@code logbook}. They run it with the
- * {@code autopilot}, {@code backup}, {@code dumpfile}, {@code limits} and {@code warmup}.
+ * {@code autopilot}, {@code backup}, {@code dumpfile} and {@code limits}.
  */
 @NullMarked
 package dev.rondo.server.admin;

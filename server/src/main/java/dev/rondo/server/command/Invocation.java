@@ -514,6 +514,11 @@ public final class Invocation {
     }
 
     @Override
+    public boolean isAbandoned() {
+      return target.isAbandoned();
+    }
+
+    @Override
     public void success(T value) {
       result = value;
       endTurn();

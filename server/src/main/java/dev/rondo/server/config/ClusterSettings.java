@@ -9,9 +9,11 @@ import static dev.rondo.server.config.ValueTypes.text;
 import static dev.rondo.server.config.ValueTypes.yesNo;
 
 import dev.rondo.cluster.antientropy.RepairSettings;
+import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.node.NodeSettings;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.quorum.RequestSettings;
+import dev.rondo.cluster.share.ShareSettings;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.vectorclock.ClockPruning;
 import java.util.List;
@@ -236,8 +238,15 @@ public final class ClusterSettings {
       fixed(
           "warm-up-time",
           integer(0, 600),
-          4,
-          "For how many seconds a node that has started runs requests on scratch data before it coordinates slots; 0 for never.");
+          ShareSettings.DEFAULT.warmUpMillis() / 1000,
+          "The shortest time, in seconds, in which a restarted node takes its leases back; under load it takes longer. 0 moves all leases at once.");
+
+  public static final Setting<Integer> SLOW_NODE_DELAY =
+      fixed(
+          "slow-node-delay",
+          integer(0, Member.MAX_DELAY_MILLIS),
+          ShareSettings.DEFAULT.slowMillis(),
+          "A node sheds its leases while work waits in it for so many milliseconds, and four times as long as in the other nodes; 0 for never.");
 
   public static final Setting<Long> REPAIR_BANDWIDTH =
       changeable(
@@ -326,6 +335,7 @@ public final class ClusterSettings {
           MOVE_FILL_LIMIT,
           JOIN_PATIENCE,
           WARM_UP_TIME,
+          SLOW_NODE_DELAY,
           REPAIR_BANDWIDTH,
           REPAIR_INTERVAL,
           SETTLE_AGE,

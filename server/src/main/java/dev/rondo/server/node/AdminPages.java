@@ -67,7 +67,8 @@ final class AdminPages {
             () -> base.store().statistics().writable(),
             parts::isAtMaxClients,
             doctor.doctor()::layout,
-            base.loops().executors());
+            base.loops().executors(),
+            parts.others().clusterView()::isCold);
     UsersConfig users = parts.clients().users();
     ConsoleAccess access =
         new ConsoleAccess(

@@ -3,12 +3,14 @@ package dev.rondo.server.node;
 import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.antientropy.RepairSettings;
+import dev.rondo.cluster.gossip.LeaseShare;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.gossip.MembershipConfig;
 import dev.rondo.cluster.node.NodeSettings;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.quorum.RequestSettings;
+import dev.rondo.cluster.share.ShareSettings;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
@@ -48,7 +50,8 @@ final class ClusterConfig {
         ClusterSettings.announced(
             config, ClusterSettings.ANNOUNCE_TLS_PORT, config.get(TlsSettings.PORT)),
         0,
-        false);
+        false,
+        LeaseShare.FULL);
   }
 
   static NodeSettings node(Config config, NodeAddresses addresses) {
@@ -76,7 +79,10 @@ final class ClusterConfig {
                 config.get(ClusterSettings.MAX_REQUESTS),
                 config.get(ClusterSettings.MAX_REQUEST_BYTES)),
             RequestSettings.BUSY_WRITES),
-        repairSettings(config));
+        repairSettings(config),
+        new ShareSettings(
+            config.get(ClusterSettings.WARM_UP_TIME) * 1000,
+            config.get(ClusterSettings.SLOW_NODE_DELAY)));
   }
 
   private static RepairSettings repairSettings(Config config) {

@@ -6,7 +6,6 @@ import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.lifecycle.WarmUp;
 import dev.rondo.cluster.netty.ClusterSecret;
 import dev.rondo.cluster.netty.Encryption;
 import dev.rondo.cluster.netty.Identity;
@@ -28,6 +27,7 @@ import dev.rondo.server.admin.backup.OwnedSlots;
 import dev.rondo.server.admin.logbook.EventList;
 import dev.rondo.server.admin.logbook.Logbook;
 import dev.rondo.server.admin.metrics.ClusterMeters;
+import dev.rondo.server.admin.metrics.PeerMeters;
 import dev.rondo.server.admin.metrics.RepairMeters;
 import dev.rondo.server.admin.status.ClusterView;
 import dev.rondo.server.admin.status.ClusterWarnings;
@@ -85,6 +85,7 @@ import java.security.SecureRandom;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -120,11 +121,12 @@ final class ClusterMember implements OtherNodes {
   private final SlotMoves slotMoves;
   private final MemberClusterView clusterView;
   private volatile @Nullable ForwardService forwards;
+  private volatile @Nullable PeerMeters peerMeters;
 
   /**
    * @throws IOException when the port for other nodes is not available, or the settings name none
    */
-  ClusterMember(NodeBase base, Clients clients, Logbook book, ClusterClock clock, WarmUp warmUp)
+  ClusterMember(NodeBase base, Clients clients, Logbook book, ClusterClock clock)
       throws IOException {
     this.base = base;
     this.config = base.config();
@@ -137,7 +139,7 @@ final class ClusterMember implements OtherNodes {
     this.bus = base.resources().add(openBus(self, addresses), ClusterBus::close);
     this.scheduler =
         base.resources().add(new ThreadScheduler("rondo-cluster"), ThreadScheduler::close);
-    this.node = base.resources().add(createNode(self, addresses, warmUp), Node::stop);
+    this.node = base.resources().add(createNode(self, addresses), Node::stop);
 
     Replica replica = base.replica();
     ClusterState state = node.state();
@@ -172,6 +174,7 @@ final class ClusterMember implements OtherNodes {
     this.clusterView =
         new MemberClusterView(
             node, config, base.store().hints(), new EventList(book), clock, System::nanoTime);
+    base.data().warmer().pauseWhile(() -> state.isCongested(self));
     tracked.others(remoteTracking::begin);
     clients.pause().awaitStart(true);
   }
@@ -202,7 +205,7 @@ final class ClusterMember implements OtherNodes {
     return node.members().member(id) != null || (topology != null && topology.contains(id));
   }
 
-  private Node createNode(NodeId self, NodeAddresses addresses, WarmUp warmUp) {
+  private Node createNode(NodeId self, NodeAddresses addresses) {
     return new Node(
         ClusterConfig.node(config, addresses),
         ClusterConfig.member(config, self, addresses, clock.millis()),
@@ -225,7 +228,7 @@ final class ClusterMember implements OtherNodes {
             WholeFile.merge(base.directory()),
             WholeFile.clock(base.directory()),
             WholeFile.flush(base.directory()),
-            warmUp));
+            base.loops().executors()));
   }
 
   @Override
@@ -392,6 +395,7 @@ final class ClusterMember implements OtherNodes {
 
   @Override
   public void bindMeters(MeterRegistry registry) {
+    peerMeters = new PeerMeters(registry, node);
     RepairMeters.bind(registry, node.repair()::status);
     ClusterMeters.bind(
         registry,
@@ -404,6 +408,7 @@ final class ClusterMember implements OtherNodes {
   public void start(Dispatcher dispatcher) {
     forwards =
         new ForwardService(
+            node.state(),
             dispatcher.forOtherNodes(keyspace),
             dispatcher.forOtherNodes(base.replica().keyspace()),
             base.replica(),
@@ -490,6 +495,7 @@ final class ClusterMember implements OtherNodes {
     expiryTurns.tick(notifications::ended);
     settings.tick();
     clusterView.tick();
+    Optional.ofNullable(peerMeters).ifPresent(PeerMeters::tick);
     remoteTracking.tick();
     commands.tick();
     Objects.requireNonNull(forwards).tick();

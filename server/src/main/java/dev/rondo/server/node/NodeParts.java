@@ -2,7 +2,6 @@ package dev.rondo.server.node;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.KeyEvent;
-import dev.rondo.cluster.lifecycle.WarmUp;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.server.admin.capacity.BigKeys;
 import dev.rondo.server.admin.limits.MaxMemoryConfig;
@@ -55,12 +54,12 @@ record NodeParts(
     NodeLogbook logbook,
     NodeCapacity capacity) {
   /** Creates the parts and connects them. None serves a request yet. */
-  static NodeParts open(NodeBase base, WarmUp warmUp) throws IOException {
+  static NodeParts open(NodeBase base) throws IOException {
     Clients clients = Clients.open(base);
     Logbook logbook =
         NodeLogbook.read(
             base.directory(), base.replica()::nextHybridTime, new NodeId(base.store().actor()));
-    OtherNodes others = OtherNodes.open(base, clients, logbook, warmUp);
+    OtherNodes others = OtherNodes.open(base, clients, logbook);
     CommandMetrics metrics = CommandMetrics.of(base.config(), base.clock(), System::nanoTime);
     MaxMemoryConfig dataLimits =
         new MaxMemoryConfig(

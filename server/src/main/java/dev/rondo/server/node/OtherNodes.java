@@ -1,7 +1,6 @@
 package dev.rondo.server.node;
 
 import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.lifecycle.WarmUp;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.ringchange.RingAdmin;
 import dev.rondo.cluster.scratch.OpenTransaction;
@@ -39,10 +38,9 @@ interface OtherNodes extends Drain.Successors, UsersConfig.Others, NodeLogbook.O
    *
    * @throws IOException when the port for other nodes is not available
    */
-  static OtherNodes open(NodeBase base, Clients clients, Logbook logbook, WarmUp warmUp)
-      throws IOException {
+  static OtherNodes open(NodeBase base, Clients clients, Logbook logbook) throws IOException {
     return base.clock() instanceof ClusterClock clock
-        ? new ClusterMember(base, clients, logbook, clock, warmUp)
+        ? new ClusterMember(base, clients, logbook, clock)
         : new SingleNode(base, clients);
   }
 

@@ -1,11 +1,9 @@
 package dev.rondo.server.node;
 
-import dev.rondo.cluster.lifecycle.WarmUp;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.server.admin.dumpfile.DumpLoader;
 import dev.rondo.server.admin.dumpfile.RedisFiles;
 import dev.rondo.server.admin.dumpfile.StaleDump;
-import dev.rondo.server.admin.warmup.Rehearsal;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.config.Config;
@@ -49,20 +47,11 @@ public final class RondoServer {
 
   /** As above, with this clock as the machine's. */
   static RondoServer start(Config config, InstantSource clock) throws IOException {
-    return start(config, clock, false);
-  }
 
-  /** As {@link #start(Config)}, in a process that has served no request: see {@link Rehearsal}. */
-  public static RondoServer startCold(Config config) throws IOException {
-    return start(config, InstantSource.system(), true);
-  }
-
-  private static RondoServer start(Config config, InstantSource clock, boolean isCold)
-      throws IOException {
     RedisFiles redisFiles = new RedisFiles(config, Path.of("").toAbsolutePath());
     RondoServer server = new RondoServer();
     try {
-      server.open(config, clock, redisFiles, isCold);
+      server.open(config, clock, redisFiles);
       return server;
     } catch (IOException | RuntimeException e) {
       try (server.resources) { // a failure to close must not hide this one
@@ -72,14 +61,10 @@ public final class RondoServer {
     }
   }
 
-  private void open(Config config, InstantSource clock, RedisFiles redisFiles, boolean isCold)
-      throws IOException {
+  private void open(Config config, InstantSource clock, RedisFiles redisFiles) throws IOException {
     NodeBase base = NodeBase.open(config, clock, resources);
-    WarmUp warmUp =
-        isCold
-            ? Rehearsal.of(config, base.memory(), resources, scratch -> start(scratch)::shutdown)
-            : WarmUp.NONE;
-    NodeParts parts = NodeParts.open(base, warmUp);
+
+    NodeParts parts = NodeParts.open(base);
     Clients clients = parts.clients();
     NodeReport report = new NodeReport(parts, this::address);
     CompletableFuture<CommandTable> commands = new CompletableFuture<>(); // DOCTOR is one of them

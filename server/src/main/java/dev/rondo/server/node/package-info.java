@@ -10,7 +10,7 @@
  * console}, {@code doctor}, {@code drain}, {@code dumpfile}, {@code events}, {@code eviction},
  * {@code expiry}, {@code functions}, {@code limits}, {@code logbook}, {@code lua}, {@code metrics},
  * {@code net}, {@code process}, {@code rdb}, {@code routing}, {@code script}, {@code sentinel},
- * {@code session}, {@code status}, {@code tls}, {@code tracking} and {@code warmup}.
+ * {@code session}, {@code status}, {@code tls} and {@code tracking}.
  */
 @NullMarked
 package dev.rondo.server.node;

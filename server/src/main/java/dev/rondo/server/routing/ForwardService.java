@@ -2,10 +2,12 @@ package dev.rondo.server.routing;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.RetryGuard;
+import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.MalformedMessageException;
@@ -62,6 +64,7 @@ public final class ForwardService implements ForwardHandler {
   private static final ThreadLocal<ReplyWriter> SCRATCH =
       ThreadLocal.withInitial(() -> new ReplyWriter(ReplyBuffer.onHeap(), RespVersion.RESP2));
 
+  private final ClusterState state;
   private final Dispatcher coordinating;
   private final Dispatcher local;
   private final Replica replica;
@@ -89,6 +92,7 @@ public final class ForwardService implements ForwardHandler {
    *     remoteTracking}
    */
   public ForwardService(
+      ClusterState state,
       Dispatcher coordinating,
       Dispatcher local,
       Replica replica,
@@ -99,6 +103,7 @@ public final class ForwardService implements ForwardHandler {
       Supplier<RequestLimits> limits,
       RoutingSettings settings,
       List<RequestHandlers.Feature> features) {
+    this.state = state;
     this.coordinating = coordinating;
     this.local = local;
     this.replica = replica;
@@ -193,6 +198,10 @@ public final class ForwardService implements ForwardHandler {
     if (!mayBeForwarded(spec)) {
       throw new MalformedMessageException("this command cannot be forwarded");
     }
+    if (hasShed(own, command.caller())) {
+      done.failure(unavailable("the node has passed the slot's lease on"));
+      return;
+    }
     Dispatcher dispatcher = spec.is(CommandFlag.EVERYWHERE) ? local : coordinating;
     Session session = session(at, command.caller());
     if (spec.is(CommandFlag.EVERYWHERE)) {
@@ -208,6 +217,27 @@ public final class ForwardService implements ForwardHandler {
         at.deadlineMillis(),
         target(session, command.caller(), done),
         done);
+  }
+
+  /**
+   * Whether a read was meant for a lease that this node has given up. The sender can ask the
+   * replicas sooner than a slow node.
+   */
+  private boolean hasShed(Command command, Caller caller) {
+    if (!state.isLagging(state.self())
+        || !command.is(CommandFlag.READONLY)
+        || !command.hasArity()) {
+      return false;
+    }
+    List<Key> keys = command.keys(caller.database());
+    if (keys.size() != 1) {
+      return false;
+    }
+    int slot = keys.get(0).slot();
+    List<NodeId> replicas = state.replicas(slot);
+    return !state.accepts(state.self(), slot)
+        && state.isAnsweredByHolder(caller.consistency().read(), replicas)
+        && !state.self().equals(state.preferred(slot, replicas));
   }
 
   private void longRead(Arrival at, LongRead read, Completion<byte[]> done) {
@@ -260,6 +290,11 @@ public final class ForwardService implements ForwardHandler {
       @Override
       public boolean isRemote() {
         return true;
+      }
+
+      @Override
+      public boolean isAbandoned() {
+        return done.isAbandoned();
       }
 
       @Override

@@ -1,8 +1,10 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.TooLongException;
+import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.replies.StreamTarget;
 import dev.rondo.storage.Completion;
@@ -24,6 +26,7 @@ final class ForwardedRead implements Completion<byte[]> {
   // Guarded by this.
   private boolean isAnswered;
   private boolean hasSecondSource;
+  private boolean hasFirstFailed;
 
   ForwardedRead(Peers peers, Router router, RoutedCall call, NodeId first, ReplyTarget target) {
     this.peers = peers;
@@ -38,9 +41,8 @@ final class ForwardedRead implements Completion<byte[]> {
   }
 
   private void isSlow() {
-    Route other = router.insteadOf(first, call);
-    if (other != null && peers.budget().tryTake()) {
-      askSecond(other);
+    if (router.isWorthHedging(first, call) && peers.budget().tryTake()) {
+      askSecond(router.insteadOf(first, call));
     }
   }
 
@@ -53,7 +55,15 @@ final class ForwardedRead implements Completion<byte[]> {
 
   @Override
   public void failure(Throwable cause) {
-    failed(first, cause, () -> askSecond(router.insteadOf(first, call)));
+    failed(
+        first,
+        cause,
+        () -> {
+          synchronized (this) {
+            hasFirstFailed = true;
+          }
+          askSecond(router.insteadOf(first, call));
+        });
   }
 
   /** A node without a copy fetches a long reply in parts, and not the whole collection. */
@@ -89,8 +99,77 @@ final class ForwardedRead implements Completion<byte[]> {
   }
 
   private void runHere() {
-    if (takeAnswer()) {
-      call.session.connection().execute(() -> call.runHere(target));
+    call.session
+        .connection()
+        .execute(
+            () -> {
+              if (!isAnswered()) {
+                call.runHere(new LocalRead());
+              }
+            });
+  }
+
+  private synchronized boolean isAnswered() {
+    return isAnswered;
+  }
+
+  /** Returns whether the first node may still answer. If it fails, the read starts again here. */
+  private synchronized boolean leavesToFirst() {
+    hasSecondSource = hasFirstFailed;
+    return !hasFirstFailed;
+  }
+
+  /** The read on this node, which competes with the first node's reply until it has a result. */
+  private final class LocalRead implements ReplyTarget {
+    private volatile boolean hasWon;
+
+    private boolean wins() {
+      if (takeAnswer()) {
+        hasWon = true;
+      }
+      return hasWon;
+    }
+
+    @Override
+    public boolean isAbandoned() {
+      return !hasWon && isAnswered();
+    }
+
+    @Override
+    public @Nullable StreamTarget stream() {
+      if (!wins()) {
+        throw ClusterException.unavailable(
+            "another node has answered"); // saves encoding a long reply
+      }
+      return target.stream();
+    }
+
+    @Override
+    public void deliver(Reply reply) {
+      if (wins()) {
+        target.deliver(reply);
+      }
+    }
+
+    @Override
+    public void deliverNothing(Reply reply) {
+      if (wins()) {
+        target.deliverNothing(reply);
+      }
+    }
+
+    @Override
+    public void deliverNothing(byte[][] again, Reply reply) {
+      if (wins()) {
+        target.deliverNothing(again, reply);
+      }
+    }
+
+    @Override
+    public void deliverFailure(Throwable cause, Reply reply) {
+      if (hasWon || (!leavesToFirst() && wins())) {
+        target.deliverFailure(cause, reply);
+      }
     }
   }
 

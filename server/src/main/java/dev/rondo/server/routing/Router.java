@@ -141,6 +141,23 @@ final class Router {
         : Route.HERE;
   }
 
+  /**
+   * Whether a read may be faster without a node. A hedge would only add load to nodes that are late
+   * themselves.
+   */
+  boolean isWorthHedging(NodeId slow, RoutedCall read) {
+    List<NodeId> replicas =
+        state.replicasOfLevel(
+            read.consistency.read(), state.replicas(Math.max(slotOf(read.keys()), 0)));
+    long prompt =
+        state.live(replicas).stream()
+            .filter(
+                node -> !node.equals(slow) && !state.isLagging(node) && !state.isCongested(node))
+            .count();
+    return !state.isCongested(state.self())
+        && prompt >= read.consistency.read().required(replicas.size());
+  }
+
   /** Whether this node has a copy of a slot. */
   boolean isReplica(int slot) {
     return state.replicas(slot).contains(state.self());

@@ -37,7 +37,7 @@ final class ImpairedNodeTest {
     other = nodes.get(1);
     String seeds = nodes.stream().map(LocalNode::address).collect(Collectors.joining(","));
     for (LocalNode node : nodes) {
-      node.with("--seeds", seeds, "--warm-up-time", "0").start();
+      node.with("--seeds", seeds).start();
     }
     awaitUp(3);
     awaitReplies(other, "AT ALL SET k%d " + SESSION, "+OK");

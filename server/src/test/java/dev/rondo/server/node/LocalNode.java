@@ -116,6 +116,10 @@ public final class LocalNode implements AutoCloseable {
                 "--io-threads",
                 "1",
                 "--shutdown-drain-time",
+                "0",
+                "--warm-up-time",
+                "0",
+                "--slow-node-delay",
                 "0"));
     flags.addAll(options);
     flags.addAll(List.of(once));

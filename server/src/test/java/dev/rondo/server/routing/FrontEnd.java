@@ -155,6 +155,7 @@ final class FrontEnd implements AutoCloseable {
             number,
             Runnable::run);
     return new ForwardService(
+        peers.state(),
         localDispatcher(keyspace),
         localDispatcher(replica.keyspace()),
         replica,

@@ -50,6 +50,7 @@ final class FailedWriteSimulationTest {
       assertThat(reply(a, "SET {k}1 1")).isEqualTo("OK");
       pass(100);
       this.failed = writtenByB(ONE);
+      turnUpAt(b); // a writer commits before it sends, which keeps the slot from becoming clean
       a.crash();
       a.start(); // so that its lease is younger than this write
       awaitLease();

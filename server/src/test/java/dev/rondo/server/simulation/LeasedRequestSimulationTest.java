@@ -313,12 +313,30 @@ final class LeasedRequestSimulationTest {
         3,
         s -> {
           s.a.pause();
-          s.begin(s.c, Kind.SET, "2");
+          s.ended(s.c, Kind.SET, "2");
           s.awaitLease(s.b);
           s.done(s.b, Kind.SET, "3");
           s.a.resume();
           s.simulation.runFor(LONG_ENOUGH);
           assertThat(s.get(s.b)).isEqualTo("3");
+        });
+  }
+
+  /** The scene checks that the history is linearizable. */
+  @Test
+  void commandThatIsOpenThroughAFailoverRunsOnceAtMost() {
+    play(
+        3,
+        s -> {
+          s.a.pause();
+          Operation open = s.begin(s.c, Kind.SET, "2");
+          s.awaitLease(s.b);
+          s.done(s.b, Kind.SET, "3");
+          boolean isConcurrent = open.outcome() == Answer.Outcome.UNDER_WAY;
+          s.a.resume();
+          s.simulation.runFor(LONG_ENOUGH);
+          assertThat(s.get(s.b))
+              .isIn(isConcurrent && open.isDone() ? List.of("2", "3") : List.of("3"));
         });
   }
 

@@ -24,7 +24,7 @@ final class LinearizabilitySimulationTest {
   private static final Duration STORM = Duration.ofSeconds(Effort.of(6, 10));
 
   /** All commands on few keys, from clients that change between the nodes. */
-  private static List<Workload> busy() {
+  static List<Workload> busy() {
     return busy(Level.Named.QUORUM);
   }
 

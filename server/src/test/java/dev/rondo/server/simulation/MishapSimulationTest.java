@@ -1,6 +1,7 @@
 package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.share.ShareSettings;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.server.simulation.Mishaps.Kind;
@@ -29,6 +30,7 @@ final class MishapSimulationTest {
     SimCluster cluster =
         new SimCluster(simulation, 3 + random.nextInt(3), 3, false, random.nextInt(20));
     cluster.needsSeedMajority = random.nextInt(4) == 0;
+    cluster.shares = ShareSettings.DEFAULT;
     FormedRings.formed(cluster);
     List<Kind> kinds = someKinds(random);
     Visitors visitors = new Visitors(cluster);

@@ -24,6 +24,8 @@ final class Mishaps {
     RESTART,
     RESTART_ALL,
     PAUSE,
+    SLOW_CPU,
+    SLOW_DISK,
     ISOLATE,
     LOSE_POWER,
     WIPE,
@@ -47,6 +49,7 @@ final class Mishaps {
           .toList();
 
   private static final Duration STORM = Duration.ofSeconds(3);
+  private static final Duration THROTTLING = Duration.ofSeconds(8);
 
   private final SimCluster cluster;
   private final Simulation simulation;
@@ -108,6 +111,15 @@ final class Mishaps {
       }
       case RESTART_ALL -> restartAll();
       case PAUSE -> hang(node);
+      case SLOW_CPU -> {
+        node.throttle(THROTTLING);
+        lastFor(THROTTLING);
+      }
+      case SLOW_DISK -> {
+        if (node.machine.isRunning()) {
+          node.slowDisk(20 + random.nextInt(100));
+        }
+      }
       case ISOLATE -> {
         isVictimIsolated |= node == victim;
         cluster.network.isolate(List.of(node.machine));

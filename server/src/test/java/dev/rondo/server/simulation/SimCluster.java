@@ -12,6 +12,7 @@ import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ringchange.ForgetResult;
 import dev.rondo.cluster.ringchange.PlanRefusedException;
+import dev.rondo.cluster.share.ShareSettings;
 import dev.rondo.cluster.simulation.Frames;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.SimNetwork;
@@ -52,6 +53,9 @@ final class SimCluster {
 
   /** The setting cluster-bootstrap-quorum of the nodes that start from now on. */
   boolean needsSeedMajority;
+
+  /** Of the nodes that start from now on. Most scenarios need to know where the leases are. */
+  ShareSettings shares = new ShareSettings(0, 0);
 
   /** Clients that were ever started. */
   int clients;
@@ -189,7 +193,8 @@ final class SimCluster {
         NodeSettings.MOVE_BYTES_PER_SECOND,
         MembershipConfig.DEFAULTS,
         RequestSettings.DEFAULT.withSloppy(sloppy).withBusyWrites(busyWrites),
-        repair);
+        repair,
+        shares);
   }
 
   /** Starts all at once with a ring they have formed before and waits until all are in service. */
@@ -439,6 +444,7 @@ final class SimCluster {
       } else if (member.machine.isPaused()) {
         member.resume();
       }
+      member.slowDisk(0);
     }
   }
 

@@ -159,6 +159,7 @@ final class SimFrontEnd implements ForwardHandler {
             self,
             Runnable::run);
     return new ForwardService(
+        node.state(),
         dispatcher.forOtherNodes(dispatcher.keyspace()),
         dispatcher.forOtherNodes(replica.keyspace()),
         replica,

@@ -2,6 +2,7 @@ package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.gossip.LeaseShare;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.keyspace.Level;
@@ -28,6 +29,7 @@ import dev.rondo.storage.entry.RangeLimits;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.VectorClock;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -74,9 +76,6 @@ final class SimMember implements Inbox {
 
   /** For how long the node retains flushed rows, from its next start on. */
   long undoMillis = 30 * 60_000;
-
-  /** Whether a warm-up of this node ends. */
-  boolean isWarm = true;
 
   private final String dataCentre;
   private final RandomGenerator random;
@@ -179,6 +178,11 @@ final class SimMember implements Inbox {
       var unused = applied(key); // so the store knows of it
     }
     return isThere;
+  }
+
+  /** Removes a row from memory, so that the next read needs the disk. */
+  void unload(Key key) {
+    probe().store().unload(key);
   }
 
   /** Does this node's part of FLUSHALL. */
@@ -295,7 +299,7 @@ final class SimMember implements Inbox {
                       disk.merge,
                       disk.clock,
                       disk.flush,
-                      () -> isWarm));
+                      List.of()));
           frontEnd =
               new SimFrontEnd(
                   node,
@@ -356,7 +360,8 @@ final class SimMember implements Inbox {
         protocolVersion,
         0,
         0,
-        false);
+        false,
+        LeaseShare.FULL);
   }
 
   /** Begins a commit when a message leaves, and remembers the writes that are under way. */
@@ -444,6 +449,36 @@ final class SimMember implements Inbox {
 
   void suspend() {
     machine.suspend();
+  }
+
+  /** The tasks of this run's store take so much longer; 0 ends that. */
+  void slowDisk(long millis) {
+    probe().threads().diskMillis = millis;
+  }
+
+  /** For some time the process stands still for 150 of each 200 ms, as under a CPU limit. */
+  void throttle(Duration duration) {
+    for (long millis = 0; millis < duration.toMillis(); millis += 200) {
+      var unused =
+          simulation.after(Duration.ofMillis(millis).toNanos(), "throttle", this::pauseBriefly);
+    }
+  }
+
+  private void pauseBriefly() {
+    if (machine.isRunning() && !machine.isPaused()) {
+      pause();
+      var unused = simulation.after(Duration.ofMillis(150).toNanos(), "unthrottle", this::resume);
+    }
+  }
+
+  /** Begins a graceful shutdown, at whose end the process exits. */
+  void shutDown() {
+    node()
+        .handOver(
+            () -> {
+              node().stop();
+              var unused = machine.scheduler().schedule(1, this::crash);
+            });
   }
 
   /** From now on commits that the node waits for never end. */

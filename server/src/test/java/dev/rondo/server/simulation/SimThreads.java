@@ -21,6 +21,9 @@ final class SimThreads implements StoreThreads {
   private final List<SimSerial> serials = new ArrayList<>();
   private boolean isNextAtOnce;
 
+  /** What a slow disk adds to each task. */
+  long diskMillis;
+
   SimThreads(Scheduler scheduler, RandomGenerator random) {
     this.scheduler = scheduler;
     this.random = random;
@@ -46,7 +49,7 @@ final class SimThreads implements StoreThreads {
   private void later(long pauseMillis, Runnable task) {
     var unused =
         scheduler.schedule(
-            pauseMillis + random.nextInt(MAX_DELAY_MILLIS),
+            pauseMillis + diskMillis + random.nextInt(MAX_DELAY_MILLIS),
             () -> {
               task.run();
               afterTask.forEach(Runnable::run);

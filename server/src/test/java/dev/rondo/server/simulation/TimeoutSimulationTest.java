@@ -123,6 +123,27 @@ final class TimeoutSimulationTest {
         });
   }
 
+  /** One round trip for each batch would take longer than the timeout. */
+  @Test
+  void backlogOfOneClientGetsMoreTimeAtOnce() {
+    scenes(
+        s -> {
+          SimConnection client = s.b.connect(Witness.NONE, Level.Named.QUORUM);
+          assertThat(s.reply(s.b, "INCR %s", s.keyOf(s.a))).isEqualTo("1");
+          List<Answer> answers = new ArrayList<>();
+          s.a.pause();
+          for (int i = 0; i < 60; i++) {
+            client.send(List.of("INCR " + s.cluster.keyOf(s.a, "backlog" + i + ":")), answers::add);
+            s.pass(2);
+          }
+          s.pass(200);
+          s.delay(s.b, s.a, 50);
+          s.a.resume();
+          s.pass(4000);
+          assertThat(answers).hasSize(60).extracting(Answer::text).containsOnly("1");
+        });
+  }
+
   @Test
   void slowWorkGetsMoreTimeWhileItsClientWaits() {
     scenes(

@@ -290,6 +290,11 @@ final class WatchedStore implements Store {
       }
 
       @Override
+      public boolean isAbandoned() {
+        return done.isAbandoned();
+      }
+
+      @Override
       public void failure(Throwable cause) {
         if (cause instanceof Error) {
           fail(cause);

@@ -1,6 +1,5 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Consistency;
@@ -23,12 +22,23 @@ record WitnessedKeyspace(Keyspace real, NodeId node, Witnesses witnesses) implem
         key,
         needsElements,
         consistency,
-        Completions.<@Nullable Entry>then(
-            done,
-            entry -> {
-              witness.read(node, entry);
-              done.success(entry);
-            }));
+        new Completion<>() {
+          @Override
+          public void success(@Nullable Entry entry) {
+            witness.read(node, entry);
+            done.success(entry);
+          }
+
+          @Override
+          public void failure(Throwable cause) {
+            done.failure(cause);
+          }
+
+          @Override
+          public boolean isAbandoned() {
+            return done.isAbandoned();
+          }
+        });
   }
 
   @Override

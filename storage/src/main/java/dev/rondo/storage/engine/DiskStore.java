@@ -399,6 +399,9 @@ public final class DiskStore implements Store {
     return onThread(
         closing,
         () -> {
+          if (done.isAbandoned()) {
+            throw StoreException.overloaded("the read has waited too long for the disk");
+          }
           StoreTransaction.Held held = rows.readAnywhere(key, needsElements);
           opened.set(held);
           return held;

@@ -61,6 +61,8 @@ public final class Pages {
       long clients,
       long storedBytes,
       Facts.Disk disk,
+      List<Facts.Hints> hints,
+      Facts.@Nullable Leases leases,
       Facts.@Nullable Repair repair,
       Facts.@Nullable Move move) {}
 
@@ -108,6 +110,8 @@ public final class Pages {
                         its.clients(),
                         its.memory().storedBytes(),
                         its.disk(),
+                        its.hints(),
+                        its.leases(),
                         its.repair(),
                         its.move())));
     Layout.Change change = survey.layout().change();

@@ -1,5 +1,7 @@
 package dev.rondo.server.admin.doctor;
 
+import dev.rondo.cluster.gossip.LeaseShare;
+import dev.rondo.cluster.share.Delay;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  *     previous release
  * @param maxClients the limit of clients; null from the previous release
  * @param pod null without {@code kubernetes-statefulset}
+ * @param leases null without a cluster, and from the previous release
  * @param certificateExpiresMillis of the certificate that expires first; null without TLS
  * @param backupMillis when it last wrote its part of a backup; null for never
  * @param isBusOpen whether it admits other nodes without a secret
@@ -39,6 +42,7 @@ public record Facts(
     @Nullable List<Limit> limits,
     @Nullable Long maxClients,
     @Nullable Pod pod,
+    @Nullable Leases leases,
     @Nullable Repair repair,
     @Nullable Move move,
     @Nullable Long certificateExpiresMillis,
@@ -103,6 +107,20 @@ public record Facts(
    * @param isOverflown whether hints were dropped, so that repair has to find these writes
    */
   public record Hints(String target, long count, long bytes, boolean isOverflown) {}
+
+  /**
+   * The node's leases, and the delay that limits their share.
+   *
+   * @param held the number of slots
+   * @param roundTripMicros to each other live node, by its id
+   */
+  public record Leases(
+      long held,
+      long sharePercent,
+      LeaseShare.Phase phase,
+      long delayMillis,
+      Delay.Cause cause,
+      Map<String, Long> roundTripMicros) {}
 
   /**
    * Anti-entropy; only members of a cluster have it.

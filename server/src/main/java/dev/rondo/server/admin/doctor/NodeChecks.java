@@ -5,6 +5,8 @@ import static dev.rondo.server.admin.doctor.Words.count;
 import static dev.rondo.server.admin.doctor.Words.duration;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.gossip.LeaseShare;
+import dev.rondo.cluster.share.Delay;
 import dev.rondo.cluster.time.ClockComparison;
 import dev.rondo.server.admin.doctor.Layout.Node;
 import java.time.Duration;
@@ -49,6 +51,7 @@ final class NodeChecks {
       checks.memory(facts.memory());
       checks.clients(facts);
       Optional.ofNullable(facts.pod()).map(Facts.Pod::apiError).ifPresent(checks::kubernetes);
+      survey.leasesOf(node).ifPresent(checks::leases);
       Optional.ofNullable(facts.recovery()).ifPresent(checks::recovery);
       Optional.ofNullable(facts.openTransaction()).ifPresent(checks::transaction);
       Optional.ofNullable(facts.spreadScript()).ifPresent(checks::script);
@@ -78,6 +81,46 @@ final class NodeChecks {
         }
       }
       case UP, JOINING -> {}
+    }
+  }
+
+  private void leases(Facts.Leases leases) {
+    String share = "accepts %d%% of its leases".formatted(leases.sharePercent());
+    if (leases.phase() == LeaseShare.Phase.WARMING_UP) {
+      found(
+          Check.NODE_WARMING_UP,
+          "%s is warming up, and %s.".formatted(name, share),
+          "Wait until it has its full share:",
+          "rondo doctor --wait");
+    } else if (leases.phase() == LeaseShare.Phase.SLOW
+        && leases.delayMillis() < Delay.CONGESTED_MILLIS) {
+      found(
+          Check.NODE_SLOW,
+          "%s was slow, and %s.".formatted(name, share),
+          "Its log has the cause. It takes the leases back by itself:",
+          "rondo doctor --wait");
+    } else if (leases.phase() == LeaseShare.Phase.SLOW) {
+      String cause =
+          switch (leases.cause()) {
+            case CPU -> "CPU time";
+            case EVENT_LOOP -> "an event loop";
+            case DISK -> "the disk";
+          };
+      String remedy =
+          switch (leases.cause()) {
+            case CPU ->
+                "Check its CPU limit, other processes on its machine, swapping and garbage collection.";
+            case EVENT_LOOP ->
+                "Look for slow commands and hot keys with SLOWLOG GET and HOTSPOTS, or raise io-threads.";
+            case DISK ->
+                "Check the disk's latency and throughput limits, or raise node-memory or read-threads.";
+          };
+      found(
+          Check.NODE_SLOW,
+          "%s is slow: work waits %d ms for %s. It %s."
+              .formatted(name, leases.delayMillis(), cause, share),
+          remedy,
+          "");
     }
   }
 

@@ -1,10 +1,12 @@
 package dev.rondo.server.admin.doctor;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.gossip.LeaseShare;
 import dev.rondo.server.admin.doctor.Layout.Node;
 import dev.rondo.server.admin.doctor.Layout.State;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -49,6 +51,17 @@ public record Survey(Layout layout, Map<NodeId, Facts> facts, Set<NodeId> silent
   boolean isRecovering(Node node) {
     Facts own = facts.get(node.id());
     return own != null && own.recovery() != null && !own.recovery().counts();
+  }
+
+  /** The leases of a node that is up, as far as they are known. */
+  Optional<Facts.Leases> leasesOf(Node node) {
+    return Optional.ofNullable(facts.get(node.id()))
+        .filter(own -> stateOf(node) == State.UP)
+        .map(Facts::leases);
+  }
+
+  boolean isWarmingUp(Node node) {
+    return leasesOf(node).filter(its -> its.phase() == LeaseShare.Phase.WARMING_UP).isPresent();
   }
 
   /** The highest {@code min-replicas-to-write} of the nodes that answered. */

@@ -9,6 +9,7 @@ import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -173,6 +174,11 @@ public record Verdict(
   private static OfNode ofNode(Survey survey, Node node, int slotsThatNeedIt) {
     Layout layout = survey.layout();
     Layout.Change change = layout.change();
+    Optional<Node> cold =
+        layout.nodes().stream()
+            .filter(other -> !other.equals(node) && other.dataCentre().equals(node.dataCentre()))
+            .filter(survey::isWarmingUp)
+            .findFirst();
     boolean mayStop = false;
     String reason;
     if (layout.ranges().isEmpty()) {
@@ -184,6 +190,8 @@ public record Verdict(
       reason = "The quorum of %s needs it.".formatted(count(slotsThatNeedIt, "slot"));
     } else if (change != null && change.participants().contains(node.id())) {
       reason = "The change of the ring (%s) needs it.".formatted(change.kind());
+    } else if (cold.isPresent()) {
+      reason = "%s is still warming up.".formatted(cold.get().label());
     } else {
       mayStop = true;
       reason = "Its slots keep their quorum without it.";

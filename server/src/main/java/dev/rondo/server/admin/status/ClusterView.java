@@ -22,6 +22,11 @@ public interface ClusterView {
 
   List<Facts.Hints> hints();
 
+  Facts.@Nullable Leases leases();
+
+  /** Whether it is warming up while another node can serve its clients. */
+  boolean isCold();
+
   Facts.@Nullable Repair repair();
 
   Facts.@Nullable Move move();
@@ -48,6 +53,16 @@ public interface ClusterView {
     @Override
     public List<Facts.Hints> hints() {
       return List.of();
+    }
+
+    @Override
+    public Facts.@Nullable Leases leases() {
+      return null;
+    }
+
+    @Override
+    public boolean isCold() {
+      return false;
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.rondo.server.admin.status;
 import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.antientropy.RepairStatus;
+import dev.rondo.cluster.gossip.LeaseShare;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MembershipView;
 import dev.rondo.cluster.movement.MoveProgress;
@@ -11,6 +12,7 @@ import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.Topology;
+import dev.rondo.cluster.share.Delay;
 import dev.rondo.cluster.transaction.StuckTransaction;
 import dev.rondo.server.admin.doctor.Facts;
 import dev.rondo.server.admin.doctor.Layout;
@@ -29,6 +31,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -185,6 +188,31 @@ public final class MemberClusterView implements ClusterView {
                     hints.overflown(id.actor())))
         .filter(kept -> kept.count() > 0 || kept.isOverflown())
         .toList();
+  }
+
+  @Override
+  public Facts.Leases leases() {
+    MembershipView view = node.members();
+    LeaseShare share = view.self().share();
+    Delay delay = node.shares().delay();
+    Map<String, Long> roundTrips = new TreeMap<>();
+    for (NodeId other : view.liveOthers()) {
+      roundTrips.put(other.toString(), TimeUnit.NANOSECONDS.toMicros(node.roundTripNanos(other)));
+    }
+    return new Facts.Leases(
+        node.leases().count(),
+        share.percent(),
+        share.phase(),
+        delay.usualMillis(),
+        delay.cause(),
+        roundTrips);
+  }
+
+  /** A node without a place in the ring has no leases to wait for. */
+  @Override
+  public boolean isCold() {
+    Topology topology = node.topology();
+    return topology != null && topology.contains(node.state().self()) && node.shares().isCold();
   }
 
   @Override

@@ -113,6 +113,7 @@ public final class NodeFacts implements Supplier<Facts> {
         parts.dataLimits().usage(),
         config.get(NetworkSettings.MAXCLIENTS).longValue(),
         config.get(ClusterSettings.STATEFUL_SET) ? parts.pod().get() : null,
+        clusterView.leases(),
         clusterView.repair(),
         clusterView.move(),
         certificateExpiresMillis(),

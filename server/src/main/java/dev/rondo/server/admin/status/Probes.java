@@ -21,6 +21,7 @@ public final class Probes {
   private final Supplier<Service> service;
   private final BooleanSupplier isDiskWritable;
   private final BooleanSupplier isAtMaxClients;
+  private final BooleanSupplier isCold;
   private final Supplier<Layout> layouts;
   private final List<Executor> loops;
 
@@ -32,7 +33,9 @@ public final class Probes {
       BooleanSupplier isDiskWritable,
       BooleanSupplier isAtMaxClients,
       Supplier<Layout> layouts,
-      List<Executor> loops) {
+      List<Executor> loops,
+      BooleanSupplier isCold) {
+    this.isCold = isCold;
     this.layouts = layouts;
     this.service = service;
     this.isDiskWritable = isDiskWritable;
@@ -47,9 +50,9 @@ public final class Probes {
 
   /** Whether reads and writes work. */
   Health health() {
-    Health ready = ready();
-    if (!ready.healthy()) {
-      return ready;
+    Health readable = readable();
+    if (!readable.healthy()) {
+      return readable;
     } else if (!isDiskWritable.getAsBoolean()) {
       return new Health(false, "the disk is full or failed: reads and deletes only");
     }
@@ -59,6 +62,13 @@ public final class Probes {
 
   /** Whether clients should use this node. With a full disk they can still read and delete. */
   Health ready() {
+    Health readable = readable();
+    return readable.healthy() && isCold.getAsBoolean()
+        ? new Health(false, "this node is warming up")
+        : readable;
+  }
+
+  private Health readable() {
     Health live = live();
     if (live.healthy() && isAtMaxClients.getAsBoolean()) {
       return new Health(false, "maxclients is reached");

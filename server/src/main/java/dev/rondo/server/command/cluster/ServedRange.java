@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Neighbouring slots with the same nodes, in Redis's terms. Rondo's replicas are equal. Clients see
- * the coordinator as the master, which saves a forwarding: the first live replica that is caught
- * up, else the first live one. With data centres, a replica in the answering node's data centre is
- * preferred, so that clients stay there. If none is live it is the first replica, because Redis
- * also keeps naming a failed master.
+ * the coordinator as the master, which saves a forwarding: the first live replica that is in full
+ * service, else one that is caught up, else the first live one. With data centres, a replica in the
+ * answering node's data centre is preferred, so that clients stay there. If none is live it is the
+ * first replica, because Redis also keeps naming a failed master.
  *
  * @param first the lowest slot
  * @param last the highest slot, included
@@ -61,7 +61,8 @@ record ServedRange(int first, int last, KnownNode master, List<KnownNode> replic
         .filter(KnownNode::isLive)
         .min(
             Comparator.comparing((KnownNode node) -> !node.dataCentre().equals(here))
-                .thenComparing(node -> !node.isCaughtUp()))
+                .thenComparing(node -> !node.isCaughtUp())
+                .thenComparing(node -> !node.member().share().isFull()))
         .orElse(nodes.get(0));
   }
 

@@ -53,7 +53,7 @@ public final class SlotMoves {
   }
 
   private static boolean isUp(@Nullable KnownNode node) {
-    return node != null && node.isLive() && node.isCaughtUp();
+    return node != null && node.isLive() && node.member().isInFullService();
   }
 
   /** The slots of each move, such as {@code 1-1,5-9}. Clients cannot parse IPv6 addresses here. */

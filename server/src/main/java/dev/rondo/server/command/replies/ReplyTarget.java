@@ -18,6 +18,11 @@ public interface ReplyTarget {
     return false;
   }
 
+  /** Whether nobody waits for the reply any more, so that a read need not start. */
+  default boolean isAbandoned() {
+    return false;
+  }
+
   /** The same target if it takes a reply in parts; otherwise null. */
   default @Nullable StreamTarget stream() {
     return null;

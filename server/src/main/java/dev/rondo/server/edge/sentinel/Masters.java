@@ -28,15 +28,17 @@ public record Masters(List<Candidate> candidates, @Nullable Candidate forAll) {
   }
 
   /**
-   * Takes the members that are up and offer a Sentinel port. While there are none, as after the
-   * start of a cluster, it takes those that are up, and else all.
+   * Takes the members that are in full service and offer a Sentinel port. While there are none, as
+   * after the start of a cluster, it takes those that are up, and else all.
    *
    * @param reachable at least one
    * @param preferred all clients get the first of these nodes that is a candidate
    * @param spreads whether different clients may get different nodes
    */
   public static Masters of(List<Member> reachable, List<NodeId> preferred, boolean spreads) {
-    List<Member> up = narrow(reachable, member -> member.state() == MemberState.UP);
+    List<Member> up =
+        narrow(
+            narrow(reachable, member -> member.state() == MemberState.UP), Member::isInFullService);
     List<Candidate> candidates =
         narrow(up, member -> member.sentinelPort() != 0).stream().map(Masters::candidate).toList();
     Stream<Candidate> first =

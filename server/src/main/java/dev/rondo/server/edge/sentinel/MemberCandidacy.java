@@ -1,7 +1,6 @@
 package dev.rondo.server.edge.sentinel;
 
 import dev.rondo.cluster.gossip.Member;
-import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.gossip.MembershipView;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.ring.Ring;
@@ -26,7 +25,7 @@ public record MemberCandidacy(
     if (ring == null || isInMinority(view, ring) || !canWrite.getAsBoolean()) {
       return Fitness.CUT_OFF;
     }
-    return view.self().state() == MemberState.UP ? Fitness.READY : Fitness.SERVING;
+    return view.self().isInFullService() ? Fitness.READY : Fitness.SERVING;
   }
 
   /** A minority of a large cluster can write some slots, but the majority can write more. */

@@ -1,6 +1,7 @@
 package dev.rondo.server.feature.events;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.gossip.LeaseShare;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -107,7 +108,7 @@ public final class ClusterExpiryPublisher implements ExpiryPublisher {
     }
     for (int slot = 0; slot < oursSinceMillis.length; slot++) {
       // not the holder of the lease, which may change without a change of the view
-      if (!state.self().equals(state.firstCaughtUp(state.replicas(slot)))) {
+      if (!state.self().equals(state.preferred(slot, state.replicas(slot)))) {
         oursSinceMillis[slot] = NOT_OURS;
       } else if (oursSinceMillis[slot] == NOT_OURS) {
         oursSinceMillis[slot] = now;
@@ -140,6 +141,9 @@ public final class ClusterExpiryPublisher implements ExpiryPublisher {
       view.add(node);
       view.add(state.isLive(node));
       view.add(state.isCaughtUp(node));
+      for (int step = 0; step < LeaseShare.STEPS; step++) {
+        view.add(state.accepts(node, step * LeaseShare.STRIPE_SLOTS));
+      }
     }
     boolean changed = !view.equals(lastView);
     lastView = view;

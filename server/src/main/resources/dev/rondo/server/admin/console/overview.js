@@ -73,6 +73,14 @@ function nodes(overview) {
         h(i ? 'li.same-rack' : 'li', members.some((each) => each.rack) && h('p.rack', rack ? `Rack ${rack}` : 'No rack'), card(overview, node)))))));
 }
 
+/** The round-trip time to the slowest peer; the tooltip has all peers. */
+function peerLatency(verdict, microsById) {
+  const millis = (micros) => `${(micros / 1000).toFixed(1)} ms`;
+  const peers = verdict.nodes.filter((node) => node.id in microsById);
+  return h('span', {title: peers.map((node) => `${node.name ?? node.address}: ${millis(microsById[node.id])}`).join('\n')},
+    peers.length ? millis(Math.max(...peers.map((node) => microsById[node.id]))) : '–');
+}
+
 function card({verdict, figures}, node) {
   const its = figures[node.id];
   const figure = (name, value) => h('div', h('dt', name), h('dd', its ? value() : '–'));
@@ -83,7 +91,13 @@ function card({verdict, figures}, node) {
       figure('Keys', () => short(its.keys)),
       figure('Data', () => bytes(its.storedBytes)),
       figure('Disk free', () => bytes(its.disk.freeBytes)),
-      figure('Clients', () => short(its.clients))),
+      figure('Clients', () => short(its.clients)),
+      its?.leases && [
+        figure('Lease share', () => `${its.leases.sharePercent} %`),
+        figure('Delay', () => `${its.leases.delayMillis} ms`),
+        figure('Hints', () => short(its.hints.reduce((sum, each) => sum + each.count, 0))),
+        figure('To peers', () => peerLatency(verdict, its.leases.roundTripMicros)),
+      ]),
     h(`p.may-stop.${node.mayStop ? 'yes' : 'no'}`,
       node.state !== 'down' && h('strong', node.mayStop ? 'May be stopped. ' : 'Do not stop. '),
       node.downSinceMillis && h('strong', `Down since ${date(node.downSinceMillis)}. `),

@@ -161,6 +161,35 @@ class VerdictTest {
   }
 
   @Test
+  private Verdict withThirdNode(String phase) {
+    String leases =
+        """
+        "leases":{"held":9,"share-percent":25,"phase":"%s","delay-millis":120,"cause":"disk",\
+        "round-trip-micros":{"0000000000000001":90}},"repair\""""
+            .formatted(phase);
+    facts =
+        Map.of(new NodeId(3), JsonReader.read(FACTS.replace("\"repair\"", leases), Facts.class));
+    return verdict("uuu", "123");
+  }
+
+  @Test
+  void noOtherNodeMayStopDuringAWarmUp() {
+    Verdict verdict = withThirdNode("warming-up");
+    assertThat(verdict.safe()).isTrue();
+    assertThat(mayStop(verdict)).isEqualTo("nny");
+    assertThat(verdict.nodes().get(0).reason()).isEqualTo("n3 is still warming up.");
+  }
+
+  @Test
+  void namesASlowNodeAndTheCause() {
+    Verdict verdict = withThirdNode("slow");
+    assertThat(mayStop(verdict)).isEqualTo("yyy");
+    assertThat(verdict.findings())
+        .extracting(Finding::text)
+        .contains("n3 is slow: work waits 120 ms for the disk. It accepts 25% of its leases.");
+  }
+
+  @Test
   void minReplicasToWriteRaisesTheQuorum() {
     factsOfAll("\"settings\"", "\"min-replicas\":1,\"settings\"");
     assertThat(verdict("uuu", "123").safe()).isTrue();

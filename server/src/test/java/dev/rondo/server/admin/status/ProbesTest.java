@@ -19,10 +19,17 @@ final class ProbesTest {
   private Service service = Service.FULL;
   private boolean isDiskWritable = true;
   private boolean isAtMaxClients;
+
+  private boolean isCold;
   private Layout layout = Layouts.of(1, "0c 1u 2u");
   private final Probes probes =
       new Probes(
-          () -> service, () -> isDiskWritable, () -> isAtMaxClients, () -> layout, List.of(loop));
+          () -> service,
+          () -> isDiskWritable,
+          () -> isAtMaxClients,
+          () -> layout,
+          List.of(loop),
+          () -> isCold);
 
   @AfterEach
   void stop() {
@@ -85,5 +92,12 @@ final class ProbesTest {
     layout = Layouts.of(1, "0u 1u 2u");
     isAtMaxClients = true;
     assertThat(passing()).containsExactly("/live");
+  }
+
+  @Test
+  void aColdNodeIsHealthyAndGetsNoClients() {
+    layout = Layouts.of(1, "0u 1u 2u");
+    isCold = true;
+    assertThat(passing()).containsExactly("/health", "/live");
   }
 }

@@ -2,6 +2,7 @@ package dev.rondo.server.command.cluster;
 
 import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.gossip.LeaseShare;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.gossip.MembershipView.Status;
@@ -67,7 +68,8 @@ final class ClusterFixture {
         ClusterVersion.CURRENT,
         0,
         0,
-        false);
+        false,
+        LeaseShare.FULL);
   }
 
   ClusterReport report() {

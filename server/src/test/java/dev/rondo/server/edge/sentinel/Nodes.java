@@ -2,6 +2,7 @@ package dev.rondo.server.edge.sentinel;
 
 import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.gossip.LeaseShare;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.transport.NodeAddress;
@@ -28,7 +29,8 @@ final class Nodes {
             ClusterVersion.CURRENT,
             0,
             0,
-            false)
+            false,
+            LeaseShare.FULL)
         .withSentinelPort(26_379);
   }
 

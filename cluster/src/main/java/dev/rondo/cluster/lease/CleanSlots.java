@@ -1,0 +1,170 @@
+package dev.rondo.cluster.lease;
+
+import dev.rondo.cluster.Answers;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Feature;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.ReplyCallback;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.Handlers;
+import dev.rondo.cluster.transport.Inbox.ReplyTo;
+import dev.rondo.cluster.transport.LeaseMessages.AskOpenWrites;
+import dev.rondo.cluster.transport.LeaseMessages.OpenWrites;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.key.Slots;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Finds the slots whose rows need no write-back: rule 12 of {@code cluster/WRITES.md}. A pass has
+ * three steps, whose order matters:
+ *
+ * <ol>
+ *   <li>All replicas have granted this term, so none begins a write of an earlier one.
+ *   <li>No member has an open write or a hint, so each failed write is in a replica's copy or gone.
+ *   <li>All replicas have this node's Merkle root, so none has a failed write that this node lacks.
+ * </ol>
+ *
+ * <p>One thread calls {@link #tick}; answers may come on others.
+ */
+public final class CleanSlots {
+  /** A restarted replica may have to read the rows to compute their hashes. */
+  private static final int RUNS_AT_ONCE = 2;
+
+  /** The pause doubles until new terms begin, because a busy slot may never be equal. */
+  private static final long FIRST_PAUSE_MILLIS = 50;
+
+  private static final long MAX_PAUSE_MILLIS = 3200;
+
+  /**
+   * What the members report.
+   *
+   * @param members all members of the ring
+   * @param passesRowsOn whether this node has hints, or moves slots
+   * @param slotsBeingWritten those of which this node coordinates a write that has not ended
+   */
+  public record Sources(
+      Supplier<List<NodeId>> members,
+      BooleanSupplier passesRowsOn,
+      Supplier<BitSet> slotsBeingWritten) {}
+
+  private final ClusterState state;
+  private final Leases leases;
+  private final CopyComparison copies;
+  private final Requests requests;
+  private final Timers timers;
+  private final Sources sources;
+  private Terms compared = Terms.NONE;
+  private long pauseMillis = FIRST_PAUSE_MILLIS;
+  private long nextPassNanos;
+  private volatile boolean isInFlight;
+
+  public CleanSlots(
+      ClusterState state,
+      Leases leases,
+      CopyComparison copies,
+      Requests requests,
+      Timers timers,
+      Sources sources) {
+    this.state = state;
+    this.leases = leases;
+    this.copies = copies;
+    this.requests = requests;
+    this.timers = timers;
+    this.sources = sources;
+    this.nextPassNanos = timers.nowNanos();
+  }
+
+  /** Begins a pass when it is due; called every 10 to 50 ms. */
+  public void tick() {
+    Terms terms = leases.terms();
+    boolean areNew = terms != compared;
+    if (isInFlight || (!areNew && timers.nowNanos() - nextPassNanos < 0)) {
+      return;
+    }
+    compared = terms;
+    pauseMillis = areNew ? FIRST_PAUSE_MILLIS : Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);
+    nextPassNanos = timers.deadlineIn(pauseMillis);
+
+    long epoch = state.epoch();
+    List<NodeId> others = new ArrayList<>(sources.members().get());
+    others.remove(state.self());
+    if (!state.has(Feature.CLEAN_SLOTS) || !others.stream().allMatch(state::isLive)) {
+      return;
+    }
+    BitSet slots = new BitSet();
+    leases.unclean().stream().filter(this::isGrantedByAll).forEach(slots::set);
+    if (!slots.isEmpty()) {
+      slots.andNot(openSlots(epoch));
+    }
+    if (!slots.isEmpty()) {
+      isInFlight = true;
+      Answers.<BitSet>gather(
+          others,
+          (node, done) -> ask(node, epoch, done),
+          answers -> compare(slots, terms, epoch, answers));
+    }
+  }
+
+  private boolean isGrantedByAll(int slot) {
+    for (NodeId replica : state.replicas(slot)) {
+      if (!replica.equals(state.self()) && !leases.hasGranted(replica, slot)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void ask(NodeId node, long epoch, Completion<BitSet> done) {
+    requests.send(
+        node,
+        state.addressOf(node),
+        ConnectionClass.BULK,
+        timers.deadlineIn(CopyComparison.TIMEOUT_MILLIS),
+        id -> new AskOpenWrites(id, epoch),
+        new ReplyCallback<>(
+            OpenWrites.class, Completions.attempt(done, reply -> SlotRuns.decode(reply.slots()))));
+  }
+
+  private void compare(BitSet slots, Terms terms, long epoch, Answers<BitSet> answers) {
+    answers.values().values().forEach(slots::andNot);
+    if (!answers.failures().isEmpty()) {
+      slots.clear();
+    }
+    copies.compare(
+        slots,
+        Level.Named.ALL,
+        RUNS_AT_ONCE,
+        equal -> {
+          if (state.epoch() == epoch) {
+            leases.markClean(equal, terms);
+          }
+        },
+        () -> isInFlight = false);
+  }
+
+  /** The writes are read first, because one that ends meanwhile may leave a hint. */
+  private BitSet openSlots(long epoch) {
+    BitSet open = sources.slotsBeingWritten().get();
+    if (epoch != state.epoch() || sources.passesRowsOn().getAsBoolean()) {
+      open.set(0, Slots.COUNT);
+    }
+    return open;
+  }
+
+  /** Registers the messages that this class handles. */
+  public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
+    table.on(
+        AskOpenWrites.class,
+        (from, asked, replyTo) ->
+            replyTo.send(new OpenWrites(asked.id(), SlotRuns.encode(openSlots(asked.epoch())))));
+  }
+}

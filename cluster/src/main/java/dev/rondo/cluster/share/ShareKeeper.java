@@ -1,0 +1,147 @@
+package dev.rondo.cluster.share;
+
+import dev.rondo.cluster.Feature;
+import dev.rondo.cluster.gossip.LeaseShare;
+import dev.rondo.cluster.gossip.LeaseShare.Phase;
+import dev.rondo.cluster.gossip.Member;
+import dev.rondo.cluster.gossip.MemberState;
+import dev.rondo.cluster.gossip.Membership;
+import dev.rondo.cluster.gossip.MembershipView;
+import dev.rondo.cluster.peer.ClusterState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives the {@link SharePolicy} its input, and gossips the resulting share with this node's delay.
+ * One thread calls {@link #tick} and {@link #drain}; any thread may call the rest.
+ */
+public final class ShareKeeper {
+  private static final Logger LOG = LoggerFactory.getLogger(ShareKeeper.class);
+
+  /** Nodes that start within this time are equally cold. */
+  private static final long SAME_START_MILLIS = 10_000;
+
+  private final ShareSettings settings;
+  private final ClusterState state;
+  private final Membership membership;
+  private final DelayProbe probe;
+  private final BooleanSupplier isInRing;
+  private final SharePolicy policy;
+  private final List<Runnable> whenDrained = new ArrayList<>();
+
+  public ShareKeeper(
+      ShareSettings settings,
+      ClusterState state,
+      Membership membership,
+      DelayProbe probe,
+      BooleanSupplier isInRing) {
+    this.settings = settings;
+    this.state = state;
+    this.membership = membership;
+    this.probe = probe;
+    this.isInRing = isInRing;
+    this.policy = new SharePolicy(settings);
+  }
+
+  /** To be called every {@link DelayProbe#TICK_MILLIS}. */
+  public void tick() {
+    boolean hasWindowEnded = probe.tick();
+    MembershipView view = membership.view();
+    boolean isUp = view.self().state() == MemberState.UP;
+    Phase phase = policy.share().phase();
+    if (phase == Phase.STOPPING) {
+      policy.drain();
+    } else if (state.epoch() > 0 && !state.has(Feature.LEASE_SHARES)) {
+      policy.fill(); // the previous release would not request the other slots
+    } else if (phase == Phase.WARMING_UP && isUp && !hasWarmerPeer(view)) {
+      policy.fill();
+    } else if (hasWindowEnded) {
+      policy.windowEnded(isUp && isInRing.getAsBoolean(), probe.delay(), peerDelayMillis(view));
+    }
+    publish(view.self());
+    if (!whenDrained.isEmpty() && policy.share().steps() == 0) {
+      whenDrained.forEach(Runnable::run);
+      whenDrained.clear();
+    }
+  }
+
+  /**
+   * Reduces the share to nothing within a second, for a graceful shutdown, and then runs a task.
+   */
+  public void drain(Runnable then) {
+    MembershipView view = membership.view();
+    if (settings.warmUpMillis() == 0
+        || !state.has(Feature.LEASE_SHARES)
+        || view.liveOthers().isEmpty()) {
+      then.run();
+      return;
+    }
+    whenDrained.add(then);
+    policy.drain();
+    publish(view.self());
+  }
+
+  /** Whether this node is warming up while another one can serve its clients. */
+  public boolean isCold() {
+    MembershipView view = membership.view();
+    Member self = view.self();
+    return self.share().phase() == Phase.WARMING_UP
+        && view.live().stream().anyMatch(peer -> peer.isInFullService() && isWarmer(peer, self));
+  }
+
+  public Delay delay() {
+    return probe.delay();
+  }
+
+  /** A brief suspicion of the other nodes must not end the warm-up, so a suspect still counts. */
+  private static boolean hasWarmerPeer(MembershipView view) {
+    return view.members().stream()
+        .anyMatch(
+            peer ->
+                view.status(peer.id()) != MembershipView.Status.DOWN
+                    && isWarmer(peer, view.self()));
+  }
+
+  /** An incarnation is about the time of the start. A wrong clock costs only the warm-up. */
+  private static boolean isWarmer(Member peer, Member self) {
+    return isPeer(peer, self)
+        && peer.share().isFull()
+        && peer.incarnation() < self.incarnation() - SAME_START_MILLIS;
+  }
+
+  private static boolean isPeer(Member other, Member self) {
+    return !other.id().equals(self.id())
+        && other.state() != MemberState.JOINING
+        && other.dataCentre().equals(self.dataCentre());
+  }
+
+  /** The upper median of the peers' delays. Without a peer, no delay of this node is high. */
+  private static int peerDelayMillis(MembershipView view) {
+    int[] delays =
+        view.live().stream()
+            .filter(peer -> isPeer(peer, view.self()))
+            .mapToInt(Member::delayMillis)
+            .sorted()
+            .toArray();
+    return delays.length == 0 ? Member.MAX_DELAY_MILLIS : delays[delays.length / 2];
+  }
+
+  private void publish(Member self) {
+    LeaseShare share = policy.share();
+    Delay delay = probe.delay();
+    if (share.phase() != self.share().phase()) {
+      LOG.info(
+          "the lease share was {} and is {}, at {}%; work waits {} ms for {}",
+          self.share().phase(), share.phase(), share.percent(), delay.usualMillis(), delay.cause());
+    }
+    // each report makes a new view on all members, so small changes are not sent
+    int millis = delay.usualMillis() < Delay.CONGESTED_MILLIS ? 0 : delay.usualMillis();
+    if (!share.equals(self.share())
+        || 3 * Math.abs(millis - self.delayMillis()) > self.delayMillis()) {
+      membership.setShare(share, millis);
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package dev.rondo.server.admin.metrics;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.gossip.Member;
+import dev.rondo.cluster.node.Node;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
+import java.util.List;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * The meters that show a slow or lagging node: this node's share and delay, and its view of each
+ * peer.
+ */
+public final class PeerMeters {
+  private final Node node;
+  private final MultiGauge hints;
+  private final MultiGauge roundTrips;
+  private List<NodeId> peers = List.of();
+
+  public PeerMeters(MeterRegistry registry, Node node) {
+    this.node = node;
+    Gauge.builder("rondo.leases.share", node, own -> own.members().self().share().percent() / 100.0)
+        .description("The part of its slots whose leases this node accepts, from 0 to 1.")
+        .register(registry);
+    Gauge.builder("rondo.node.delay", node, own -> own.shares().delay().usualMillis() / 1e3)
+        .baseUnit("seconds")
+        .description("How long work waits for this node's CPU, event loops or disk.")
+        .register(registry);
+    this.hints =
+        MultiGauge.builder("rondo.hints.pending")
+            .description("The writes that this node keeps for a peer.")
+            .register(registry);
+    this.roundTrips =
+        MultiGauge.builder("rondo.peer.latency")
+            .baseUnit("seconds")
+            .description("The smoothed round-trip time to a peer.")
+            .register(registry);
+  }
+
+  /** Adds and removes peers; to be called regularly, by one thread. */
+  public void tick() {
+    List<NodeId> present =
+        node.members().members().stream()
+            .filter(member -> !member.hasLeft())
+            .map(Member::id)
+            .filter(id -> !id.equals(node.state().self()))
+            .toList();
+    if (!present.equals(peers)) {
+      peers = present;
+      register(hints, node::hintsFor);
+      register(roundTrips, peer -> node.roundTripNanos(peer) / 1e9);
+    }
+  }
+
+  private void register(MultiGauge gauge, ToDoubleFunction<NodeId> figure) {
+    gauge.register(
+        peers.stream()
+            .map(peer -> MultiGauge.Row.of(Tags.of("peer", peer.toString()), peer, figure))
+            .toList());
+  }
+}

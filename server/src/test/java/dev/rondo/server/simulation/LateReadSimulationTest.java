@@ -1,0 +1,72 @@
+package dev.rondo.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.cluster.transport.ReadMessages;
+import dev.rondo.storage.key.Key;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** Forwarded reads whose leaseholder is late. */
+final class LateReadSimulationTest {
+  /** So long that the store keeps it apart from the cached head of its row. */
+  private static final String VALUE = "v".repeat(300);
+
+  private static SimCluster formed(Simulation simulation) {
+    SimCluster cluster = FormedRings.formed(new SimCluster(simulation, 3, false, 0));
+    simulation.runFor(Duration.ofSeconds(1));
+    return cluster;
+  }
+
+  private static String storedKey(SimCluster cluster, SimMember holder) {
+    String name = cluster.keyOf(holder, "k");
+    assertThat(cluster.ask(holder, Level.Named.ALL, List.of("SET " + name + " " + VALUE)).text())
+        .isEqualTo("OK");
+    return name;
+  }
+
+  @Test
+  void lateReplyOfTheLeaseholderOvertakesAHedge() {
+    Seeds.run(
+        Seeds.count(2),
+        simulation -> {
+          SimCluster cluster = formed(simulation);
+          SimMember holder = cluster.member(0);
+          String name = storedKey(cluster, holder);
+          AtomicInteger hedges = new AtomicInteger();
+          cluster.network.drop(
+              (from, to, message) ->
+                  message instanceof ReadMessages.Read && hedges.incrementAndGet() > 0);
+          holder.throttle(Duration.ofMillis(200));
+          assertThat(cluster.ask(cluster.member(1), "GET " + name).text()).isEqualTo(VALUE);
+          assertThat(hedges).hasPositiveValue();
+        });
+  }
+
+  @Test
+  void readThatExpiresInTheDiskQueueIsNotStarted() {
+    Seeds.run(
+        Seeds.count(2),
+        simulation -> {
+          SimCluster cluster = formed(simulation);
+          SimMember holder = cluster.member(0);
+          String name = storedKey(cluster, holder);
+          holder.unload(new Key(0, SimCommand.bytes(name)));
+          long before = holder.diskReads();
+          holder.slowDisk(3000);
+          assertThat(cluster.ask(cluster.member(1), "GET " + name).text()).isEqualTo(VALUE);
+          simulation.runFor(Duration.ofSeconds(4));
+          assertThat(holder.diskReads()).isEqualTo(before);
+
+          holder.slowDisk(0);
+          simulation.runFor(Duration.ofSeconds(6));
+          assertThat(cluster.ask(holder, "GET " + name).text()).isEqualTo(VALUE);
+          assertThat(holder.diskReads()).isGreaterThan(before);
+        });
+  }
+}
