@@ -126,8 +126,8 @@ final class HostileBusTest {
     NodeAddress claimed = new NodeAddress("127.0.0.1", 9);
     Hello hello =
         new Hello(
-            3,
             4,
+            5,
             new NodeId(9),
             ConnectionClass.DATA,
             new byte[Hello.NONCE_BYTES],
@@ -139,7 +139,7 @@ final class HostileBusTest {
       assertThat(answer.kind()).isEqualTo(Packet.REFUSED);
       assertThat(answer.body()[0]).isEqualTo((byte) 3);
       assertThat(new String(answer.body(), 1, answer.body().length - 1, US_ASCII))
-          .isEqualTo("this node supports versions 1 to 2, the other one 3 to 4");
+          .isEqualTo("this node supports versions 1 to 3, the other one 4 to 5");
       assertThat(peer.readToEnd()).isEmpty();
     }
     assertThat(refusal(one, claimed).reason()).isEqualTo(Reason.VERSION);
