@@ -38,6 +38,9 @@ public enum Feature {
 
   /** The message AskOpenWrites, with which a leaseholder finds clean slots. */
   CLEAN_SLOTS(10),
+
+  /** Users, functions, settings and events have one file and one pair of messages. */
+  ONE_METADATA_STORE(10),
   ;
 
   private final int version;

@@ -40,6 +40,7 @@ class RollingUpgradeTest {
   private int uses;
 
   private int counts;
+  private int metadataChanges;
 
   @Test
   void thePreviousReleaseTakesARollingUpgradeAndARollbackUnderLoad() throws InterruptedException {
@@ -56,8 +57,11 @@ class RollingUpgradeTest {
       run("backup", "--port", Integer.toString(cluster.node(0).port()), "--all-nodes");
       RondoProcess first = cluster.node(0);
       restartUnderLoad(cluster, first, first::upgrade);
+      shareMetadata(cluster, first);
+      shareMetadata(cluster, cluster.node(1));
       useValues(first);
       restartUnderLoad(cluster, first, () -> first.upgradeTo(Release.PREVIOUS.lib()));
+      awaitMetadata(first);
       useValues(first);
       for (RondoProcess node : cluster.nodes()) {
         assertThat(cluster.nodes()).noneMatch(each -> hasLogged(each, COMPLETE));
@@ -70,6 +74,8 @@ class RollingUpgradeTest {
             .forEach(RollingUpgradeTest::moveLargeValues);
         cluster.nodes().forEach(each -> reachAllNodes(cluster, each));
         cluster.nodes().forEach(this::countInTwoSlots);
+        cluster.nodes().forEach(this::awaitMetadata);
+        shareMetadata(cluster, node);
       }
       cluster.nodes().forEach(this::awaitOwnCopies);
 
@@ -171,6 +177,43 @@ class RollingUpgradeTest {
     old.restart();
     cluster.awaitAllUp();
     useValues(old);
+  }
+
+  private void shareMetadata(RondoCluster cluster, RondoProcess node) {
+    int change = ++metadataChanges;
+    try (RawClient client = node.connect()) {
+      client.call("ACL", "SETUSER", "shop", "on", "resetpass", ">p" + change);
+      client.call(
+          "FUNCTION",
+          "LOAD",
+          "REPLACE",
+          "#!lua name=l\nredis.register_function('f', function() return " + change + " end)");
+      client.call("CONFIG", "SHARE", "slowlog-max-len", "" + change);
+      client.call("CONFIG", "SET", "notify-keyspace-events", eventSetting());
+    }
+    cluster.nodes().forEach(this::awaitMetadata);
+  }
+
+  private String eventSetting() {
+    return metadataChanges % 2 == 0 ? "xE" : "xK";
+  }
+
+  private void awaitMetadata(RondoProcess node) {
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () -> {
+              try (RawClient client = node.connect()) {
+                assertThat(client.call("FCALL", "f", "0")).isEqualTo(number(metadataChanges));
+                assertThat(
+                        client
+                            .call("CONFIG", "GET", "slowlog-max-len", "notify-keyspace-events")
+                            .children())
+                    .contains(Reply.bulk("" + metadataChanges), Reply.bulk(eventSetting()));
+                assertThat(client.call("AUTH", "shop", "p" + metadataChanges).string())
+                    .isEqualTo("OK");
+              }
+            });
   }
 
   private void countInTwoSlots(RondoProcess node) {

@@ -4,6 +4,7 @@ import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.replies.Reply;
 import java.util.Locale;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -33,6 +34,11 @@ public record Background(Executor executor) {
    * @throws CommandException inside EXEC, where a reply cannot be deferred
    */
   public void answer(Invocation call, Supplier<Reply> work) {
+    run(call, work, call::reply);
+  }
+
+  /** As {@link #answer}, but leaves sending the reply to {@code next}. */
+  public void run(Invocation call, Supplier<Reply> work, Consumer<Reply> next) {
     if (!call.mayWait()) {
       throw new CommandException(
           "ERR "
@@ -48,7 +54,7 @@ public record Background(Executor executor) {
             call.fail(e);
             return;
           }
-          call.reply(reply);
+          next.accept(reply);
         });
   }
 }

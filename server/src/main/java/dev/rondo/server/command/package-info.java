@@ -17,7 +17,7 @@
  * (declarations), {@code dispatch} (checks), {@code access} (permissions), {@code replies} and
  * {@code waiting} (blocking commands).
  *
- * <p>In this module it may use {@code acl}, {@code backup}, {@code capacity}, {@code catalog},
+ * <p>In this module it may use {@code acl}, {@code backup}, {@code capacity}, {@code metadata},
  * {@code config}, {@code consistency}, {@code doctor}, {@code functions}, {@code json}, {@code
  * lua}, {@code metrics}, {@code rdb}, {@code script}, {@code session}, {@code syntax} and {@code
  * tracking}.

@@ -41,6 +41,7 @@ public final class Config {
   private final @Nullable Path file;
   private final List<Listener<?>> listeners = new CopyOnWriteArrayList<>();
   private final List<UnaryOperator<SettingValues>> changedElsewhere = new CopyOnWriteArrayList<>();
+  private final List<Runnable> rewriteListeners = new CopyOnWriteArrayList<>();
   private volatile SettingValues values;
 
   Config(SettingValues values, @Nullable Path file) {
@@ -80,6 +81,11 @@ public final class Config {
    */
   public <T> void onRewrite(Setting<T> setting, Supplier<T> now) {
     changedElsewhere.add(all -> all.with(setting, now.get()));
+  }
+
+  /** Registers a task that runs when CONFIG REWRITE has written the file. */
+  public void afterRewrite(Runnable listener) {
+    rewriteListeners.add(listener);
   }
 
   /** {@link #set(List)} with one pair. */
@@ -201,6 +207,7 @@ public final class Config {
       }
     }
     rewritten.write();
+    rewriteListeners.forEach(Runnable::run);
   }
 
   /**

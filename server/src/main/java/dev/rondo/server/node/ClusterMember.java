@@ -1,9 +1,11 @@
 package dev.rondo.server.node;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.forward.Forwarder;
+import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.netty.ClusterSecret;
@@ -25,7 +27,6 @@ import dev.rondo.cluster.undo.FlushUndo;
 import dev.rondo.server.admin.backup.Manifest;
 import dev.rondo.server.admin.backup.OwnedSlots;
 import dev.rondo.server.admin.logbook.EventList;
-import dev.rondo.server.admin.logbook.Logbook;
 import dev.rondo.server.admin.metrics.ClusterMeters;
 import dev.rondo.server.admin.metrics.PeerMeters;
 import dev.rondo.server.admin.metrics.RepairMeters;
@@ -61,7 +62,6 @@ import dev.rondo.server.feature.blocking.BlockedClients;
 import dev.rondo.server.feature.events.ClusterExpiryPublisher;
 import dev.rondo.server.feature.events.KeyspaceNotifications;
 import dev.rondo.server.feature.tracking.TrackedKeys;
-import dev.rondo.server.routing.CatalogExchange;
 import dev.rondo.server.routing.ClusterBroadcast;
 import dev.rondo.server.routing.ClusterRouting;
 import dev.rondo.server.routing.ClusterWideSettings;
@@ -69,12 +69,14 @@ import dev.rondo.server.routing.EventBroadcast;
 import dev.rondo.server.routing.FanOutKeyspace;
 import dev.rondo.server.routing.ForwardService;
 import dev.rondo.server.routing.KeyspaceService;
+import dev.rondo.server.routing.MetadataExchange;
 import dev.rondo.server.routing.Peers;
 import dev.rondo.server.routing.RemoteKeys;
 import dev.rondo.server.routing.RemoteTracking;
 import dev.rondo.server.routing.RoutingSettings;
 import dev.rondo.server.routing.SubscriberService;
-import dev.rondo.server.support.catalog.Exchange;
+import dev.rondo.server.support.metadata.Exchange;
+import dev.rondo.server.support.metadata.Metadata;
 import dev.rondo.server.support.process.ThreadScheduler;
 import dev.rondo.server.support.process.WholeFile;
 import dev.rondo.storage.Completion;
@@ -96,6 +98,9 @@ final class ClusterMember implements OtherNodes {
   /** How long commands on keys wait after the start; then they run, or fail, as at other times. */
   private static final long MAX_START_MILLIS = 5000;
 
+  /** How long logins wait after the start for the users of another node. */
+  private static final long MAX_LOGIN_WAIT_MILLIS = 2000;
+
   private static final long START_CHECK_MILLIS = 20;
 
   private final NodeBase base;
@@ -110,10 +115,8 @@ final class ClusterMember implements OtherNodes {
   private final Node node;
   private final Keyspace keyspace;
   private final ClusterWideSettings settings;
-  private final CatalogExchange libraries;
+  private final MetadataExchange exchange;
   private final SharedUsers sharedUsers;
-  private final CatalogExchange users;
-  private final CatalogExchange logbook;
   private final ClusterExpiryPublisher expiryTurns;
   private final KeyspaceNotifications notifications;
   private final AwaitedKeys awaited;
@@ -126,7 +129,7 @@ final class ClusterMember implements OtherNodes {
   /**
    * @throws IOException when the port for other nodes is not available, or the settings name none
    */
-  ClusterMember(NodeBase base, Clients clients, Logbook book, ClusterClock clock)
+  ClusterMember(NodeBase base, Clients clients, ClusterClock clock)
       throws IOException {
     this.base = base;
     this.config = base.config();
@@ -147,18 +150,14 @@ final class ClusterMember implements OtherNodes {
     this.peers = new Peers(state, forwarder, scheduler, System::nanoTime, routing);
     this.commands = new ClusterRouting(peers, replica, this::needsOneSlot);
     this.keyspace = new FanOutKeyspace(peers, node.keyspace(), replica, node.flushes()::flush);
-    this.settings = new ClusterWideSettings(config, node, peers, replica, scheduler);
-    this.libraries = CatalogExchange.ofLibraries(peers, base.background(), base.data().libraries());
+    Metadata metadata = base.data().metadata();
+    base.data().metadataFiles().supportRollbackWhile(() -> !state.has(Feature.ONE_METADATA_STORE));
+    this.exchange =
+        new MetadataExchange(peers, base.background(), metadata, this::hasOneMetadataStore);
     this.sharedUsers =
-        new SharedUsers(
-            clients.users().users(),
-            WholeFile.users(base.directory()),
-            replica::nextHybridTime,
-            self.actor(),
-            base.background());
-    this.users = CatalogExchange.ofUsers(peers, base.background(), sharedUsers);
-
-    this.logbook = CatalogExchange.ofLogbook(peers, base.background(), book);
+        new SharedUsers(clients.users().users(), metadata, base.background(), exchange);
+    this.settings =
+        new ClusterWideSettings(config, node, metadata, exchange, sharedUsers, scheduler);
     this.expiryTurns = new ClusterExpiryPublisher(state, clock);
     this.notifications =
         new KeyspaceNotifications(
@@ -173,10 +172,16 @@ final class ClusterMember implements OtherNodes {
     this.slotMoves = new SlotMoves(clients.sessions(), this::report);
     this.clusterView =
         new MemberClusterView(
-            node, config, base.store().hints(), new EventList(book), clock, System::nanoTime);
-    base.data().warmer().pauseWhile(() -> state.isCongested(self));
+            node, config, base.store().hints(), new EventList(metadata), clock, System::nanoTime);
     tracked.others(remoteTracking::begin);
     clients.pause().awaitStart(true);
+    clients.pause().awaitUsers(true);
+  }
+
+  /** By the node's version, because upgraded nodes need the history of credentials at once. */
+  private boolean hasOneMetadataStore(NodeId id) {
+    Member member = node.members().member(id);
+    return member != null && Feature.ONE_METADATA_STORE.isIn(member.protocolVersion());
   }
 
   private ClusterBus openBus(NodeId self, NodeAddresses addresses) throws IOException {
@@ -337,13 +342,13 @@ final class ClusterMember implements OtherNodes {
   }
 
   @Override
-  public Exchange libraries() {
-    return libraries;
+  public Exchange exchange() {
+    return exchange;
   }
 
   @Override
-  public Exchange logbook() {
-    return logbook;
+  public List<String> outdatedUsers() {
+    return sharedUsers.outdated();
   }
 
   @Override
@@ -353,12 +358,12 @@ final class ClusterMember implements OtherNodes {
 
   @Override
   public Sharing users() {
-    return sharedUsers.sharing(users);
+    return sharedUsers;
   }
 
   @Override
   public void restoreUsers() {
-    sharedUsers.start();
+    sharedUsers.start(clients.users().file() != null, node.ring() != null);
   }
 
   @Override
@@ -426,20 +431,43 @@ final class ClusterMember implements OtherNodes {
                     clock,
                     config.get(StorageSettings.DATABASES)),
                 new SubscriberService(clients.subscriptions()),
-                settings.events(),
-                libraries,
-                users,
-                logbook));
+                exchange));
+    settings.start();
     bus.start(node);
     node.start();
     beginExpiry();
     var unused = scheduler.schedule(TICK_MILLIS, this::tick);
-    libraries.start();
-    users.start();
-    logbook.start();
-    new ClusterWarnings(config, clients.users().users(), this::report, node::topology, scheduler)
+    exchange.start();
+    new ClusterWarnings(
+            config,
+            clients.users().users(),
+            sharedUsers::outdated,
+            this::report,
+            node::topology,
+            scheduler)
         .start();
-    admitCommands(MAX_START_MILLIS);
+    admitLogins(0);
+  }
+
+  /** Commands on keys wait for this too, because an outdated node may need no login. */
+  private void admitLogins(long waitedMillis) {
+    confirmUsers();
+    if (waitedMillis >= MAX_LOGIN_WAIT_MILLIS
+        || exchange.hasPulled()
+        || sharedUsers.isConfirmed()) {
+      clients.pause().awaitUsers(false);
+      admitCommands(MAX_START_MILLIS - waitedMillis);
+    } else {
+      var unused =
+          scheduler.schedule(
+              START_CHECK_MILLIS, () -> admitLogins(waitedMillis + START_CHECK_MILLIS));
+    }
+  }
+
+  private void confirmUsers() {
+    if (!sharedUsers.isConfirmed() && exchange.knowsMajorityOf(report().ringNodes())) {
+      sharedUsers.confirm();
+    }
   }
 
   private void admitCommands(long leftMillis) {
@@ -494,6 +522,7 @@ final class ClusterMember implements OtherNodes {
     var unused = scheduler.schedule(TICK_MILLIS, this::tick);
     expiryTurns.tick(notifications::ended);
     settings.tick();
+    confirmUsers();
     clusterView.tick();
     Optional.ofNullable(peerMeters).ifPresent(PeerMeters::tick);
     remoteTracking.tick();

@@ -190,7 +190,7 @@ final class CommandCatalog {
             others.broadcast()::whenArrived),
         new ScriptCache(parts.metrics().server()::scriptEvicted),
         base.data().libraries(),
-        others.libraries(),
+        others.exchange(),
         ClusterSettings.isCluster(config),
         others::needsOneSlot);
   }

@@ -10,6 +10,8 @@ import dev.rondo.server.config.MemoryPlan;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.feature.expiry.ExpiredKeys;
 import dev.rondo.server.feature.functions.Libraries;
+import dev.rondo.server.support.metadata.Metadata;
+import dev.rondo.server.support.metadata.MetadataFiles;
 import dev.rondo.server.support.process.Resources;
 import dev.rondo.server.support.process.UnpackedLibraries;
 import dev.rondo.server.support.process.WholeFile;
@@ -36,6 +38,8 @@ record NodeData(
     DiskStore store,
     Replica replica,
     ExpiredKeys expired,
+    MetadataFiles metadataFiles,
+    Metadata metadata,
     Libraries libraries,
     CacheWarmer warmer) {
   /**
@@ -65,16 +69,14 @@ record NodeData(
             new ClockPruning(
                 config.get(ClusterSettings.CLOCK_MAX_ACTORS),
                 config.get(ClusterSettings.CLOCK_PRUNE_AGE) * 1000L));
-    Libraries libraries =
-        new Libraries(
-            WholeFile.libraries(config.get(StorageSettings.DIR)),
-            replica::nextHybridTime,
-            store.actor());
+    MetadataFiles files = new MetadataFiles(config.get(StorageSettings.DIR));
+    Metadata metadata = new Metadata(files, replica::nextHybridTime, store.actor());
+    Libraries libraries = new Libraries(metadata);
 
     CacheWarmer warmer =
         resources.add(
             CacheWarmer.start(store, config.get(StorageSettings.DIR)), CacheWarmer::close);
-    return new NodeData(store, replica, expired, libraries, warmer);
+    return new NodeData(store, replica, expired, files, metadata, libraries, warmer);
   }
 
   /** From now on, flushes can be undone for the configured time. */

@@ -85,6 +85,7 @@ final class NodeDoctor {
                 parts.metrics(),
                 parts.dataLimits(),
                 parts.snapshots().lastBackup(),
+                parts.others()::outdatedUsers,
                 parts.logbook().settings(),
                 parts.logbook().flushes()),
             history,

@@ -1,11 +1,9 @@
 package dev.rondo.server.node;
 
-import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.server.admin.capacity.BigKeys;
 import dev.rondo.server.admin.limits.MaxMemoryConfig;
-import dev.rondo.server.admin.logbook.Logbook;
 import dev.rondo.server.admin.logbook.NodeLogbook;
 import dev.rondo.server.admin.metrics.CountedEvents;
 import dev.rondo.server.admin.metrics.ServerStatistics;
@@ -56,10 +54,7 @@ record NodeParts(
   /** Creates the parts and connects them. None serves a request yet. */
   static NodeParts open(NodeBase base) throws IOException {
     Clients clients = Clients.open(base);
-    Logbook logbook =
-        NodeLogbook.read(
-            base.directory(), base.replica()::nextHybridTime, new NodeId(base.store().actor()));
-    OtherNodes others = OtherNodes.open(base, clients, logbook);
+    OtherNodes others = OtherNodes.open(base, clients);
     CommandMetrics metrics = CommandMetrics.of(base.config(), base.clock(), System::nanoTime);
     MaxMemoryConfig dataLimits =
         new MaxMemoryConfig(
@@ -70,7 +65,12 @@ record NodeParts(
             others::refusesData);
     NodeLogbook nodeLogbook =
         new NodeLogbook(
-            base.config(), base.background(), logbook, clients.users().users(), others, dataLimits);
+            base.config(),
+            base.background(),
+            base.data().metadata(),
+            clients.users().users(),
+            others,
+            dataLimits);
     NodeParts parts =
         new NodeParts(
             base,

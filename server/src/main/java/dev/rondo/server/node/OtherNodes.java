@@ -8,7 +8,6 @@ import dev.rondo.cluster.time.ClusterClock;
 import dev.rondo.cluster.undo.FlushUndo;
 import dev.rondo.server.admin.backup.Manifest;
 import dev.rondo.server.admin.backup.OwnedSlots;
-import dev.rondo.server.admin.logbook.Logbook;
 import dev.rondo.server.admin.logbook.NodeLogbook;
 import dev.rondo.server.admin.status.ClusterView;
 import dev.rondo.server.admin.status.Service;
@@ -20,11 +19,11 @@ import dev.rondo.server.command.pubsub.Broadcast;
 import dev.rondo.server.edge.drain.Drain;
 import dev.rondo.server.edge.sentinel.Candidacy;
 import dev.rondo.server.feature.events.KeyspaceNotifications;
-import dev.rondo.server.support.catalog.Exchange;
 import dev.rondo.storage.key.Key;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.util.BitSet;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,9 +37,9 @@ interface OtherNodes extends Drain.Successors, UsersConfig.Others, NodeLogbook.O
    *
    * @throws IOException when the port for other nodes is not available
    */
-  static OtherNodes open(NodeBase base, Clients clients, Logbook logbook) throws IOException {
+  static OtherNodes open(NodeBase base, Clients clients) throws IOException {
     return base.clock() instanceof ClusterClock clock
-        ? new ClusterMember(base, clients, logbook, clock)
+        ? new ClusterMember(base, clients, clock)
         : new SingleNode(base, clients);
   }
 
@@ -97,12 +96,9 @@ interface OtherNodes extends Drain.Successors, UsersConfig.Others, NodeLogbook.O
   /** Notifies the clients of other nodes that have cached an expired key. */
   void expired(Key key);
 
-  /** Shares libraries of functions. */
-  Exchange libraries();
-
-  @Override
-  default Exchange logbook() {
-    return Exchange.ALONE;
+  /** The users for whom this node's configuration differs from the cluster. */
+  default List<String> outdatedUsers() {
+    return List.of();
   }
 
   /** Changes the ring; null if there is none. */

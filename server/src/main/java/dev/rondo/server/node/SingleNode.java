@@ -28,7 +28,7 @@ import dev.rondo.server.feature.events.ExpiryPublisher;
 import dev.rondo.server.feature.events.KeyspaceNotifications;
 import dev.rondo.server.feature.events.RemoteSubscribers;
 import dev.rondo.server.routing.ScriptLines;
-import dev.rondo.server.support.catalog.Exchange;
+import dev.rondo.server.support.metadata.Exchange;
 import dev.rondo.storage.key.Key;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.jspecify.annotations.Nullable;
@@ -124,7 +124,7 @@ final class SingleNode implements OtherNodes {
   public void expired(Key key) {}
 
   @Override
-  public Exchange libraries() {
+  public Exchange exchange() {
     return Exchange.ALONE;
   }
 

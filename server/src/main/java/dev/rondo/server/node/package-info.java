@@ -6,7 +6,7 @@
  * <p>Only {@code Main} uses this one.
  *
  * <p>In this module it may use {@code acl}, {@code autopilot}, {@code backup}, {@code blocking},
- * {@code capacity}, {@code catalog}, {@code command}, {@code config}, {@code consistency}, {@code
+ * {@code capacity}, {@code metadata}, {@code command}, {@code config}, {@code consistency}, {@code
  * console}, {@code doctor}, {@code drain}, {@code dumpfile}, {@code events}, {@code eviction},
  * {@code expiry}, {@code functions}, {@code limits}, {@code logbook}, {@code lua}, {@code metrics},
  * {@code net}, {@code process}, {@code rdb}, {@code routing}, {@code script}, {@code sentinel},

@@ -2,7 +2,6 @@ package dev.rondo.server.routing;
 
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.node.Node;
-import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ringchange.PlanRefusedException;
 import dev.rondo.server.command.admin.SharedSettings;
@@ -10,14 +9,21 @@ import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.MonitoringSettings;
+import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.Setting;
+import dev.rondo.server.edge.acl.SharedUsers;
+import dev.rondo.server.support.metadata.Exchange;
+import dev.rondo.server.support.metadata.Item;
+import dev.rondo.server.support.metadata.Metadata;
+import dev.rondo.server.support.metadata.Namespace;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps {@code cluster-keep-together} and {@code notify-keyspace-events} equal on all members of a
- * cluster.
+ * Keeps {@code requirepass}, {@code cluster-keep-together} and {@code notify-keyspace-events} equal
+ * on all members of a cluster.
  */
 public final class ClusterWideSettings implements SharedSettings {
   /** The maximum time that CONFIG SET waits for all nodes to have the new ring. */
@@ -28,43 +34,73 @@ public final class ClusterWideSettings implements SharedSettings {
   /** After this time, gossip has brought a ring to all nodes. */
   private static final int GOSSIP_MILLIS = 1_000;
 
+  private static final String EVENTS = MonitoringSettings.NOTIFY_KEYSPACE_EVENTS.name();
+
   private final Config config;
   private final Node node;
   private final Scheduler scheduler;
-  private final SharedEventSetting eventSetting;
+  private final Metadata metadata;
+  private final Exchange exchange;
+  private final SharedUsers users;
+  private @Nullable Item appliedEvents;
 
   public ClusterWideSettings(
-      Config config, Node node, Peers peers, Replica replica, Scheduler scheduler) {
+      Config config,
+      Node node,
+      Metadata metadata,
+      Exchange exchange,
+      SharedUsers users,
+      Scheduler scheduler) {
     this.config = config;
     this.node = node;
     this.scheduler = scheduler;
-    this.eventSetting =
-        new SharedEventSetting(
-            peers,
-            replica::nextHybridTime,
-            text -> config.set(MonitoringSettings.NOTIFY_KEYSPACE_EVENTS.name(), text));
+    this.metadata = metadata;
+    this.exchange = exchange;
+    this.users = users;
     config.onChange(ClusterSettings.KEEP_TOGETHER, this::keepTogether);
   }
 
-  /** Receives {@code notify-keyspace-events} from other nodes. */
-  public SharedEventSetting events() {
-    return eventSetting;
+  /** Call this after the shared settings have started, so that CONFIG SET is applied after them. */
+  public void start() {
+    metadata.afterMerge(this::followEvents);
+  }
+
+  /** A client sets it on its own node, but expects events for all keys. */
+  private void shareEvents(String value, Runnable done) {
+    metadata.put(Namespace.TRANSIENT_SETTINGS, EVENTS, value);
+    followEvents();
+    exchange.show(metadata.items().only(Namespace.TRANSIENT_SETTINGS::equals), done);
+  }
+
+  private synchronized void followEvents() {
+    Item item = metadata.item(Namespace.TRANSIENT_SETTINGS, EVENTS);
+    if (item != null && item.text() != null && !item.equals(appliedEvents)) {
+      appliedEvents = item;
+      config.set(EVENTS, item.text());
+    }
   }
 
   /** To be called a few times a second. */
   public void tick() {
-    eventSetting.tick();
     followRing();
   }
 
   @Override
   public void changed(List<Config.Change> changes, Runnable done) {
+    if (valueOf(NetworkSettings.REQUIREPASS, changes).isPresent()) {
+      users.sharePassword(() -> shareOthers(changes, done));
+    } else {
+      shareOthers(changes, done);
+    }
+  }
+
+  private void shareOthers(List<Config.Change> changes, Runnable done) {
     Runnable ringToo =
         valueOf(ClusterSettings.KEEP_TOGETHER, changes).isPresent()
             ? () -> awaitRing(RING_CHANGE_MILLIS / RING_CHECK_MILLIS, done)
             : done;
     valueOf(MonitoringSettings.NOTIFY_KEYSPACE_EVENTS, changes)
-        .ifPresentOrElse(value -> eventSetting.set(value, ringToo), ringToo);
+        .ifPresentOrElse(value -> shareEvents(value, ringToo), ringToo);
   }
 
   private static Optional<String> valueOf(Setting<?> setting, List<Config.Change> changes) {

@@ -428,6 +428,24 @@ sealed interface ForwardRequest {
         new Kind<>(17, (m, out) -> out.text(m.digest), in -> new MissedUsers(in.text()));
   }
 
+  /** Namespaces of the cluster metadata, to be merged; answered with nothing. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record PushMetadata(byte[] items) implements ForwardRequest {
+    static final Kind<PushMetadata, RequestReader> KIND =
+        new Kind<>(
+            50, (m, out) -> out.bytes(m.items),
+            in -> new PushMetadata(in.bytes(MAX_CATALOG_BYTES)));
+  }
+
+  /** Asks for the namespaces of the cluster metadata that differ from a digest. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record PullMetadata(byte[] digest) implements ForwardRequest {
+    static final Kind<PullMetadata, RequestReader> KIND =
+        new Kind<>(
+            51, (m, out) -> out.bytes(m.digest),
+            in -> new PullMetadata(in.bytes(256 * Long.BYTES)));
+  }
+
   /** A logbook to be merged; answered with nothing. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Logbook(byte[] catalog) implements ForwardRequest {

@@ -5,11 +5,11 @@
  * {@code Router} says where it runs, and {@code Repetition} whether it is repeated. {@link
  * dev.rondo.server.routing.ForwardService} runs what other nodes forward to this one, and routes
  * nothing. {@link dev.rondo.server.routing.Peers} sends all other requests: for scans, counts,
- * flushes, published messages and catalogs. {@code server/FORWARD.md} specifies them.
+ * flushes, published messages and metadata. {@code server/FORWARD.md} specifies them.
  *
  * <p>The package has no sockets, threads or clocks of its own.
  *
- * <p>In this module it may use {@code acl}, {@code blocking}, {@code catalog}, {@code command},
+ * <p>In this module it may use {@code acl}, {@code blocking}, {@code metadata}, {@code command},
  * {@code config}, {@code consistency}, {@code events} and {@code session}.
  */
 @NullMarked

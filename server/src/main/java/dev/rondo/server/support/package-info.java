@@ -1,5 +1,5 @@
 /**
- * Helpers that know neither commands nor clients: {@code json}, the {@code catalog} that nodes
+ * Helpers that know neither commands nor clients: {@code json}, the {@code metadata} that nodes
  * exchange, and the resources of the {@code process}.
  */
 @NullMarked

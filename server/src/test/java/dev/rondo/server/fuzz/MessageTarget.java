@@ -6,6 +6,7 @@ import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.MessageCodec;
 import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.resp.RequestLimits;
+import dev.rondo.server.support.metadata.LegacyFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -48,9 +49,13 @@ final class MessageTarget implements FuzzTarget {
               "server.routing.ForwardReplyCodec.decodePage",
               MALFORMED,
               bytes -> new Object[] {0, bytes}),
-          Decoder.of("server.edge.acl.UserCatalogCodec.decode", ILLEGAL),
-          Decoder.of("server.feature.functions.CatalogCodec.decode", ILLEGAL),
-          Decoder.of("server.admin.logbook.Logbook.decode", ILLEGAL + "|NumberFormatException"));
+          new Decoder("LegacyFormat.USERS", ILLEGAL, LegacyFormat.USERS::decode),
+          new Decoder("LegacyFormat.FUNCTIONS", ILLEGAL, LegacyFormat.FUNCTIONS::decode),
+          new Decoder(
+              "LegacyFormat.LOGBOOK",
+              ILLEGAL + "|NumberFormatException",
+              LegacyFormat.LOGBOOK::decode),
+          Decoder.of("server.support.metadata.MetadataCodec.decode", ILLEGAL));
 
   /** The length of the head in one byte, the head, and the tail. */
   private static void message(byte[] bytes) {

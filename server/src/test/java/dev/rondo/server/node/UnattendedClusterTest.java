@@ -141,24 +141,6 @@ class UnattendedClusterTest {
   }
 
   @Test
-  void doctorNoticesDifferentPasswordsAndOneCommandEndsThat() throws Exception {
-    for (int i = 0; i < 3; i++) {
-      NODES.get(i).send("CONFIG SET requirepass " + (i == 2 ? "other" : "usual"));
-    }
-    awaitText(
-        () -> first.rondo("doctor", "--password", "usual").out(),
-        "users-differ",
-        "differ from those of n2");
-
-    assertThat(first.rondo("config", "set", "requirepass", "usual", "--password", "usual").status())
-        .isZero();
-
-    awaitText(() -> NODES.get(2).send("AUTH usual", "PING"), "PONG");
-    assertThat(first.rondo("config", "set", "requirepass", "", "--password", "usual").status())
-        .isZero();
-  }
-
-  @Test
   void sharingNeedsThePermissionToSet() throws IOException {
     assertThat(
             first.send(

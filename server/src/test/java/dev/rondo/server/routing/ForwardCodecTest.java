@@ -192,6 +192,10 @@ final class ForwardCodecTest {
         .isEqualTo("0116" + "01" + "07");
     assertThat(hex(ForwardCodec.encode(new ForwardRequest.MissedLogbook("df"))))
         .isEqualTo("0117" + "02" + "6466");
+    assertThat(hex(ForwardCodec.encode(new ForwardRequest.PushMetadata(new byte[] {7}))))
+        .isEqualTo("0132" + "01" + "07");
+    assertThat(hex(ForwardCodec.encode(new ForwardRequest.PullMetadata(new byte[] {7}))))
+        .isEqualTo("0133" + "01" + "07");
     assertThat(hex(ForwardCodec.encode(FOR_USER)))
         .isEqualTo("0112" + "05" + "616c207e61" + "01" + CALLER_HEX + SET_HEX);
   }
@@ -229,6 +233,8 @@ final class ForwardCodecTest {
             USERS,
             new ForwardRequest.Logbook(new byte[] {7}),
             new ForwardRequest.MissedLogbook("df"),
+            new ForwardRequest.PushMetadata(new byte[] {7}),
+            new ForwardRequest.PullMetadata(new byte[] {7}),
             MISSED_USERS,
             FOR_USER,
             new ForwardRequest.Time(),

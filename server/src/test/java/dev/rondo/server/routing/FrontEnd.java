@@ -17,8 +17,6 @@ import dev.rondo.cluster.request.ReplicatedKeyspace;
 import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.resp.RequestLimits;
-import dev.rondo.server.admin.logbook.Logbook;
-import dev.rondo.server.admin.logbook.MemoryFile;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandHarness.SettableClock;
 import dev.rondo.server.command.access.AccessControl;
@@ -33,15 +31,13 @@ import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.edge.acl.Account;
-import dev.rondo.server.edge.acl.SharedUsers;
-import dev.rondo.server.edge.acl.Users;
 import dev.rondo.server.edge.session.ClientPause;
 import dev.rondo.server.edge.session.Monitors;
 import dev.rondo.server.edge.session.Session;
 import dev.rondo.server.edge.session.Subscriptions;
 import dev.rondo.server.feature.blocking.AwaitedKeys;
-import dev.rondo.server.feature.functions.Libraries;
-import dev.rondo.server.feature.functions.MemoryCatalogStore;
+import dev.rondo.server.support.metadata.MemoryDisk;
+import dev.rondo.server.support.metadata.Metadata;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.Entry;
@@ -146,14 +142,7 @@ final class FrontEnd implements AutoCloseable {
   }
 
   private ForwardService newForwardService(int number) {
-    Libraries libraries = new Libraries(new MemoryCatalogStore(), replica::nextHybridTime, number);
-    SharedUsers sharedUsers =
-        new SharedUsers(
-            new Users(() -> "", () -> false),
-            new MemoryCatalogStore(),
-            replica::nextHybridTime,
-            number,
-            Runnable::run);
+    Metadata metadata = new Metadata(new MemoryDisk(), replica::nextHybridTime, number);
     return new ForwardService(
         peers.state(),
         localDispatcher(keyspace),
@@ -169,13 +158,7 @@ final class FrontEnd implements AutoCloseable {
             new KeyspaceService(
                 replica, new AwaitedKeys(cluster, replica), pause, clock, FrontEnds.DATABASES),
             new SubscriberService(subscriptions),
-            new SharedEventSetting(peers, replica::nextHybridTime, setting -> {}),
-            CatalogExchange.ofLibraries(peers, Runnable::run, libraries),
-            CatalogExchange.ofUsers(peers, Runnable::run, sharedUsers),
-            CatalogExchange.ofLogbook(
-                peers,
-                Runnable::run,
-                new Logbook(new MemoryFile(), replica::nextHybridTime, peers.state().self()))));
+            new MetadataExchange(peers, Runnable::run, metadata, any -> true)));
   }
 
   Session newSession() {

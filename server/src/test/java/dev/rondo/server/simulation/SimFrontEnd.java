@@ -1,6 +1,5 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.keyspace.Consistency;
@@ -12,8 +11,6 @@ import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.simulation.SimNode;
 import dev.rondo.resp.RequestLimits;
-import dev.rondo.server.admin.logbook.Logbook;
-import dev.rondo.server.admin.logbook.MemoryFile;
 import dev.rondo.server.command.consistency.ConsistencyCommands;
 import dev.rondo.server.command.dispatch.CommandChecks;
 import dev.rondo.server.command.dispatch.CommandReports;
@@ -30,8 +27,6 @@ import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.command.transactions.TransactionCommands;
 import dev.rondo.server.edge.acl.Account;
-import dev.rondo.server.edge.acl.SharedUsers;
-import dev.rondo.server.edge.acl.Users;
 import dev.rondo.server.edge.consistency.ConsistencyPolicy;
 import dev.rondo.server.edge.session.ClientConnection;
 import dev.rondo.server.edge.session.ClientPause;
@@ -39,19 +34,18 @@ import dev.rondo.server.edge.session.Session;
 import dev.rondo.server.edge.session.Subscriptions;
 import dev.rondo.server.feature.blocking.AwaitedKeys;
 import dev.rondo.server.feature.blocking.BlockedClients;
-import dev.rondo.server.feature.functions.Libraries;
-import dev.rondo.server.feature.functions.MemoryCatalogStore;
-import dev.rondo.server.routing.CatalogExchange;
 import dev.rondo.server.routing.ClusterRouting;
 import dev.rondo.server.routing.FanOutKeyspace;
 import dev.rondo.server.routing.ForwardService;
 import dev.rondo.server.routing.KeyspaceService;
+import dev.rondo.server.routing.MetadataExchange;
 import dev.rondo.server.routing.Peers;
 import dev.rondo.server.routing.RemoteKeys;
 import dev.rondo.server.routing.RemoteTracking;
 import dev.rondo.server.routing.RoutingSettings;
-import dev.rondo.server.routing.SharedEventSetting;
 import dev.rondo.server.routing.SubscriberService;
+import dev.rondo.server.support.metadata.MemoryDisk;
+import dev.rondo.server.support.metadata.Metadata;
 import dev.rondo.storage.Completion;
 import java.time.InstantSource;
 import java.util.List;
@@ -150,14 +144,7 @@ final class SimFrontEnd implements ForwardHandler {
     ClusterState state = node.state();
 
     long self = state.self().actor();
-    Libraries libraries = new Libraries(new MemoryCatalogStore(), replica::nextHybridTime, self);
-    SharedUsers users =
-        new SharedUsers(
-            new Users(() -> "", () -> false),
-            new MemoryCatalogStore(),
-            replica::nextHybridTime,
-            self,
-            Runnable::run);
+    Metadata metadata = new Metadata(new MemoryDisk(), replica::nextHybridTime, self);
     return new ForwardService(
         node.state(),
         dispatcher.forOtherNodes(dispatcher.keyspace()),
@@ -172,13 +159,7 @@ final class SimFrontEnd implements ForwardHandler {
         List.of(
             new KeyspaceService(replica, awaited, pause, clock, DATABASES),
             new SubscriberService(new Subscriptions()),
-            new SharedEventSetting(peers, replica::nextHybridTime, setting -> {}),
-            CatalogExchange.ofLibraries(peers, Runnable::run, libraries),
-            CatalogExchange.ofUsers(peers, Runnable::run, users),
-            CatalogExchange.ofLogbook(
-                peers,
-                Runnable::run,
-                new Logbook(new MemoryFile(), replica::nextHybridTime, new NodeId(1)))));
+            new MetadataExchange(peers, Runnable::run, metadata, any -> true)));
   }
 
   Dispatcher dispatcher() {

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The findings that come from comparing the nodes, or that usually concern all of them. */
 final class ClusterChecks {
@@ -40,6 +41,7 @@ final class ClusterChecks {
     checks.bootstrap();
     checks.settings();
     checks.secrets();
+    checks.credentials();
     checks.bus();
     checks.backups();
     checks.versions();
@@ -139,6 +141,25 @@ final class ClusterChecks {
               "Some nodes refuse clients that others admit. ACL SETUSER changes a user on all nodes, and this sets one password:",
               "rondo config set requirepass PASSWORD"));
     }
+  }
+
+  private void credentials() {
+    List<String> users =
+        answers.values().stream()
+            .flatMap(facts -> Stream.ofNullable(facts.outdatedUsers()))
+            .flatMap(List::stream)
+            .distinct()
+            .sorted()
+            .toList();
+    nodesWhere(facts -> facts.outdatedUsers() != null)
+        .ifPresent(
+            nodes ->
+                findings.accept(
+                    Check.CREDENTIALS_OUTDATED.found(
+                        "The configuration of %s is not in effect for these users: %s."
+                            .formatted(nodes, Words.list(users)),
+                        "The cluster's last change wins. Update the file or Secret before the next restart, or enforce it with ACL LOAD or rondo config set requirepass.",
+                        "")));
   }
 
   private void bus() {

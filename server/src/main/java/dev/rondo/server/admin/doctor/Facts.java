@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param backupMillis when it last wrote its part of a backup; null for never
  * @param isBusOpen whether it admits other nodes without a secret
  * @param hasPreviousSecret null unless {@code cluster-previous-secret} is set
+ * @param outdatedUsers those whose configuration on it is not in effect; null for none
  * @param minReplicas {@code min-replicas-to-write}; null if it is not in force
  * @param recovery null unless it may have lost writes
  * @param openTransaction null unless it has recently failed to end one
@@ -49,6 +50,7 @@ public record Facts(
     @Nullable Long backupMillis,
     boolean isBusOpen,
     @Nullable Boolean hasPreviousSecret,
+    @Nullable List<String> outdatedUsers,
     @Nullable Long minReplicas,
     @Nullable Recovery recovery,
     @Nullable OpenTransaction openTransaction,

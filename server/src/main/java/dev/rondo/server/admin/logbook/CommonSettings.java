@@ -1,11 +1,12 @@
 package dev.rondo.server.admin.logbook;
 
-import dev.rondo.server.admin.logbook.Logbook.Line;
-import dev.rondo.server.admin.logbook.Logbook.Section;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.Setting;
 import dev.rondo.server.config.Settings;
+import dev.rondo.server.support.metadata.Item;
+import dev.rondo.server.support.metadata.Metadata;
+import dev.rondo.server.support.metadata.Namespace;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,26 +26,26 @@ import org.slf4j.LoggerFactory;
 public final class CommonSettings {
   private static final Logger LOG = LoggerFactory.getLogger(CommonSettings.class);
 
-  private final Logbook logbook;
+  private final Metadata metadata;
   private final Config config;
   private final Consumer<List<Config.Change>> listener;
-  private final Map<String, Line> applied = new HashMap<>();
+  private final Map<String, Item> applied = new HashMap<>();
 
   /** What the node had before a setting was shared. */
   private final Map<String, String> own = new HashMap<>();
 
   /**
-   * @param listener is notified of the changes that came from the logbook
+   * @param listener is notified of the changes that came from the metadata
    */
-  public CommonSettings(Logbook logbook, Config config, Consumer<List<Config.Change>> listener) {
-    this.logbook = logbook;
+  public CommonSettings(Metadata metadata, Config config, Consumer<List<Config.Change>> listener) {
+    this.metadata = metadata;
     this.config = config;
     this.listener = listener;
   }
 
   /** Applies the saved settings, and those that other nodes send later. */
   public void start() {
-    logbook.afterMerge(this::follow);
+    metadata.afterMerge(this::follow);
     follow();
   }
 
@@ -65,15 +66,14 @@ public final class CommonSettings {
     before.forEach(
         (name, value) -> {
           own.putIfAbsent(name, value);
-          logbook.put(Section.SETTINGS, name, valueOf(name));
-          applied.put(name, Objects.requireNonNull(logbook.line(Section.SETTINGS, name)));
+          applied.put(name, metadata.put(Namespace.SETTINGS, name, valueOf(name)));
         });
   }
 
   /** Lets each node return to its own value; false if the setting is not shared. */
   public synchronized boolean unshare(String anyName) {
     Optional<String> name = Settings.find(anyName).map(Setting::name).filter(values()::containsKey);
-    name.ifPresent(found -> logbook.put(Section.SETTINGS, found, null));
+    name.ifPresent(found -> metadata.put(Namespace.SETTINGS, found, null));
     follow();
     return name.isPresent();
   }
@@ -81,11 +81,11 @@ public final class CommonSettings {
   /** The shared values by name, with secret ones. */
   public Map<String, String> values() {
     Map<String, String> values = new TreeMap<>();
-    logbook
-        .lines(Section.SETTINGS)
+    metadata
+        .items(Namespace.SETTINGS)
         .forEach(
-            (name, line) ->
-                Optional.ofNullable(line.text()).ifPresent(text -> values.put(name, text)));
+            (name, item) ->
+                Optional.ofNullable(item.text()).ifPresent(text -> values.put(name, text)));
     return values;
   }
 
@@ -95,13 +95,13 @@ public final class CommonSettings {
 
   private synchronized void follow() {
     List<Config.Change> changes = new ArrayList<>();
-    logbook
-        .lines(Section.SETTINGS)
+    metadata
+        .items(Namespace.SETTINGS)
         .forEach(
-            (name, line) -> {
-              if (!line.equals(applied.put(name, line))) {
+            (name, item) -> {
+              if (!item.equals(applied.put(name, item))) {
                 own.putIfAbsent(name, valueOf(name));
-                String value = line.text() == null ? own.remove(name) : line.text();
+                String value = item.text() == null ? own.remove(name) : item.text();
                 changes.add(new Config.Change(name, Objects.requireNonNull(value)));
               }
             });

@@ -2,8 +2,9 @@ package dev.rondo.server.admin.logbook;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.server.admin.doctor.Layout;
-import dev.rondo.server.admin.logbook.Logbook.Line;
-import dev.rondo.server.admin.logbook.Logbook.Section;
+import dev.rondo.server.support.metadata.Item;
+import dev.rondo.server.support.metadata.Metadata;
+import dev.rondo.server.support.metadata.Namespace;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -32,7 +33,7 @@ public final class EventList {
    */
   public record Event(long timeMillis, String text, String node, @Nullable String user) {}
 
-  private final Logbook logbook;
+  private final Metadata metadata;
 
   /**
    * What this node has seen last. Two nodes with different views must not correct each other
@@ -42,29 +43,29 @@ public final class EventList {
 
   private Layout.@Nullable Change seenPlan;
 
-  public EventList(Logbook logbook) {
-    this.logbook = logbook;
+  public EventList(Metadata metadata) {
+    this.metadata = metadata;
   }
 
   /** A node's name; empty if it has none. */
   public String nameOf(NodeId node) {
-    return logbook.text(Section.NAMES, node.toString());
+    return metadata.text(Namespace.NAMES, node.toString());
   }
 
   /** When a node was found to be down, in milliseconds since 1970; null if it was not. */
   public @Nullable Long downSinceMillis(NodeId node) {
-    Line state = logbook.line(Section.STATES, node.toString());
+    Item state = metadata.item(Namespace.STATES, node.toString());
     return state != null && DOWN.equals(state.text()) ? state.millis() : null;
   }
 
   /** Records what a node has done by itself. */
   public void add(String text) {
-    logbook.append(Section.EVENTS, text, null);
+    metadata.append(Namespace.EVENTS, text, null);
   }
 
   /** Records a client's command, which must be free of secrets. */
   public void addCommand(String command, String user) {
-    logbook.append(Section.COMMANDS, cut(command), cut(user));
+    metadata.append(Namespace.COMMANDS, cut(command), cut(user));
   }
 
   private static String cut(String text) {
@@ -94,7 +95,7 @@ public final class EventList {
       }
     }
     // a plan keeps its first words, although the name of a new node may arrive later
-    String recorded = logbook.text(Section.STATES, PLAN);
+    String recorded = metadata.text(Namespace.STATES, PLAN);
     String plan =
         layout
             .describeChange(EventList::mention)
@@ -125,7 +126,7 @@ public final class EventList {
   }
 
   private String nameOr(String id, String otherwise) {
-    String name = logbook.text(Section.NAMES, id);
+    String name = metadata.text(Namespace.NAMES, id);
     return name.isEmpty() ? otherwise : name;
   }
 
@@ -138,29 +139,29 @@ public final class EventList {
 
   /** Returns the former state if it was another. */
   private Optional<String> changeState(String key, String state) {
-    String before = logbook.text(Section.STATES, key);
+    String before = metadata.text(Namespace.STATES, key);
     if (state.equals(seen.put(key, state)) || state.equals(before)) {
       return Optional.empty();
     }
-    logbook.put(Section.STATES, key, state);
+    metadata.put(Namespace.STATES, key, state);
     return Optional.of(before);
   }
 
   /** All events, the newest first. */
   public List<Event> all() {
-    return Stream.of(Section.EVENTS, Section.COMMANDS)
-        .flatMap(section -> logbook.lines(section).values().stream())
-        .sorted(Comparator.comparing(Line::stamp).reversed())
+    return Stream.of(Namespace.EVENTS, Namespace.COMMANDS)
+        .flatMap(section -> metadata.items(section).values().stream())
+        .sorted(Comparator.comparing(Item::stamp).reversed())
         .map(this::eventOf)
         .toList();
   }
 
-  private Event eventOf(Line line) {
-    String node = HexFormat.of().toHexDigits(line.node());
+  private Event eventOf(Item item) {
+    String node = HexFormat.of().toHexDigits(item.node());
     String text =
         MENTION
-            .matcher(String.valueOf(line.text()))
+            .matcher(String.valueOf(item.text()))
             .replaceAll(found -> Matcher.quoteReplacement(nameOr(found.group(1), found.group())));
-    return new Event(line.millis(), text, nameOr(node, node), line.user());
+    return new Event(item.millis(), text, nameOr(node, node), item.user());
   }
 }

@@ -2,9 +2,10 @@ package dev.rondo.server.admin.logbook;
 
 import dev.rondo.cluster.undo.RetainedFlush;
 import dev.rondo.server.admin.doctor.FlushReport;
-import dev.rondo.server.admin.logbook.Logbook.Line;
-import dev.rondo.server.admin.logbook.Logbook.Section;
 import dev.rondo.server.command.admin.UndoCommands;
+import dev.rondo.server.support.metadata.Item;
+import dev.rondo.server.support.metadata.Metadata;
+import dev.rondo.server.support.metadata.Namespace;
 import dev.rondo.storage.version.HybridClock;
 import java.time.Instant;
 import java.util.Comparator;
@@ -22,15 +23,15 @@ public final class FlushEvents implements UndoCommands.History {
   /** A command is recorded when it has ended, or in a transaction a moment before its flush. */
   private static final long MAX_DISTANCE_MILLIS = 5000;
 
-  private final Logbook logbook;
+  private final Metadata metadata;
   private final EventList events;
   private final IntSupplier undoSeconds;
 
   /**
    * @param undoSeconds the setting {@code flush-undo-time}
    */
-  FlushEvents(Logbook logbook, EventList events, IntSupplier undoSeconds) {
-    this.logbook = logbook;
+  FlushEvents(Metadata metadata, EventList events, IntSupplier undoSeconds) {
+    this.metadata = metadata;
     this.events = events;
     this.undoSeconds = undoSeconds;
   }
@@ -53,18 +54,18 @@ public final class FlushEvents implements UndoCommands.History {
   @Override
   public FlushReport report(RetainedFlush flush) {
     long millis = HybridClock.millisOf(flush.time());
-    Optional<Line> origin =
-        logbook.lines(Section.COMMANDS).values().stream()
-            .filter(line -> String.valueOf(line.text()).startsWith("FLUSH"))
-            .filter(line -> Math.abs(line.millis() - millis) <= MAX_DISTANCE_MILLIS)
+    Optional<Item> origin =
+        metadata.items(Namespace.COMMANDS).values().stream()
+            .filter(item -> String.valueOf(item.text()).startsWith("FLUSH"))
+            .filter(item -> Math.abs(item.millis() - millis) <= MAX_DISTANCE_MILLIS)
             .min(
-                Comparator.comparing((Line line) -> line.time() < flush.time())
-                    .thenComparingLong(line -> Math.abs(line.time() - flush.time())));
+                Comparator.comparing((Item item) -> item.time() < flush.time())
+                    .thenComparingLong(item -> Math.abs(item.time() - flush.time())));
     return new FlushReport(
         flush,
-        origin.map(Line::text).orElse(null),
-        origin.map(Line::user).orElse(null),
-        logbook.text(Section.STATES, keyOf(flush.time())).equals(UNDONE));
+        origin.map(Item::text).orElse(null),
+        origin.map(Item::user).orElse(null),
+        metadata.text(Namespace.STATES, keyOf(flush.time())).equals(UNDONE));
   }
 
   @Override
@@ -72,7 +73,7 @@ public final class FlushEvents implements UndoCommands.History {
     String text =
         "The flush of %s was undone by the user %s."
             .formatted(Instant.ofEpochMilli(HybridClock.millisOf(flushTime)), user);
-    logbook.put(Section.STATES, keyOf(flushTime), UNDONE);
+    metadata.put(Namespace.STATES, keyOf(flushTime), UNDONE);
     events.add(text);
     LOG.info("{}", text);
   }

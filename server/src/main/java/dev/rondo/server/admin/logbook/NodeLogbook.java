@@ -1,8 +1,6 @@
 package dev.rondo.server.admin.logbook;
 
 import dev.rondo.cluster.AllOf;
-import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.server.admin.doctor.Layout;
 import dev.rondo.server.admin.limits.MaxMemoryConfig;
@@ -13,28 +11,25 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.Setting;
 import dev.rondo.server.config.StorageSettings;
-import dev.rondo.server.edge.acl.Sharing;
 import dev.rondo.server.edge.acl.Users;
-import dev.rondo.server.support.catalog.Exchange;
-import dev.rondo.server.support.process.WholeFile;
+import dev.rondo.server.support.metadata.Exchange;
+import dev.rondo.server.support.metadata.Metadata;
+import dev.rondo.server.support.metadata.Namespace;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.StoreException;
-import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects the {@link Logbook} with this node's settings, its disk and the other nodes.
+ * Connects the {@link Metadata} with this node's settings, its disk and the other nodes.
  * Thread-safe.
  */
 public final class NodeLogbook implements ConfigSharing.Cluster {
@@ -44,19 +39,19 @@ public final class NodeLogbook implements ConfigSharing.Cluster {
   private static final Set<Setting<?>> SHARED_OTHERWISE =
       Set.of(ClusterSettings.KEEP_TOGETHER, NetworkSettings.REQUIREPASS);
 
+  private static final Set<Namespace> NAMESPACES =
+      EnumSet.range(Namespace.NAMES, Namespace.COMMANDS);
+
   /** Before that, gossip may not have named all live nodes. */
   private static final int FIRST_OBSERVED_TICK = 5;
 
-  /** The other nodes, which have the same logbook. */
+  /** The other nodes, which have the same metadata. */
   public interface Others {
     /** The current ring; null if there is none. */
     @Nullable Ring ring();
 
-    /** Shares the logbook. */
-    Exchange logbook();
-
-    /** Shares changes of users. */
-    Sharing users();
+    /** Shares the metadata. */
+    Exchange exchange();
 
     /** Shares the settings that belong to the whole cluster. */
     SharedSettings settings();
@@ -64,7 +59,7 @@ public final class NodeLogbook implements ConfigSharing.Cluster {
 
   private final Config config;
   private final Executor background;
-  private final Logbook logbook;
+  private final Metadata metadata;
   private final Users users;
   private final Others others;
   private final SharedSettings afterSet;
@@ -79,35 +74,22 @@ public final class NodeLogbook implements ConfigSharing.Cluster {
   public NodeLogbook(
       Config config,
       Executor background,
-      Logbook logbook,
+      Metadata metadata,
       Users users,
       Others others,
       MaxMemoryConfig limits) {
     this.config = config;
     this.background = background;
-    this.logbook = logbook;
+    this.metadata = metadata;
     this.users = users;
     this.others = others;
     this.afterSet = limits.confirmedBy(others.settings(), background);
     SharedSettings onlyHere = limits.confirmedBy(SharedSettings.NONE, background);
     this.settings =
-        new CommonSettings(logbook, config, changes -> onlyHere.changed(changes, () -> {}));
-    this.events = new EventList(logbook);
+        new CommonSettings(metadata, config, changes -> onlyHere.changed(changes, () -> {}));
+    this.events = new EventList(metadata);
     this.flushes =
-        new FlushEvents(logbook, events, () -> config.get(StorageSettings.FLUSH_UNDO_TIME));
-  }
-
-  /** Reads the logbook of a data directory. */
-  public static Logbook read(Path directory, LongSupplier hybridTime, NodeId self)
-      throws IOException {
-    try {
-      return new Logbook(WholeFile.logbook(directory), hybridTime, self);
-    } catch (IllegalArgumentException e) {
-      throw new IOException(
-          "the file LOGBOOK in %s is damaged: %s. Delete it and inventory/LOGBOOK; other nodes send theirs"
-              .formatted(directory, e.getMessage()),
-          e);
-    }
+        new FlushEvents(metadata, events, () -> config.get(StorageSettings.FLUSH_UNDO_TIME));
   }
 
   public CommonSettings settings() {
@@ -126,24 +108,24 @@ public final class NodeLogbook implements ConfigSharing.Cluster {
   public void tick(Layout layout) {
     String name = config.get(ClusterSettings.NODE_NAME);
     if (!name.equals(events.nameOf(layout.self()))) {
-      logbook.put(Logbook.Section.NAMES, layout.self().toString(), name);
+      metadata.put(Namespace.NAMES, layout.self().toString(), name);
     }
     if (++ticks >= FIRST_OBSERVED_TICK && others.ring() != null) {
       events.observe(layout);
     }
-    if (logbook.isChanged() && save()) {
-      others.logbook().show(logbook.bytes(), () -> {});
+    if (metadata.isChanged() && save()) {
+      others.exchange().show(metadata.items().only(NAMESPACES::contains), () -> {});
     }
   }
 
   /** Writes the latest events; false if the disk refuses them. */
   public boolean save() {
     try {
-      logbook.save();
+      metadata.save();
       isFailing = false;
     } catch (UncheckedIOException | StoreException e) {
       if (!isFailing) {
-        LOG.warn("the logbook cannot be written", e);
+        LOG.warn("the metadata cannot be written", e);
       }
       isFailing = true;
     }
@@ -153,15 +135,11 @@ public final class NodeLogbook implements ConfigSharing.Cluster {
   @Override
   public void share(List<Config.Change> changes, Completion<Done> done) {
     settings.share(changes, setting -> !SHARED_OTHERWISE.contains(setting));
-    Completion<Done> rest =
-        Completions.then(done, sent -> afterSet.changed(changes, () -> publish(done)));
     if (changes.stream()
         .anyMatch(change -> change.name().equalsIgnoreCase(NetworkSettings.REQUIREPASS.name()))) {
-      users.passwordShared();
-      others.users().publish(rest);
-    } else {
-      rest.success(Done.DONE);
+      users.passwordRequired(); // also if the setting had this value already
     }
+    afterSet.changed(changes, () -> publish(done));
   }
 
   @Override
@@ -179,15 +157,6 @@ public final class NodeLogbook implements ConfigSharing.Cluster {
   }
 
   private void publish(Completion<Done> done) {
-    var unused =
-        CompletableFuture.runAsync(logbook::save, background)
-            .whenComplete(
-                (saved, failure) -> {
-                  if (failure == null) {
-                    others.logbook().show(logbook.bytes(), () -> done.success(Done.DONE));
-                  } else {
-                    done.failure(failure);
-                  }
-                });
+    metadata.publish(NAMESPACES, background, others.exchange(), done);
   }
 }

@@ -39,6 +39,7 @@ public final class ClusterWarnings {
 
   private final Config config;
   private final Users users;
+  private final Supplier<List<String>> outdatedUsers;
   private final Supplier<ClusterReport> report;
   private final Supplier<@Nullable Topology> topologies;
   private final Scheduler scheduler;
@@ -49,12 +50,14 @@ public final class ClusterWarnings {
   public ClusterWarnings(
       Config config,
       Users users,
+      Supplier<List<String>> outdatedUsers,
       Supplier<ClusterReport> report,
       Supplier<@Nullable Topology> topologies,
       Scheduler scheduler) {
     this.topologies = topologies;
     this.config = config;
     this.users = users;
+    this.outdatedUsers = outdatedUsers;
     this.report = report;
     this.scheduler = scheduler;
   }
@@ -67,7 +70,8 @@ public final class ClusterWarnings {
   private void check() {
     start();
     List<String> warnings =
-        Stream.of(missingSecret(), missingReplacement(), handoffToOtherPort())
+        Stream.of(
+                missingSecret(), outdatedCredentials(), missingReplacement(), handoffToOtherPort())
             .flatMap(Optional::stream)
             .toList();
     checks.keySet().retainAll(warnings);
@@ -76,6 +80,15 @@ public final class ClusterWarnings {
         LOG.warn("{}", warning);
       }
     }
+  }
+
+  private Optional<String> outdatedCredentials() {
+    List<String> names = outdatedUsers.get();
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "this node's configuration of the users %s is not in effect, because the cluster's last change wins. Update the file or variable, or enforce it with ACL LOAD, ACL SETUSER, ACL DELUSER or rondo config set requirepass"
+                .formatted(names));
   }
 
   private Optional<String> missingSecret() {

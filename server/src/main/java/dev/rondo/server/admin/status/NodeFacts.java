@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -78,6 +79,7 @@ public final class NodeFacts implements Supplier<Facts> {
       CommandMetrics metrics,
       MaxMemoryConfig dataLimits,
       LastBackup lastBackup,
+      Supplier<List<String>> outdatedUsers,
       CommonSettings settings,
       FlushEvents flushes) {}
 
@@ -120,6 +122,7 @@ public final class NodeFacts implements Supplier<Facts> {
         parts.lastBackup().millis(),
         ClusterSettings.isCluster(config) && !ClusterSettings.requiresSecret(config),
         isRotatingSecret() ? true : null,
+        Optional.of(parts.outdatedUsers().get()).filter(names -> !names.isEmpty()).orElse(null),
         unlessZero(StorageSettings.minReplicas(config)),
         clusterView.recovery(),
         clusterView.openTransaction(),

@@ -1,6 +1,7 @@
 package dev.rondo.server.command.access;
 
 import dev.rondo.server.command.table.CommandTable;
+import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.NetworkSettings;
@@ -29,7 +30,7 @@ public final class UsersConfig {
     /** Shares changes of users. */
     Sharing users();
 
-    /** Applies the shared changes of users on top of the users from files. */
+    /** Combines the cluster's users with those from files. */
     void restoreUsers();
   }
 
@@ -71,12 +72,10 @@ public final class UsersConfig {
     load(table.namesForRules());
     others.restoreUsers();
     users.listener(new LostAccess(sessions, table));
-    config.onChange(
-        NetworkSettings.REQUIREPASS,
-        password -> {
-          users.passwordRequired();
-          others.users().publish(Sharing.UNANSWERED);
-        });
+    if (!ClusterSettings.isCluster(
+        config)) { // otherwise it changes all nodes, once CONFIG SET has succeeded
+      config.onChange(NetworkSettings.REQUIREPASS, password -> users.passwordRequired());
+    }
   }
 
   /**
@@ -96,6 +95,7 @@ public final class UsersConfig {
       }
       config.onRewrite(
           NetworkSettings.USER, () -> users.configLines().stream().map(UsersConfig::text).toList());
+      config.afterRewrite(this::rewritten);
       return;
     }
     if (!lines.isEmpty()) {
@@ -106,6 +106,15 @@ public final class UsersConfig {
       file.load(names);
     } catch (UserFile.UnusableException e) {
       throw ConfigException.unusable(NetworkSettings.ACLFILE, e.reason());
+    }
+  }
+
+  private void rewritten() {
+    List<String> lines = config.get(NetworkSettings.USER);
+    try {
+      users.saved(users.parse(lines.stream().map(UsersConfig::bytes).toList(), CommandNames.ANY));
+    } catch (RuleException e) {
+      throw new IllegalStateException("CONFIG REWRITE wrote an invalid rule", e);
     }
   }
 

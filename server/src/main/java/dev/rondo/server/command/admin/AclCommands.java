@@ -6,6 +6,7 @@ import static dev.rondo.server.command.table.CommandFlag.NOSCRIPT;
 import static dev.rondo.server.command.table.CommandFlag.STALE;
 import static dev.rondo.server.command.table.CommandGroup.SERVER;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Background;
 import dev.rondo.server.command.Bytes;
@@ -374,7 +375,7 @@ public final class AclCommands {
 
   private void load(Invocation call) {
     UserFile from = file();
-    background.answerOk(
+    background.run(
         call,
         () -> {
           try {
@@ -382,7 +383,9 @@ public final class AclCommands {
           } catch (UserFile.UnusableException e) {
             throw new CommandException("ERR " + e.reason());
           }
-        });
+          return ReplyWriter::ok;
+        },
+        reply -> sharing.publish(Completions.of(done -> call.reply(reply), call::fail)));
   }
 
   private void save(Invocation call) {

@@ -19,6 +19,7 @@ import dev.rondo.server.config.Setting;
 import dev.rondo.server.config.Settings;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -133,6 +134,14 @@ public final class ConfigCommands {
     }
     List<Config.Change> changes = new ArrayList<>();
     for (int i = 2; i < call.argumentCount(); i += 2) {
+      if (call.argumentIs(i, "REQUIREPASS")
+          && !Arrays.equals(
+              text(call, i + 1).getBytes(StandardCharsets.UTF_8), call.argument(i + 1))) {
+        // decoding would alter it, and lock all clients out
+        throw refusal(
+            ConfigException.rejected(
+                text(call, i), "not UTF-8; set a binary password with ACL SETUSER"));
+      }
       changes.add(new Config.Change(text(call, i), text(call, i + 1)));
     }
     return changes;

@@ -142,6 +142,9 @@ public final class CommandChecks {
    */
   boolean isHeldBack(Session session, Command command, boolean routes) {
     CommandSpec spec = command.spec();
+    if (spec.is(NO_AUTH) && pause.awaitsUsers() && session.access().mustAuthenticate()) {
+      return true;
+    }
     if (pause.awaitsStart() && routes && spec.needsKeyspace()) {
       return true;
     }

@@ -19,7 +19,7 @@ import dev.rondo.server.redis.rdb.BadPayloadException;
 import dev.rondo.server.redis.rdb.FunctionPayload;
 import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.server.redis.syntax.GlobPattern;
-import dev.rondo.server.support.catalog.Exchange;
+import dev.rondo.server.support.metadata.Exchange;
 import java.util.List;
 import java.util.Optional;
 

@@ -22,7 +22,7 @@ import dev.rondo.server.feature.script.ScriptCache;
 import dev.rondo.server.feature.script.ScriptThreads;
 import dev.rondo.server.feature.script.ScriptTransactions;
 import dev.rondo.server.redis.syntax.Arguments;
-import dev.rondo.server.support.catalog.Exchange;
+import dev.rondo.server.support.metadata.Exchange;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;

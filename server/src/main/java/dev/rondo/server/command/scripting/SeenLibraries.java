@@ -8,7 +8,7 @@ import dev.rondo.server.feature.functions.LibrarySource;
 import dev.rondo.server.feature.script.Execution;
 import dev.rondo.server.feature.script.ScriptThread;
 import dev.rondo.server.feature.script.ScriptThreads;
-import dev.rondo.server.support.catalog.Exchange;
+import dev.rondo.server.support.metadata.Exchange;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -51,6 +51,11 @@ public record User(
         selectors);
   }
 
+  /** Whether it has every password that another definition has; {@code nopass} counts as one. */
+  boolean hasPasswordsOf(User other) {
+    return (noPassword || !other.noPassword) && passwords.containsAll(other.passwords);
+  }
+
   /** Whether it may do everything, also what later versions add. */
   boolean mayDoEverything() {
     return selectors.get(0).allowsEverything();

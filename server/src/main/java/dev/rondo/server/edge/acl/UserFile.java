@@ -106,8 +106,9 @@ public final class UserFile {
 
   /** Writes the node's users into the file; only the node's system user can read it then. */
   public void save() throws IOException {
-    String text =
-        users.all().stream().map(user -> user.line() + "\n").collect(Collectors.joining());
+    List<User> all = users.all();
+    String text = all.stream().map(user -> user.line() + "\n").collect(Collectors.joining());
     DurableFiles.writePrivately(path, Text.bytes(text));
+    users.saved(all);
   }
 }

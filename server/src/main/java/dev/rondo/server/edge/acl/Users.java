@@ -30,7 +30,7 @@ public final class Users {
         };
   }
 
-  /** Records the changes that commands make to users; see {@link SharedUsers}. */
+  /** In a cluster, records the changes that commands make to users; see {@link SharedUsers}. */
   interface Journal {
     /**
      * Records a change.
@@ -39,20 +39,11 @@ public final class Users {
      */
     void changed(String name, @Nullable User user);
 
-    /** Whether a command has changed a user, which overrides the files. */
-    boolean has(String name);
+    /** Replaces the users with those of a file that ACL LOAD has read. */
+    void loaded(List<User> users);
 
-    /** For a single node: changes are not recorded, and a restart forgets what was not saved. */
-    Journal NONE =
-        new Journal() {
-          @Override
-          public void changed(String name, @Nullable User user) {}
-
-          @Override
-          public boolean has(String name) {
-            return false;
-          }
-        };
+    /** These users were written to the ACL file or the config file. */
+    void saved(List<User> users);
   }
 
   private final Map<String, Account> accounts = new ConcurrentSkipListMap<>();
@@ -60,7 +51,8 @@ public final class Users {
   private final Supplier<String> requiredPassword;
   private final BooleanSupplier allChannels;
   private volatile Listener listener = Listener.NONE;
-  private volatile Journal journal = Journal.NONE;
+  private @Nullable Journal journal;
+  private volatile List<User> configured = List.of();
 
   /**
    * @param requiredPassword the setting {@code requirepass}, empty for none
@@ -83,8 +75,35 @@ public final class Users {
     listener = newListener;
   }
 
-  void journal(Journal keeper) {
+  synchronized void journal(Journal keeper) {
     journal = keeper;
+  }
+
+  private void record(String name, @Nullable User user) {
+    if (journal != null) {
+      journal.changed(name, user);
+    }
+  }
+
+  /** The users that the ACL file or the config file had when it was last read. */
+  List<User> configured() {
+    return configured;
+  }
+
+  String requiredPassword() {
+    return requiredPassword.get();
+  }
+
+  /** To be called when these users were written to the file that the next start reads. */
+  public synchronized void saved(List<User> written) {
+    if (journal != null) {
+      journal.saved(written);
+    }
+  }
+
+  /** Closes the connections of a user. */
+  void disconnect(Account account) {
+    listener.deleted(account);
   }
 
   // The users themselves.
@@ -128,12 +147,17 @@ public final class Users {
    * @throws RuleException for the first rule that cannot be applied
    */
   public void load(List<String> lines, CommandNames names) throws RuleException {
+    replaceAll(parse(lines, names));
+  }
+
+  /** Returns the users that lines of a config file define. */
+  public List<User> parse(List<String> lines, CommandNames names) throws RuleException {
     List<User> users = new ArrayList<>();
     for (String line : lines) {
       List<String> words = Rules.words(line);
       users.add(made(words.get(0), words.subList(1, words.size()), names));
     }
-    replaceAll(users);
+    return users;
   }
 
   /**
@@ -165,7 +189,7 @@ public final class Users {
     User before = account == null ? created(name) : account.user();
     User after = UserEditor.edit(before, rules, names, allChannels.getAsBoolean());
     put(after);
-    journal.changed(name, after);
+    record(name, after);
   }
 
   /** Creates a new user from rules. */
@@ -182,7 +206,7 @@ public final class Users {
     int deleted = 0;
     for (String name : names) {
       if (remove(name)) {
-        journal.changed(name, null);
+        record(name, null);
         deleted++;
       }
     }
@@ -193,33 +217,25 @@ public final class Users {
   public synchronized void passwordRequired() {
     User changed = defaultAccount.user().withOnlyPassword(requiredPassword.get());
     put(changed);
-    if (journal.has(User.DEFAULT)) {
-      journal.changed(User.DEFAULT, changed);
-    }
+    record(User.DEFAULT, changed);
   }
 
-  /** As {@link #passwordRequired}, for all nodes of a cluster. */
-  public synchronized void passwordShared() {
-    passwordRequired();
-    journal.changed(User.DEFAULT, defaultAccount.user());
-  }
-
-  /** Replaces the users, except those that commands have changed. */
+  /** Replaces the users with those of a file. */
   synchronized void replaceAll(List<User> users) {
+    configured = List.copyOf(users);
+    if (journal != null) {
+      journal.loaded(configured);
+      return;
+    }
     Map<String, User> wanted = new TreeMap<>();
     wanted.put(User.DEFAULT, configuredDefault());
     users.forEach(user -> wanted.put(user.name(), user));
     for (String name : new ArrayList<>(accounts.keySet())) {
-      if (!wanted.containsKey(name) && !journal.has(name)) {
+      if (!wanted.containsKey(name)) {
         remove(name);
       }
     }
-    wanted.forEach(
-        (name, user) -> {
-          if (!journal.has(name)) {
-            put(user);
-          }
-        });
+    wanted.values().forEach(this::put);
   }
 
   /** Stores a user without recording the change in the journal. */

@@ -11,7 +11,7 @@
  * <p>Commands are known here by their names and categories alone, which the command table gives;
  * {@code command.AccessControl} checks calls.
  *
- * <p>In this module it may use {@code catalog} and {@code syntax}.
+ * <p>In this module it may use {@code metadata} and {@code syntax}.
  */
 @NullMarked
 package dev.rondo.server.edge.acl;

@@ -22,6 +22,7 @@ public final class ClientPause {
   private volatile long untilMillis;
   private volatile boolean awaitsEviction;
   private volatile boolean awaitsStart;
+  private volatile boolean awaitsUsers;
   private final List<Runnable> waiting = new ArrayList<>();
 
   public ClientPause(InstantSource clock) {
@@ -71,6 +72,16 @@ public final class ClientPause {
     tick();
   }
 
+  /** During the start: starts or stops delaying logins until the node knows the cluster's users. */
+  public void awaitUsers(boolean begins) {
+    awaitsUsers = begins;
+    resumeWaiting();
+  }
+
+  public boolean awaitsUsers() {
+    return awaitsUsers;
+  }
+
   /** Whether commands on keys are delayed until the node can serve them. */
   public boolean awaitsStart() {
     return awaitsStart;
@@ -95,7 +106,7 @@ public final class ClientPause {
   }
 
   private boolean holdsBack() {
-    return mode() != Mode.NONE || awaitsEviction || awaitsStart;
+    return mode() != Mode.NONE || awaitsEviction || awaitsStart || awaitsUsers;
   }
 
   /** How many clients wait. */

@@ -1,6 +1,9 @@
 package dev.rondo.server.feature.functions;
 
-import dev.rondo.server.support.catalog.Stamp;
+import dev.rondo.server.support.metadata.Item;
+import dev.rondo.server.support.metadata.Items;
+import dev.rondo.server.support.metadata.Namespace;
+import dev.rondo.server.support.metadata.Stamp;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -14,17 +17,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All libraries, and tombstones of deleted ones: an immutable value. {@link #merge} is commutative,
- * associative and idempotent.
+ * All libraries, and tombstones of deleted ones: an immutable, decoded view of their metadata.
  *
  * <p>When two nodes load libraries with the same function at once, the function is the later
  * library's; the earlier library keeps its others.
  */
 public final class Catalog {
-  /** The maximum number of tombstones; the oldest are dropped. */
-  static final int MAX_TOMBSTONES = 10_000;
-
-  static final Catalog EMPTY = new Catalog(Stamp.NEVER, new TreeMap<>());
+  static final Catalog EMPTY = new Catalog(Items.EMPTY, new TreeMap<>());
 
   /**
    * The latest change of a library.
@@ -36,12 +35,12 @@ public final class Catalog {
   /** A function and its library. */
   public record Found(Library library, Library.Function function) {}
 
-  private final Stamp flushed;
+  private final Items items;
   private final SortedMap<String, Held> byName;
   private final Map<String, Found> functions;
 
-  private Catalog(Stamp flushed, SortedMap<String, Held> byName) {
-    this.flushed = flushed;
+  private Catalog(Items items, SortedMap<String, Held> byName) {
+    this.items = items;
     this.byName = byName;
     this.functions = functionsOf(byName.values());
   }
@@ -59,31 +58,25 @@ public final class Catalog {
     return functions;
   }
 
-  /** Creates a catalog, omitting entries that are not newer than the flush. */
-  static Catalog of(Stamp flushed, Map<String, Held> all) {
-    SortedMap<String, Held> kept = new TreeMap<>();
-    all.forEach(
-        (name, held) -> {
-          if (held.stamp().isAfter(flushed)) {
-            kept.put(name, held);
-          }
-        });
-    forgetTombstones(kept);
-    return new Catalog(flushed, kept);
+  /** Returns the catalog of other metadata. Only changed libraries are decoded. */
+  Catalog updatedTo(Items metadata) {
+    SortedMap<String, Held> all = new TreeMap<>();
+    metadata.in(Namespace.FUNCTIONS).forEach((name, item) -> all.put(name, decoded(name, item)));
+    all.remove(Namespace.FLUSH_KEY);
+    return new Catalog(metadata.only(Namespace.FUNCTIONS::equals), all);
   }
 
-  private static void forgetTombstones(SortedMap<String, Held> kept) {
-    List<Map.Entry<String, Held>> tombstones =
-        new ArrayList<>(
-            kept.entrySet().stream().filter(each -> each.getValue().library() == null).toList());
-    tombstones.sort(Comparator.comparing(each -> each.getValue().stamp()));
-    for (int i = 0; i < tombstones.size() - MAX_TOMBSTONES; i++) {
-      kept.remove(tombstones.get(i).getKey());
+  private Held decoded(String name, Item item) {
+    Held known = byName.get(name);
+    if (known != null && known.stamp().equals(item.stamp())) {
+      return known;
     }
+    String text = item.text();
+    return new Held(item.stamp(), text == null ? null : LibraryCodec.decode(name, text));
   }
 
-  Stamp flushed() {
-    return flushed;
+  Items items() {
+    return items;
   }
 
   /** All libraries and tombstones, by name in ascending order. */
@@ -111,33 +104,21 @@ public final class Catalog {
 
   /** A copy with this entry for a name. */
   Catalog with(String name, Held held) {
-    Map<String, Held> all = new HashMap<>(byName);
-    all.put(name, held);
-    return of(flushed, all);
+    Library library = held.library();
+    Item item = Item.of(held.stamp(), library == null ? null : LibraryCodec.encode(library));
+    return updatedTo(items.merge(Namespace.FUNCTIONS, Map.of(name, item)));
   }
 
   /** A copy without the entries that are older than a flush. */
   Catalog flushedAt(Stamp stamp) {
-    return of(stamp, Map.of());
-  }
-
-  /**
-   * Merges two catalogs: the latest change of each name wins, and a flush removes older entries.
-   */
-  Catalog merge(Catalog other) {
-    Map<String, Held> all = new HashMap<>(byName);
-    other.byName.forEach(
-        (name, theirs) ->
-            all.merge(name, theirs, (one, two) -> two.stamp().isAfter(one.stamp()) ? two : one));
-    return of(flushed.isAfter(other.flushed) ? flushed : other.flushed, all);
+    return with(Namespace.FLUSH_KEY, new Held(stamp, null));
   }
 
   /** The latest of all stamps. */
   Stamp latest() {
-    return byName.values().stream()
-        .map(Held::stamp)
+    return items.in(Namespace.FUNCTIONS).values().stream()
+        .map(Item::stamp)
         .max(Comparator.naturalOrder())
-        .filter(stamp -> stamp.isAfter(flushed))
-        .orElse(flushed);
+        .orElse(Stamp.NEVER);
   }
 }

@@ -1,7 +1,7 @@
 package dev.rondo.server.feature.functions;
 
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.support.catalog.Stamp;
+import dev.rondo.server.support.metadata.Stamp;
 import java.util.function.Supplier;
 
 /**

@@ -1,7 +1,6 @@
 package dev.rondo.server.support.process;
 
 import dev.rondo.cluster.StateFile;
-import dev.rondo.server.support.catalog.CatalogStore;
 import dev.rondo.storage.files.DurableFiles;
 import dev.rondo.storage.files.Inventory;
 import java.io.IOException;
@@ -10,27 +9,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** A small file of the data directory that is replaced as a whole: the ring, the libraries. */
-public final class WholeFile implements StateFile, CatalogStore {
+/** A small file of the data directory that is replaced as a whole: the ring, for example. */
+public final class WholeFile implements StateFile {
   private final Path file;
-  private final boolean isPrivate;
 
   /** Null for a file whose loss is harmless. */
   private final @Nullable Inventory inventory;
 
   private WholeFile(Path dataDirectory, String name) {
-    this(dataDirectory, name, false, new Inventory(dataDirectory));
+    this(dataDirectory, name, new Inventory(dataDirectory));
   }
 
-  private WholeFile(
-      Path dataDirectory, String name, boolean isPrivate, @Nullable Inventory inventory) {
+  private WholeFile(Path dataDirectory, String name, @Nullable Inventory inventory) {
     this.file = dataDirectory.resolve(name);
-    this.isPrivate = isPrivate;
     this.inventory = inventory;
   }
 
   private static WholeFile dispensable(Path dataDirectory, String name) {
-    return new WholeFile(dataDirectory, name, false, null);
+    return new WholeFile(dataDirectory, name, null);
   }
 
   public static WholeFile ring(Path dataDirectory) {
@@ -69,20 +65,6 @@ public final class WholeFile implements StateFile, CatalogStore {
     return dispensable(dataDirectory, "LAST_BACKUP");
   }
 
-  public static WholeFile libraries(Path dataDirectory) {
-    return new WholeFile(dataDirectory, "FUNCTIONS");
-  }
-
-  /** It has hashes of passwords, so only the node's system user can read it. */
-  public static WholeFile users(Path dataDirectory) {
-    return new WholeFile(dataDirectory, "USERS", true, new Inventory(dataDirectory));
-  }
-
-  /** It may have secret settings. */
-  public static WholeFile logbook(Path dataDirectory) {
-    return new WholeFile(dataDirectory, "LOGBOOK", true, new Inventory(dataDirectory));
-  }
-
   @Override
   public byte @Nullable [] load() {
     try {
@@ -99,11 +81,7 @@ public final class WholeFile implements StateFile, CatalogStore {
   @Override
   public void save(byte[] content) {
     try {
-      if (isPrivate) {
-        DurableFiles.writePrivately(file, content);
-      } else {
-        DurableFiles.write(file, content);
-      }
+      DurableFiles.write(file, content);
       addToInventory();
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write " + file, e);

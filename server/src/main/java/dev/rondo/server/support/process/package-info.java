@@ -2,7 +2,7 @@
  * The resources of a node's process: threads, small files, native libraries and the heap. {@code
  * Resources} closes them in reverse order.
  *
- * <p>In this module it may use {@code catalog}.
+ * <p>In this module it may use no other sub-package.
  */
 @NullMarked
 package dev.rondo.server.support.process;

@@ -6,54 +6,57 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.server.admin.doctor.Layouts;
-import dev.rondo.server.admin.logbook.Logbook.Section;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
+import dev.rondo.server.support.metadata.LegacyFormat;
+import dev.rondo.server.support.metadata.MemoryDisk;
+import dev.rondo.server.support.metadata.Metadata;
+import dev.rondo.server.support.metadata.Namespace;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class LogbookTest {
   private final AtomicLong time = new AtomicLong();
-  private final MemoryFile file = new MemoryFile();
-  private final Logbook one = new Logbook(file, time::incrementAndGet, new NodeId(1));
-  private final Logbook two = new Logbook(new MemoryFile(), time::incrementAndGet, new NodeId(2));
+  private final MemoryDisk file = new MemoryDisk();
+  private final Metadata one = new Metadata(file, time::incrementAndGet, 1);
+  private final Metadata two = new Metadata(new MemoryDisk(), time::incrementAndGet, 2);
 
   private void exchange() {
     one.save();
-    two.merge(one.bytes());
-    one.merge(two.bytes());
-    assertThat(one.digest()).isEqualTo(two.digest());
+    two.merge(one.items());
+    one.merge(two.items());
+    assertThat(one.items()).isEqualTo(two.items());
   }
 
-  private static CommonSettings settings(Logbook logbook, Config config) {
-    CommonSettings settings = new CommonSettings(logbook, config, changes -> {});
+  private static CommonSettings settings(Metadata metadata, Config config) {
+    CommonSettings settings = new CommonSettings(metadata, config, changes -> {});
     settings.start();
     return settings;
   }
 
   @Test
   void bytesAreFixed() {
-    one.put(Section.SETTINGS, "hz", null);
-    one.append(Section.COMMANDS, "FLUSHALL", "ada");
+    one.put(Namespace.SETTINGS, "hz", null);
+    one.append(Namespace.COMMANDS, "FLUSHALL", "ada");
     one.save();
-    assertThat(new String(file.load(), UTF_8))
+    assertThat(new String(LegacyFormat.LOGBOOK.encode(file.load()), UTF_8))
         .isEqualTo(
             """
       {"version":1,"sections":{"commands":{"2-1":{"time":2,"node":1,"text":"FLUSHALL","user":"ada"}},"settings":{"hz":{"time":1,"node":1}}}}""");
-    assertThat(new Logbook(file, time::get, new NodeId(1)).digest()).isEqualTo(one.digest());
+    assertThat(new Metadata(file, time::get, 1).items()).isEqualTo(one.items());
   }
 
   @Test
   void manyCommandsPushOutOnlyOlderCommands() {
     new EventList(one).add("a node is down");
-    for (int i = 0; i < 3 * Logbook.MAX_LINES; i++) {
+    for (int i = 0; i < 3 * Namespace.COMMANDS.limit(); i++) {
       new EventList(i % 2 == 0 ? one : two).addCommand("command " + i, "ada");
     }
     exchange();
     assertThat(new EventList(two).all())
         .extracting(EventList.Event::text)
-        .hasSize(Logbook.MAX_LINES + 1)
+        .hasSize(Namespace.COMMANDS.limit() + 1)
         .startsWith("command 1499")
         .endsWith("command 1000", "a node is down");
   }
@@ -85,7 +88,7 @@ class LogbookTest {
     var unused = settings(two, config);
     CommonSettings first = settings(one, Config.defaults());
     first.share(List.of(new Config.Change("TIMEOUT", "7")), any -> true);
-    one.put(Section.SETTINGS, "of-a-later-version", "1");
+    one.put(Namespace.SETTINGS, "of-a-later-version", "1");
     exchange();
     assertThat(config.format("timeout")).contains("7");
     config.set("timeout", "8");

@@ -18,12 +18,13 @@ import dev.rondo.server.command.table.KeySpec;
 import dev.rondo.server.command.transactions.TransactionCommands;
 import dev.rondo.server.edge.session.Subscriptions;
 import dev.rondo.server.feature.functions.Libraries;
-import dev.rondo.server.feature.functions.MemoryCatalogStore;
 import dev.rondo.server.feature.script.ScriptCache;
 import dev.rondo.server.feature.script.ScriptThreads;
 import dev.rondo.server.feature.script.ScriptTransactions;
 import dev.rondo.server.redis.lua.Dialect;
-import dev.rondo.server.support.catalog.Exchange;
+import dev.rondo.server.support.metadata.Exchange;
+import dev.rondo.server.support.metadata.MemoryDisk;
+import dev.rondo.server.support.metadata.Metadata;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
@@ -73,7 +74,7 @@ final class ScriptingNode implements AutoCloseable {
                 threads,
                 transactions,
                 new ScriptCache(() -> {}),
-                new Libraries(new MemoryCatalogStore(), new AtomicLong()::incrementAndGet, 1),
+                new Libraries(new Metadata(new MemoryDisk(), new AtomicLong()::incrementAndGet, 1)),
                 Exchange.ALONE,
                 true,
                 () -> false)

@@ -1,156 +1,255 @@
 package dev.rondo.server.edge.acl;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.rondo.server.edge.acl.UserCatalog.Change;
-import dev.rondo.server.support.catalog.CatalogStore;
-import dev.rondo.server.support.catalog.Exchange;
-import dev.rondo.server.support.catalog.Stamp;
-import java.util.Arrays;
-import java.util.HexFormat;
+import dev.rondo.server.support.metadata.Exchange;
+import dev.rondo.server.support.metadata.MemoryDisk;
+import dev.rondo.server.support.metadata.Metadata;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Users of several nodes, and the bytes of {@code server/USERS.md}. */
+/** The last explicit change of a user wins on every node. */
 final class SharedUsersTest {
+  private static final String[] FIRST_FILE = {"shop on >first", "former on >first"};
+
   private final AtomicLong time = new AtomicLong();
   private final Node one = new Node(1);
   private final Node two = new Node(2);
 
   /** A node that can be started again. */
-  private final class Node implements CatalogStore {
-    private final long number;
-    private byte @Nullable [] saved;
-    private Users users = new Users(() -> "", () -> false);
-    private SharedUsers shared;
+  private final class Node implements Users.Listener {
+    final long number;
+    final MemoryDisk disk = new MemoryDisk();
+    final List<String> disconnected = new ArrayList<>();
+    boolean wasMember;
+    Metadata metadata;
+    Users users;
+    SharedUsers shared;
 
     Node(long number) {
       this.number = number;
-      this.shared = start();
     }
 
-    private SharedUsers start() {
-      SharedUsers started =
-          new SharedUsers(users, this, time::incrementAndGet, number, Runnable::run);
-      started.start();
-      return started;
+    /** Starts without contact to the other node. */
+    void boot(String requirepass, String... lines) throws RuleException {
+      metadata = new Metadata(disk, time::incrementAndGet, number);
+      users = new Users(() -> requirepass, () -> false);
+      load(lines);
+      shared = new SharedUsers(users, metadata, Runnable::run, Exchange.ALONE);
+      shared.start(false, wasMember);
+      users.listener(this);
     }
 
-    /** Starts again with these users in its config file. */
-    void restart(String... lines) throws RuleException {
-      users = new Users(() -> "", () -> false);
-      users.load(Arrays.asList(lines), CommandNames.ANY);
-      shared = start();
+    void start(String requirepass, String... lines) throws RuleException {
+      boot(requirepass, lines);
+      confirm();
+    }
+
+    void confirm() {
+      exchange();
+      shared.confirm();
+      exchange();
+    }
+
+    void load(String... lines) throws RuleException {
+      users.load(List.of(lines), CommandNames.ANY);
     }
 
     void set(String name, String rules) throws RuleException {
       users.change(name, List.of(rules.split(" ")), CommandNames.ANY);
-      shared.sharing(Exchange.ALONE).publish(Sharing.UNANSWERED);
+      metadata.save();
     }
 
-    void delete(String name) {
-      users.delete(List.of(name));
-      shared.sharing(Exchange.ALONE).publish(Sharing.UNANSWERED);
-    }
-
-    void learnFrom(Node other) {
-      shared.merge(other.shared.bytes());
-    }
-
-    List<String> names() {
-      return users.all().stream().map(User::name).toList();
-    }
-
-    String rules(String name) {
-      Account account = users.find(name);
-      return account == null ? "none" : account.user().rules();
+    List<String> passwords(String name) {
+      return Stream.of("first", "second", "third")
+          .filter(each -> users.authenticate(Text.bytes(name), Text.bytes(each)) != null)
+          .toList();
     }
 
     @Override
-    public byte @Nullable [] load() {
-      return saved;
-    }
+    public void changed(Account account) {}
 
     @Override
-    public void save(byte[] catalog) {
-      saved = catalog;
+    public void deleted(Account account) {
+      disconnected.add(account.name());
+    }
+  }
+
+  private void exchange() {
+    if (two.metadata != null) {
+      one.metadata.merge(two.metadata.items());
+      two.metadata.merge(one.metadata.items());
+    }
+  }
+
+  @BeforeEach
+  void startFirstNode() throws RuleException {
+    one.start("first", FIRST_FILE);
+  }
+
+  private void startSecondNode() throws RuleException {
+    two.start("first", FIRST_FILE);
+  }
+
+  private void assertValid(String name, String... passwords) {
+    exchange();
+    assertThat(one.passwords(name)).containsExactly(passwords);
+    assertThat(two.passwords(name)).containsExactly(passwords);
+  }
+
+  @Test
+  void theLatestCommandWinsAndReachesClients() throws RuleException {
+    startSecondNode();
+    Account client = requireNonNull(one.users.find("shop"));
+    one.set("shop", "resetpass >second");
+    two.set("shop", "resetpass >third ~* &* +@all");
+    two.users.delete(List.of("former"));
+    assertValid("shop", "third");
+    assertValid("former");
+    assertThat(client.isUnrestricted()).isTrue();
+    one.start("first", FIRST_FILE);
+    assertValid("shop", "third");
+    assertValid("former");
+    assertThat(one.shared.outdated()).containsExactly("former", "shop");
+  }
+
+  @Test
+  void newSecretWinsOverACommandAndAnOldOneRevivesNothing() throws RuleException {
+    startSecondNode();
+    one.set("default", "resetpass >second -keys");
+    two.start("third", FIRST_FILE);
+    assertValid("default", "third");
+    assertThat(one.users.defaultAccount().user().rules()).endsWith("-keys");
+    assertThat(two.shared.outdated()).isEmpty();
+    for (String old : List.of("first", "second", "")) {
+      two.start(old, FIRST_FILE);
+      assertValid("default", "third");
+      assertThat(two.shared.outdated()).containsExactly("default");
     }
   }
 
   @Test
-  void theLatestChangeCountsOnEveryNode() throws RuleException {
-    one.set("bob", "on >pw ~a +get");
-    two.set("bob", "on nopass ~b +get");
-    one.learnFrom(two);
-    two.learnFrom(one);
-
-    assertThat(one.rules("bob")).isEqualTo("on nopass ~b resetchannels -@all +get");
-    assertThat(two.rules("bob")).isEqualTo(one.rules("bob"));
-    assertThat(two.shared.digest()).isEqualTo(one.shared.digest());
-
-    two.delete("bob");
-    one.learnFrom(two);
-
-    assertThat(one.names()).containsExactly("default");
+  void bothPasswordsStayValidWhileTheSecretIsRolledOut() throws RuleException {
+    startSecondNode();
+    one.set("default", ">second");
+    one.start("second", FIRST_FILE);
+    two.start("second", FIRST_FILE);
+    assertValid("default", "first", "second");
+    assertThat(one.shared.outdated()).isEmpty();
+    one.shared.sharePassword(() -> {});
+    assertValid("default", "second");
   }
 
   @Test
-  void changesSurviveRestartsAndFilesCountForOtherUsers() throws RuleException {
-    one.set("bob", "on nopass ~new");
-    one.set("gone", "on");
-    one.delete("gone");
-
-    one.restart("bob on nopass ~old", "gone on", "carol on nopass ~file");
-
-    assertThat(one.names()).containsExactly("bob", "carol", "default");
-    assertThat(one.rules("bob")).startsWith("on nopass ~new ");
-    assertThat(one.rules("carol")).startsWith("on nopass ~file ");
+  void nodeThatWasDownDoesNotSpreadAPasswordThatWasRevokedMeanwhile() throws RuleException {
+    startSecondNode();
+    one.set("default", "resetpass >second");
+    one.set("default", "resetpass >third");
+    two.boot("second", FIRST_FILE);
+    assertThat(two.passwords("default")).containsExactly("second");
+    two.confirm();
+    assertValid("default", "third");
+    assertThat(two.disconnected).containsExactly("default");
   }
 
   @Test
-  void aClientSeesAChangeThatAnotherNodeMade() throws RuleException {
-    one.set("bob", "on nopass ~* &* +@all");
-    two.learnFrom(one);
-    Account bob = Objects.requireNonNull(two.users.authenticate(Text.bytes("bob"), new byte[0]));
-    assertThat(bob.isUnrestricted()).isTrue();
-
-    one.set("bob", "-@all");
-    two.learnFrom(one);
-
-    assertThat(bob.isUnrestricted()).isFalse();
+  void commandAfterAStartWinsOverItsConfiguration() throws RuleException {
+    startSecondNode();
+    two.boot("second", FIRST_FILE);
+    one.set("default", "resetpass >third");
+    two.confirm();
+    assertValid("default", "third");
   }
 
   @Test
-  void theCatalogHasTheseBytes() {
-    UserCatalog catalog =
-        UserCatalog.EMPTY
-            .with("b", new Change(new Stamp(258, 7), "on"))
-            .with("a", new Change(new Stamp(1, -1), null));
-    String hex =
-        "01"
-            + "00000002"
-            + ("00000001" + "61" + "0000000000000001" + "ffffffffffffffff" + "ffffffff")
-            + ("00000001" + "62" + "0000000000000102" + "0000000000000007" + "00000002" + "6f6e");
-
-    assertThat(HexFormat.of().formatHex(UserCatalogCodec.encode(catalog))).isEqualTo(hex);
-    assertThat(UserCatalogCodec.decode(HexFormat.of().parseHex(hex)).all())
-        .isEqualTo(catalog.all());
+  void newNodeRevivesNothingEvenIfItStartsAlone() throws RuleException {
+    one.start("second", "shop on >second");
+    two.boot("first", FIRST_FILE);
+    two.shared.confirm();
+    assertValid("default", "second");
+    assertValid("shop", "second");
+    assertValid("former");
   }
 
   @Test
-  void damagedBytesAreRefused() {
-    byte[] whole =
-        UserCatalogCodec.encode(
-            UserCatalog.EMPTY.with("b", new Change(new Stamp(258, 7), "on >pw")));
-    for (int length = 0; length < whole.length; length++) {
-      byte[] part = Arrays.copyOf(whole, length);
-      assertThatThrownBy(() -> one.shared.merge(part)).isInstanceOf(IllegalArgumentException.class);
-    }
-    assertThatThrownBy(() -> one.shared.merge(Arrays.copyOf(whole, whole.length + 1)))
-        .isInstanceOf(IllegalArgumentException.class);
+  void newNodeOnlyAddsUsers() throws RuleException {
+    two.start("second", "shop on >second", "added on >second");
+    assertValid("default", "first");
+    assertValid("shop", "first");
+    assertValid("former", "first");
+    assertValid("added", "second");
+    one.start("second", FIRST_FILE);
+    assertValid("default", "second");
+  }
+
+  @Test
+  void editedFileWinsAtARestartAndTheOldFileChangesNothing() throws RuleException {
+    startSecondNode();
+    one.set("shop", "+ping");
+    one.set("former", "+ping");
+    one.start("first", "shop on >second", "added on >second");
+    one.start("first", FIRST_FILE);
+    assertValid("shop", "second");
+    assertValid("former");
+    assertValid("added", "second");
+    two.start("first", "shop on >first +get");
+    assertValid("shop", "second");
+  }
+
+  @Test
+  void startWithoutTheFileDeletesNobody() throws RuleException {
+    startSecondNode();
+    two.start("first");
+    assertValid("shop", "first");
+    assertThat(two.shared.outdated()).containsExactly("former", "shop");
+  }
+
+  @Test
+  void lateRestartDoesNotDeleteARecreatedUser() throws RuleException {
+    startSecondNode();
+    one.start("first", FIRST_FILE[0]);
+    one.set("former", "on >third");
+    two.start("first", FIRST_FILE[0]);
+    assertValid("former", "third");
+  }
+
+  @Test
+  void userThatIsRemovedFromASavedFileIsDeleted() throws RuleException {
+    startSecondNode();
+    one.set("added", "on >second");
+    one.users.saved(one.users.all());
+    one.start("first", FIRST_FILE);
+    assertValid("added");
+    assertValid("default", "first");
+  }
+
+  @Test
+  void aclLoadAlwaysWinsButRevivesNoRequirepass() throws RuleException {
+    startSecondNode();
+    one.set("default", "resetpass >third");
+    one.set("shop", "+ping");
+    one.set("added", "on >first");
+    one.load("shop on >second");
+    assertValid("shop", "second");
+    assertValid("former");
+    assertValid("added");
+    assertValid("default", "third");
+    two.load(FIRST_FILE);
+    assertValid("shop", "first");
+    assertValid("former", "first");
+  }
+
+  @Test
+  void passwordThatWasOverriddenBeforeTheUpgradeStaysRevoked() throws RuleException {
+    two.wasMember = true;
+    two.start("second");
+    two.start("third");
+    two.start("second");
+    assertValid("default", "third");
   }
 }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.redis.lua.LuaState;
+import dev.rondo.server.support.metadata.MemoryDisk;
+import dev.rondo.server.support.metadata.Metadata;
 import dev.rondo.storage.Effort;
 import java.util.List;
 import java.util.Objects;
@@ -15,9 +17,11 @@ import org.junit.jupiter.api.Test;
 
 class LibrariesTest {
   private final AtomicLong time = new AtomicLong(100);
-  private final MemoryCatalogStore store = new MemoryCatalogStore();
-  private final Libraries one = new Libraries(store, time::get, 1);
-  private final Libraries other = new Libraries(new MemoryCatalogStore(), time::get, 2);
+  private final MemoryDisk store = new MemoryDisk();
+  private final Metadata oneMetadata = new Metadata(store, time::get, 1);
+  private final Metadata otherMetadata = new Metadata(new MemoryDisk(), time::get, 2);
+  private final Libraries one = new Libraries(oneMetadata);
+  private final Libraries other = new Libraries(otherMetadata);
 
   private static Library library(String name, String text, String... functions) {
     byte[] body = Bytes.of(text);
@@ -40,7 +44,7 @@ class LibrariesTest {
     one.make(CatalogEdit.load(library("a", "new", "f"), true));
     one.make(CatalogEdit.load(library("b", "x", "g"), false));
     one.make(CatalogEdit.delete("b"));
-    assertThat(texts(new Libraries(store, time::get, 1))).containsExactly("new");
+    assertThat(texts(new Libraries(new Metadata(store, time::get, 1)))).containsExactly("new");
   }
 
   @Test
@@ -102,13 +106,13 @@ class LibrariesTest {
   void nodesLearnFromEachOther() {
     one.make(CatalogEdit.load(library("a", "x", "f"), false));
     other.make(CatalogEdit.load(library("b", "y", "g"), false));
-    other.merge(one.bytes());
-    one.merge(other.bytes());
-    assertThat(one.digest()).isEqualTo(other.digest());
+    otherMetadata.merge(oneMetadata.items());
+    oneMetadata.merge(otherMetadata.items());
+    assertThat(oneMetadata.items()).isEqualTo(otherMetadata.items());
     assertThat(texts(one)).containsExactly("x", "y");
 
     int saves = store.saves();
-    one.merge(other.bytes());
+    oneMetadata.merge(otherMetadata.items());
     assertThat(store.saves()).isEqualTo(saves);
   }
 
@@ -116,20 +120,20 @@ class LibrariesTest {
   @Test
   void eachNodeAcceptsTheSameChangeOnce() {
     one.make(CatalogEdit.load(library("a", "x", "f"), false));
-    other.merge(one.bytes());
+    otherMetadata.merge(oneMetadata.items());
     assertThatThrownBy(() -> other.make(CatalogEdit.load(library("a", "y", "f"), false)))
         .hasMessage("ERR Library 'a' already exists");
     other.make(CatalogEdit.load(library("a", "x", "f"), false));
-    one.merge(other.bytes());
+    oneMetadata.merge(otherMetadata.items());
     for (Libraries each : List.of(one, other)) {
       assertThatThrownBy(() -> each.make(CatalogEdit.load(library("a", "x", "f"), false)))
           .hasMessage("ERR Library 'a' already exists");
     }
 
     other.make(CatalogEdit.delete("a"));
-    one.merge(other.bytes());
+    oneMetadata.merge(otherMetadata.items());
     one.make(CatalogEdit.delete("a"));
-    other.merge(one.bytes());
+    otherMetadata.merge(oneMetadata.items());
     for (Libraries each : List.of(one, other)) {
       assertThatThrownBy(() -> each.make(CatalogEdit.delete("a")))
           .hasMessage("ERR Library not found");
@@ -137,7 +141,7 @@ class LibrariesTest {
 
     List<Library> both = List.of(library("a", "x", "f"), library("b", "y", "g"));
     one.make(CatalogEdit.restore(both, CatalogEdit.Policy.APPEND));
-    other.merge(one.bytes());
+    otherMetadata.merge(oneMetadata.items());
     other.make(CatalogEdit.restore(both, CatalogEdit.Policy.APPEND));
     assertThatThrownBy(() -> other.make(CatalogEdit.restore(both, CatalogEdit.Policy.APPEND)))
         .hasMessage("ERR Library a already exists");
@@ -146,17 +150,17 @@ class LibrariesTest {
   @Test
   void deletedLibraryStaysDeleted() {
     one.make(CatalogEdit.load(library("a", "x", "f"), false));
-    other.merge(one.bytes());
+    otherMetadata.merge(oneMetadata.items());
     one.make(CatalogEdit.delete("a"));
-    one.merge(other.bytes());
+    oneMetadata.merge(otherMetadata.items());
     assertThat(one.all()).isEmpty();
 
     other.make(CatalogEdit.load(library("b", "y", "g"), false));
     one.make(CatalogEdit.flush());
     time.addAndGet(10);
     one.make(CatalogEdit.load(library("c", "z", "h"), false));
-    one.merge(other.bytes());
-    other.merge(one.bytes());
+    oneMetadata.merge(otherMetadata.items());
+    otherMetadata.merge(oneMetadata.items());
     assertThat(texts(one)).isEqualTo(texts(other)).contains("z").doesNotContain("x");
   }
 
@@ -164,9 +168,9 @@ class LibrariesTest {
   void changesComeAfterAllThatIsKnownWhateverTheClockSays() {
     one.make(CatalogEdit.load(library("a", "x", "f"), false));
     time.set(0);
-    other.merge(one.bytes());
+    otherMetadata.merge(oneMetadata.items());
     other.make(CatalogEdit.load(library("a", "y", "f"), true));
-    one.merge(other.bytes());
+    oneMetadata.merge(otherMetadata.items());
     assertThat(texts(one)).containsExactly("y");
   }
 
@@ -175,8 +179,8 @@ class LibrariesTest {
     one.make(CatalogEdit.load(library("late", "x", "f", "g"), false));
     time.addAndGet(-1);
     other.make(CatalogEdit.load(library("early", "y", "f", "h"), false));
-    one.merge(other.bytes());
-    other.merge(one.bytes());
+    oneMetadata.merge(otherMetadata.items());
+    otherMetadata.merge(oneMetadata.items());
     for (Libraries each : List.of(one, other)) {
       assertThat(libraryOf("f", each)).isEqualTo("late");
       assertThat(libraryOf("h", each)).isEqualTo("early");

@@ -17,23 +17,23 @@ final class WholeFileTest {
   @TempDir private Path directory;
 
   @Test
-  void savedLibrariesAreOnTheDiskUnderTheirName() throws IOException {
-    WholeFile libraries = WholeFile.libraries(directory);
-    assertThat(libraries.load()).isNull();
-    assertThat(ForcedPaths.of(() -> libraries.save(new byte[] {7}))).endsWith(directory);
-    assertThat(WholeFile.libraries(directory).load()).containsExactly(7);
+  void savedFileIsOnTheDiskUnderItsName() throws IOException {
+    WholeFile ring = WholeFile.ring(directory);
+    assertThat(ring.load()).isNull();
+    assertThat(ForcedPaths.of(() -> ring.save(new byte[] {7}))).endsWith(directory);
+    assertThat(WholeFile.ring(directory).load()).containsExactly(7);
   }
 
   @Test
   void onlyFilesWithDataAreMissed() throws IOException {
-    WholeFile.users(directory).save(new byte[1]);
+    WholeFile.taken(directory).save(new byte[1]);
     WholeFile.lastBackup(directory).save(new byte[1]);
     Files.write(directory.resolve("RING"), new byte[1]); // by an earlier release
     assertThat(WholeFile.ring(directory).load()).hasSize(1);
-    for (String name : List.of("USERS", "LAST_BACKUP", "RING")) {
+    for (String name : List.of("TAKEN", "LAST_BACKUP", "RING")) {
       Files.delete(directory.resolve(name));
     }
     assertThat(new Inventory(directory).missing())
-        .containsExactly(directory.resolve("RING"), directory.resolve("USERS"));
+        .containsExactly(directory.resolve("RING"), directory.resolve("TAKEN"));
   }
 }

@@ -1,4 +1,4 @@
-package dev.rondo.server.support.catalog;
+package dev.rondo.server.support.metadata;
 
 /**
  * The time and node of a change. Stamps are totally ordered.

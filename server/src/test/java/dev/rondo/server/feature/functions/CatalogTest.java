@@ -7,19 +7,16 @@ import dev.rondo.server.command.Bytes;
 import dev.rondo.server.feature.functions.Catalog.Held;
 import dev.rondo.server.feature.script.Script;
 import dev.rondo.server.redis.lua.LuaState;
-import dev.rondo.server.support.catalog.Stamp;
-import dev.rondo.storage.Effort;
+import dev.rondo.server.support.metadata.LegacyFormat;
+import dev.rondo.server.support.metadata.Stamp;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.SplittableRandom;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The bytes and the merging of {@code server/FUNCTIONS.md}. */
-class CatalogCodecTest {
+/** The bytes of libraries in {@code server/METADATA.md}. */
+class CatalogTest {
   private static Library library(String name, String text, Library.Function... functions) {
     byte[] body = Bytes.of(text);
     return new Library(name, LuaState.sha1(body), body, List.of(functions));
@@ -30,17 +27,17 @@ class CatalogCodecTest {
   }
 
   private static String hex(Catalog catalog) {
-    return HexFormat.of().formatHex(CatalogCodec.encode(catalog));
+    return HexFormat.of().formatHex(encode(catalog));
   }
 
   private static Catalog example() {
     Library.Function described =
         new Library.Function(
             "f", "\u00e9", Set.of(Script.Flag.NO_WRITES, Script.Flag.ALLOW_CROSS_SLOT_KEYS));
-    Map<String, Held> all = new TreeMap<>();
-    all.put("b", new Held(new Stamp(258, -1), library("b", "xyz", described, plain("g"))));
-    all.put("a", new Held(new Stamp(257, 3), null));
-    return Catalog.of(new Stamp(256, 2), all);
+    return Catalog.EMPTY
+        .flushedAt(new Stamp(256, 2))
+        .with("b", new Held(new Stamp(258, -1), library("b", "xyz", described, plain("g"))))
+        .with("a", new Held(new Stamp(257, 3), null));
   }
 
   @Test
@@ -74,7 +71,7 @@ class CatalogCodecTest {
 
   @Test
   void catalogsComeBackAsTheyWere() {
-    Catalog read = CatalogCodec.decode(CatalogCodec.encode(example()));
+    Catalog read = decode(encode(example()));
     assertThat(hex(read)).isEqualTo(hex(example()));
     assertThat(read.libraries()).extracting(Library::name).containsExactly("b");
     assertThat(read.libraries().get(0).sha()).isEqualTo(LuaState.sha1(Bytes.of("xyz")));
@@ -82,48 +79,22 @@ class CatalogCodecTest {
 
   @Test
   void malformedCatalogIsRefused() {
-    byte[] bytes = CatalogCodec.encode(example());
+    byte[] bytes = encode(example());
     for (int length = 0; length < bytes.length; length++) {
       byte[] cut = Arrays.copyOf(bytes, length);
-      assertThatThrownBy(() -> CatalogCodec.decode(cut))
-          .isInstanceOf(IllegalArgumentException.class);
+      assertThatThrownBy(() -> decode(cut)).isInstanceOf(IllegalArgumentException.class);
     }
-    assertThatThrownBy(() -> CatalogCodec.decode(Arrays.copyOf(bytes, bytes.length + 1)))
+    assertThatThrownBy(() -> decode(Arrays.copyOf(bytes, bytes.length + 1)))
         .isInstanceOf(IllegalArgumentException.class);
     bytes[0] = 2;
-    assertThatThrownBy(() -> CatalogCodec.decode(bytes))
-        .isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> decode(bytes)).isInstanceOf(IllegalArgumentException.class);
   }
 
-  private static Catalog random(SplittableRandom random) {
-    Catalog catalog = Catalog.EMPTY;
-    for (int i = random.nextInt(12); i > 0; i--) {
-      Stamp stamp = new Stamp(random.nextInt(20), random.nextInt(3));
-      String name = "l" + random.nextInt(4);
-      // A stamp is made once, so what has the same stamp is the same.
-      String text = name + stamp;
-      catalog =
-          switch (stamp.hashCode() % 5) {
-            case 0 -> catalog.merge(Catalog.EMPTY.flushedAt(stamp));
-            case 1 -> catalog.with(name, new Held(stamp, null)).merge(catalog);
-            default ->
-                catalog.merge(
-                    Catalog.EMPTY.with(name, new Held(stamp, library(name, text, plain(name)))));
-          };
-    }
-    return catalog;
+  private static byte[] encode(Catalog catalog) {
+    return LegacyFormat.FUNCTIONS.encode(catalog.items());
   }
 
-  @Test
-  void mergingIsCommutativeAssociativeAndIdempotent() {
-    SplittableRandom random = new SplittableRandom(42);
-    for (int i = 0; i < Effort.of(400, 2_000); i++) {
-      Catalog a = random(random);
-      Catalog b = random(random);
-      Catalog c = random(random);
-      assertThat(hex(a.merge(b))).isEqualTo(hex(b.merge(a)));
-      assertThat(hex(a.merge(b).merge(c))).isEqualTo(hex(a.merge(b.merge(c))));
-      assertThat(hex(a.merge(b).merge(b))).isEqualTo(hex(a.merge(b)));
-    }
+  private static Catalog decode(byte[] bytes) {
+    return Catalog.EMPTY.updatedTo(LegacyFormat.FUNCTIONS.decode(bytes));
   }
 }

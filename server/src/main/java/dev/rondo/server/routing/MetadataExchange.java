@@ -1,0 +1,139 @@
+package dev.rondo.server.routing;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.server.support.metadata.Exchange;
+import dev.rondo.server.support.metadata.Items;
+import dev.rondo.server.support.metadata.Metadata;
+import dev.rondo.server.support.metadata.MetadataCodec;
+import dev.rondo.storage.Completion;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the metadata equal on all nodes. A change is pushed to all live nodes before it is
+ * answered. Each node also pulls from all others at its start, and then from one per second, so a
+ * node that was unreachable receives changes.
+ */
+public final class MetadataExchange implements RequestHandlers.Feature, Exchange {
+  private static final Logger LOG = LoggerFactory.getLogger(MetadataExchange.class);
+  private static final long PULL_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long RETRY_MILLIS = 250;
+
+  /** How often the node looks for nodes that have become live. */
+  private static final long CHECK_MILLIS = 50;
+
+  private final Peers peers;
+  private final Metadata metadata;
+  private final MetadataTasks tasks;
+  private final Predicate<NodeId> isUpgraded;
+  private final LegacyMetadataExchange legacy;
+  private final Set<NodeId> inFlight = ConcurrentHashMap.newKeySet();
+
+  /** The live nodes whose metadata was merged since they became live. */
+  private final Set<NodeId> pulled = ConcurrentHashMap.newKeySet();
+
+  // Used only by the scheduler's thread.
+  private int turn;
+  private long turnNanos;
+
+  /**
+   * @param background merges, which writes to the disk
+   * @param isUpgraded whether a node's version has {@code Feature.ONE_METADATA_STORE}
+   */
+  public MetadataExchange(
+      Peers peers, Executor background, Metadata metadata, Predicate<NodeId> isUpgraded) {
+    this.peers = peers;
+    this.metadata = metadata;
+    this.isUpgraded = isUpgraded;
+    this.tasks = new MetadataTasks(metadata, background);
+    this.legacy = new LegacyMetadataExchange(peers, metadata, tasks);
+    this.turnNanos = peers.nanoTime();
+  }
+
+  /** Starts pulling. */
+  public void start() {
+    peers.after(CHECK_MILLIS, this::check);
+  }
+
+  /** Whether the metadata of any live node has arrived. */
+  public boolean hasPulled() {
+    return !pulled.isEmpty();
+  }
+
+  /** Whether this node has the metadata of a majority of these nodes, which may include itself. */
+  public boolean knowsMajorityOf(Collection<NodeId> nodes) {
+    NodeId self = peers.state().self();
+    return 2 * nodes.stream().filter(node -> node.equals(self) || pulled.contains(node)).count()
+        > nodes.size();
+  }
+
+  private void check() {
+    start();
+    List<NodeId> live = peers.state().liveOthers();
+    pulled.retainAll(Set.copyOf(live));
+    live.stream().filter(node -> !pulled.contains(node)).forEach(this::pull);
+    if (!live.isEmpty() && peers.nanoTime() - turnNanos >= PULL_NANOS) {
+      turnNanos = peers.nanoTime();
+      turn = (turn + 1) % live.size();
+      pull(live.get(turn));
+    }
+  }
+
+  private void pull(NodeId node) {
+    if (!inFlight.add(node)) {
+      return;
+    }
+    Completion<byte[]> done =
+        Completions.of(
+            nothing -> {
+              pulled.add(node);
+              inFlight.remove(node);
+            },
+            cause -> {
+              LOG.debug("no metadata from node {}", node, cause);
+              peers.after(RETRY_MILLIS, () -> inFlight.remove(node));
+            });
+    if (isUpgraded.test(node)) {
+      peers.ask(
+          node,
+          new ForwardRequest.PullMetadata(metadata.items().digest()),
+          Function.identity(),
+          Completions.then(done, theirs -> tasks.merge(() -> MetadataCodec.decode(theirs), done)));
+    } else {
+      legacy.pull(node, done);
+    }
+  }
+
+  @Override
+  public void show(Items items, Runnable done) {
+    List<NodeId> live = peers.state().liveOthers();
+    List<NodeId> older = live.stream().filter(isUpgraded.negate()).toList();
+    peers.tell(
+        live.stream().filter(node -> !older.contains(node)).toList(),
+        new ForwardRequest.PushMetadata(MetadataCodec.encode(items)),
+        missed -> legacy.push(older, items, done));
+  }
+
+  @Override
+  public void addHandlers(RequestHandlers table) {
+    table
+        .on(
+            ForwardRequest.PushMetadata.class,
+            (at, m, done) -> tasks.merge(() -> MetadataCodec.decode(m.items()), done))
+        .on(
+            ForwardRequest.PullMetadata.class,
+            (at, m, done) ->
+                tasks.run(
+                    () -> MetadataCodec.encode(metadata.items().differingFrom(m.digest())), done));
+    legacy.addHandlers(table);
+  }
+}
