@@ -63,9 +63,8 @@ final class CredentialsTest {
       two.start("--requirepass", "first", "--cluster-secret", "new");
       awaitBoth(two, "third");
       awaitReply(one, "credentials-outdated", "AUTH third", "DOCTOR VERDICT");
-      assertThat(one.send("AUTH third", "DOCTOR VERDICT"))
-          .contains("previous-secret-valid")
-          .doesNotContain("users-differ");
+      awaitReply(one, "previous-secret-valid", "AUTH third", "DOCTOR VERDICT");
+      assertThat(one.send("AUTH third", "DOCTOR VERDICT")).doesNotContain("users-differ");
       for (LocalNode node : List.of(one, two)) {
         for (String revoked : List.of("first", "second", "shop first", "former first")) {
           assertThat(node.send("AUTH " + revoked)).startsWith("-WRONGPASS");

@@ -194,6 +194,12 @@ public final class SharedUsers implements Users.Journal, Sharing {
   }
 
   private void store(String name, @Nullable User user) {
+    Start start = unconfirmed;
+    if (start != null) { // the definition that this change revokes is not in the history yet
+      start.configured().all().stream()
+          .filter(each -> each.name().equals(name))
+          .forEach(each -> history.add(name, each));
+    }
     if (name.equals(User.DEFAULT) && !stored.containsKey(name)) {
       history.add(
           name, User.unrestricted()); // its state until now, which ACL SAVE may have written

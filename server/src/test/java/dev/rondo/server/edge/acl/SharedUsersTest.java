@@ -252,4 +252,14 @@ final class SharedUsersTest {
     two.start("second");
     assertValid("default", "third");
   }
+
+  @Test
+  void passwordThatIsRevokedRightAfterAStartStaysRevoked() throws RuleException {
+    startSecondNode();
+    two.boot("second", FIRST_FILE);
+    two.set("default", "resetpass >third");
+    two.confirm();
+    one.start("second", FIRST_FILE);
+    assertValid("default", "third");
+  }
 }
