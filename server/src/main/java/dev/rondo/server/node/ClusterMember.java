@@ -129,8 +129,7 @@ final class ClusterMember implements OtherNodes {
   /**
    * @throws IOException when the port for other nodes is not available, or the settings name none
    */
-  ClusterMember(NodeBase base, Clients clients, ClusterClock clock)
-      throws IOException {
+  ClusterMember(NodeBase base, Clients clients, ClusterClock clock) throws IOException {
     this.base = base;
     this.config = base.config();
     this.clients = clients;
@@ -173,6 +172,7 @@ final class ClusterMember implements OtherNodes {
     this.clusterView =
         new MemberClusterView(
             node, config, base.store().hints(), new EventList(metadata), clock, System::nanoTime);
+    base.data().warmer().pauseWhile(() -> state.isCongested(self));
     tracked.others(remoteTracking::begin);
     clients.pause().awaitStart(true);
     clients.pause().awaitUsers(true);

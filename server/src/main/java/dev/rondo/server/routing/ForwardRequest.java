@@ -433,7 +433,8 @@ sealed interface ForwardRequest {
   record PushMetadata(byte[] items) implements ForwardRequest {
     static final Kind<PushMetadata, RequestReader> KIND =
         new Kind<>(
-            50, (m, out) -> out.bytes(m.items),
+            50,
+            (m, out) -> out.bytes(m.items),
             in -> new PushMetadata(in.bytes(MAX_CATALOG_BYTES)));
   }
 
@@ -442,7 +443,8 @@ sealed interface ForwardRequest {
   record PullMetadata(byte[] digest) implements ForwardRequest {
     static final Kind<PullMetadata, RequestReader> KIND =
         new Kind<>(
-            51, (m, out) -> out.bytes(m.digest),
+            51,
+            (m, out) -> out.bytes(m.digest),
             in -> new PullMetadata(in.bytes(256 * Long.BYTES)));
   }
 
