@@ -118,15 +118,15 @@ public final class ShareKeeper {
         && other.dataCentre().equals(self.dataCentre());
   }
 
-  /** The upper median of the peers' delays. Without a peer, no delay of this node is high. */
+  /** The upper median of the delays of the peers in full service. With fewer than two, each quorum waits for this node anyway, so no delay of it counts as high. */
   private static int peerDelayMillis(MembershipView view) {
     int[] delays =
         view.live().stream()
-            .filter(peer -> isPeer(peer, view.self()))
+            .filter(peer -> peer.isInFullService() && isPeer(peer, view.self()))
             .mapToInt(Member::delayMillis)
             .sorted()
             .toArray();
-    return delays.length == 0 ? Member.MAX_DELAY_MILLIS : delays[delays.length / 2];
+    return delays.length < 2 ? Member.MAX_DELAY_MILLIS : delays[delays.length / 2];
   }
 
   private void publish(Member self) {

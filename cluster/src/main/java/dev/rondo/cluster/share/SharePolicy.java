@@ -5,8 +5,7 @@ import dev.rondo.cluster.gossip.LeaseShare.Phase;
 import java.util.Arrays;
 
 /**
- * Decides on a node's lease share: it grows in steps while the node keeps up, and halves while the
- * node is much slower than its peers. It has no clock, and counts the windows of the {@link
+ * Decides on a node's lease share: it grows in steps while the node keeps up, and falls when the node is much slower than its peers. It has no clock, and counts the windows of the {@link
  * DelayProbe}. Not thread-safe.
  */
 final class SharePolicy {
@@ -24,11 +23,8 @@ final class SharePolicy {
    */
   private static final int PEER_MEMORY = 10 * SECOND;
 
-  /**
-   * A congested node still takes a step so often, or a busy cluster could never finish a rolling
-   * restart.
-   */
-  private static final int CONGESTED_STEP = 2 * SECOND;
+  /** A congested node grows so many times slower. It must grow, or a busy cluster could never finish a rolling restart. */
+private static final int CONGESTED_SLOWDOWN = 16;
 
   /** Each shedding doubles the pause before the share grows again. */
   private static final int FIRST_PAUSE = 10 * SECOND;
@@ -99,18 +95,20 @@ final class SharePolicy {
       double fastest =
           (double) LeaseShare.STEPS
               * DelayProbe.WINDOW_MILLIS
-              / Math.max(1, settings.warmUpMillis());
+              / Math.max(DelayProbe.WINDOW_MILLIS, settings.warmUpMillis());
       boolean isPrompt = promptFor >= SECOND && delay.usualMillis() < Delay.CONGESTED_MILLIS;
       // a node with few leases is prompt for that very reason, so its first steps are small
-      grow(Math.min(fastest, isPrompt ? Math.max(1, steps / 2) : 1.0 / CONGESTED_STEP));
+      grow(isPrompt ? Math.min(fastest, Math.max(1, steps / 2)) : fastest / CONGESTED_SLOWDOWN);
     }
   }
 
   private void shed() {
-    steps = Math.floor(steps / 2);
     if (phase == Phase.WARMING_UP) {
-      return;
-    }
+steps = Math.floor(steps / 2);
+return;
+}
+// Moving leases is work, too. With a part of them left, a slow node would fall further behind.
+steps = 0;
     if (hasGrown) {
       pause = now - shedAt >= 2L * MAX_PAUSE ? FIRST_PAUSE : Math.min(2 * pause, MAX_PAUSE);
     }

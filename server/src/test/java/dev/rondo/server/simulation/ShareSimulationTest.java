@@ -45,8 +45,8 @@ final class ShareSimulationTest {
     }
     assertThat(cluster.members).noneMatch(member -> member.node().shares().isCold());
     awaitFullShares(cluster, FAILOVER);
-    simulation.runFor(Duration.ofSeconds(10));
-    return cluster;
+    simulation.runFor(Duration.ofSeconds(11));
+return cluster;
   }
 
   private static int leases(SimMember member) {
