@@ -14,7 +14,6 @@ final class JvmOptions {
   private static final long MB = 1L << 20;
   private static final int PAUSE_MILLIS = 10;
   private static final int MIN_REGIONS = 128;
-  private static final int FEW_CPUS = 2;
 
   /** Marking must begin so early that it ends before a bulk load has filled the heap. */
   private static final long RESERVE_BYTES = 40 * MB;
@@ -78,17 +77,6 @@ final class JvmOptions {
       options.add("--sun-misc-unsafe-memory-access=allow");
     }
     return options;
-  }
-
-  /**
-   * The further options of a cluster's member. With few CPUs, the compiler delays the requests of a
-   * restarted node for minutes. Less inlining saves two thirds of its work, and a warm node then
-   * needs a tenth more CPU time per request.
-   */
-  static List<String> ofMember(int cpus) {
-    return cpus > FEW_CPUS
-        ? List.of()
-        : List.of("-XX:InlineSmallCode=1000", "-XX:MaxInlineLevel=9", "-XX:FreqInlineSize=120");
   }
 
   private static List<String> collector(MemoryPlan plan, JvmFeatures java) {

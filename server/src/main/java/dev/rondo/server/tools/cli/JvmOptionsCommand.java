@@ -1,7 +1,6 @@
 package dev.rondo.server.tools.cli;
 
 import dev.rondo.server.admin.metrics.ProcessProbe;
-import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigSources;
 import dev.rondo.server.config.MemoryPlan;
@@ -46,9 +45,6 @@ final class JvmOptionsCommand implements Callable<Integer> {
     Config config = new ConfigSources(environment, settings).resolve();
     MemoryPlan plan = MemoryPlan.of(config, ProcessProbe.machineBytes());
     List<String> options = new ArrayList<>(JvmOptions.of(plan, JvmFeatures.detect(environment)));
-    if (ClusterSettings.isCluster(config)) {
-      options.addAll(JvmOptions.ofMember(Runtime.getRuntime().availableProcessors()));
-    }
     Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
     TemporaryDirectory.option(temporary, config.get(StorageSettings.DIR)).ifPresent(options::add);
     if (ServerCommand.needsBackground(config, Systemd.of(config, environment))) {

@@ -70,10 +70,4 @@ class JvmOptionsTest {
     assertThat(JvmOptions.of(PLAN, plain(23))).contains("-XX:G1ConfidencePercent=1");
     assertThat(JvmOptions.of(PLAN, plain(24))).contains("-XX:G1ConfidencePercent=99");
   }
-
-  @Test
-  void aMemberInlinesLessOnlyWithFewCpus() {
-    assertThat(JvmOptions.ofMember(2)).contains("-XX:MaxInlineLevel=9");
-    assertThat(JvmOptions.ofMember(3)).isEmpty();
-  }
 }
