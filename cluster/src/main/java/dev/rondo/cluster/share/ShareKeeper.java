@@ -118,7 +118,10 @@ public final class ShareKeeper {
         && other.dataCentre().equals(self.dataCentre());
   }
 
-  /** The upper median of the delays of the peers in full service. With fewer than two, each quorum waits for this node anyway, so no delay of it counts as high. */
+  /**
+   * The upper median of the delays of the peers in full service. With fewer than two, each quorum
+   * waits for this node anyway, so no delay of it counts as high.
+   */
   private static int peerDelayMillis(MembershipView view) {
     int[] delays =
         view.live().stream()

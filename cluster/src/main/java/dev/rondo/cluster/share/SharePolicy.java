@@ -5,7 +5,8 @@ import dev.rondo.cluster.gossip.LeaseShare.Phase;
 import java.util.Arrays;
 
 /**
- * Decides on a node's lease share: it grows in steps while the node keeps up, and falls when the node is much slower than its peers. It has no clock, and counts the windows of the {@link
+ * Decides on a node's lease share: it grows in steps while the node keeps up, and falls when the
+ * node is much slower than its peers. It has no clock, and counts the windows of the {@link
  * DelayProbe}. Not thread-safe.
  */
 final class SharePolicy {
@@ -23,8 +24,11 @@ final class SharePolicy {
    */
   private static final int PEER_MEMORY = 10 * SECOND;
 
-  /** A congested node grows so many times slower. It must grow, or a busy cluster could never finish a rolling restart. */
-private static final int CONGESTED_SLOWDOWN = 16;
+  /**
+   * A congested node grows so many times slower. It must grow, or a busy cluster could never finish
+   * a rolling restart.
+   */
+  private static final int CONGESTED_SLOWDOWN = 16;
 
   /** Each shedding doubles the pause before the share grows again. */
   private static final int FIRST_PAUSE = 10 * SECOND;
@@ -104,11 +108,11 @@ private static final int CONGESTED_SLOWDOWN = 16;
 
   private void shed() {
     if (phase == Phase.WARMING_UP) {
-steps = Math.floor(steps / 2);
-return;
-}
-// Moving leases is work, too. With a part of them left, a slow node would fall further behind.
-steps = 0;
+      steps = Math.floor(steps / 2);
+      return;
+    }
+    // Moving leases is work, too. With a part of them left, a slow node would fall further behind.
+    steps = 0;
     if (hasGrown) {
       pause = now - shedAt >= 2L * MAX_PAUSE ? FIRST_PAUSE : Math.min(2 * pause, MAX_PAUSE);
     }

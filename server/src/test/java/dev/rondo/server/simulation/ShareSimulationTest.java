@@ -46,7 +46,7 @@ final class ShareSimulationTest {
     assertThat(cluster.members).noneMatch(member -> member.node().shares().isCold());
     awaitFullShares(cluster, FAILOVER);
     simulation.runFor(Duration.ofSeconds(11));
-return cluster;
+    return cluster;
   }
 
   private static int leases(SimMember member) {
