@@ -65,7 +65,8 @@ public final class ReplicaQueues {
 
   /**
    * @param busyWrites the node is busy if so many writes of a period follow another one in their
-   *     iteration. A single client that waits for each reply makes none
+   *     iteration. A single client that waits for each reply makes none. It is also busy while an
+   *     event loop {@linkplain Iterations#isCoalescing coalesces}
    */
   public ReplicaQueues(
       ClusterState state,
@@ -103,6 +104,7 @@ public final class ReplicaQueues {
       writes += shipment.group().records().items().size();
     }
     concurrentWrites += Math.max(0, writes - 1);
+    isBusy |= iterations.isCoalescing();
     if (isBusy) {
       shipments.forEach(shipment -> awaitQuorum(shipment, now));
     }

@@ -248,6 +248,13 @@ public final class ClusterSettings {
           ShareSettings.DEFAULT.slowMillis(),
           "A node sheds its leases while work waits in it for so many milliseconds, and four times as long as in the other nodes; 0 for never.");
 
+  public static final Setting<Integer> POLL_INTERVAL =
+      changeable(
+          "cluster-poll-interval",
+          integer(0, 2000),
+          1000,
+          "A busy event loop polls its sockets only once in so many microseconds, which saves CPU time and adds latency; 0 serves each packet at once.");
+
   public static final Setting<Long> REPAIR_BANDWIDTH =
       changeable(
           "repair-bandwidth",
@@ -336,6 +343,7 @@ public final class ClusterSettings {
           JOIN_PATIENCE,
           WARM_UP_TIME,
           SLOW_NODE_DELAY,
+          POLL_INTERVAL,
           REPAIR_BANDWIDTH,
           REPAIR_INTERVAL,
           SETTLE_AGE,

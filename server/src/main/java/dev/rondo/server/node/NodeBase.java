@@ -20,6 +20,7 @@ import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,7 +77,8 @@ record NodeBase(
             Executors.newSingleThreadExecutor(task -> new Thread(task, "rondo-large-values")),
             Threads::stop),
         resources.add(
-            new EventLoops(new NetworkConfig(config).eventLoops(), data.store()),
+            new EventLoops(new NetworkConfig(config).eventLoops(), data.store(),
+ () -> isCluster ? TimeUnit.MICROSECONDS.toNanos(config.get(ClusterSettings.POLL_INTERVAL)) : 0, System::nanoTime),
             EventLoops::close),
         resources);
   }

@@ -3,4 +3,4 @@ package dev.rondo.server.edge.net;
 import dev.rondo.cluster.netty.CommitGate;
 
 /** What the connections of an event loop share. */
-record ClientLoop(int number, Lookahead lookahead, CommitGate gate) {}
+record ClientLoop(int number, Lookahead lookahead, CommitGate gate, Coalescing coalescing) {}

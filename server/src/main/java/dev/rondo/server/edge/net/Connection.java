@@ -53,7 +53,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
     this.output = new ConnectionOutput(this, context, channel, loop.gate(), replies, sender, flow);
     this.input =
         new ConnectionInput(
-            this, context, channel, received, replies, flow, output, loop.lookahead());
+            this, context, channel, received, replies, flow, output, loop);
   }
 
   Session session() {

@@ -40,6 +40,7 @@ final class ConnectionInput implements RequestSink {
   private final FlowControl flow;
   private final ConnectionOutput output;
   private final Lookahead lookahead;
+  private final Coalescing coalescing;
   private final RequestDecoder decoder;
   private final PipelineOrder order;
 
@@ -70,8 +71,9 @@ final class ConnectionInput implements RequestSink {
       ReplyQueue replies,
       FlowControl flow,
       ConnectionOutput output,
-      Lookahead lookahead) {
-    this.lookahead = lookahead;
+      ClientLoop loop) {
+    this.lookahead = loop.lookahead();
+    this.coalescing = loop.coalescing();
     this.connection = connection;
     this.context = context;
     this.channel = channel;
@@ -240,6 +242,7 @@ final class ConnectionInput implements RequestSink {
       return;
     }
     decoded.poll();
+    coalescing.count();
     if (!reply.delivered) {
       reserve(reply, command);
       session.stopwatch().series(true); // this command has left no end

@@ -12,7 +12,11 @@ import io.netty.channel.epoll.Epoll;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongSupplier;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
@@ -30,22 +34,34 @@ public final class EventLoops implements AutoCloseable {
   private final EventLoopGroup group;
   private final EventLoopGroup gossip;
   private final CommitGates gates;
+  private final Map<Executor, Coalescing> coalescings = new HashMap<>();
 
   /**
    * @param count the number of event loops for clients and for data of other nodes; there is one
    *     more for gossip, which must not wait for them
    * @param store is committed at the end of their iterations
+   * @param pollIntervalNanos of a busy loop, see {@link Coalescing}; 0 for none
    */
-  public EventLoops(int count, Store store) {
+  public EventLoops(int count, Store store, LongSupplier pollIntervalNanos, LongSupplier nanoClock) {
     IoHandlerFactory io =
         Epoll.isAvailable() ? CorrectedEpoll.newFactory() : NioIoHandler.newFactory();
-    this.group = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory("rondo-loop"), io);
+    IoHandlerFactory coalesced =
+        loop -> {
+          Coalescing coalescing = new Coalescing(pollIntervalNanos, nanoClock.getAsLong());
+          coalescings.put(loop, coalescing);
+          return new CoalescedIo(io.newHandler(loop), coalescing, nanoClock);
+        };
+    this.group = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory("rondo-loop"), coalesced);
     this.gossip = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("rondo-gossip"), io);
-    this.gates = new CommitGates(group, gossip.next(), store::commit);
+    this.gates = new CommitGates(group, gossip.next(), store::commit, loop -> coalescing(loop).isActive());
   }
 
   EventLoopGroup group() {
     return group;
+  }
+
+  Coalescing coalescing(EventLoop loop) {
+    return Objects.requireNonNull(coalescings.get(loop));
   }
 
   CommitGates gates() {
