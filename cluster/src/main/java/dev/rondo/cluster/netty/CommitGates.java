@@ -38,7 +38,11 @@ public final class CommitGates implements Iterations {
    * @param group all are {@link SingleThreadEventLoop}s, as is the gossip loop
    * @param coalescing tells on a loop of the group whether it {@linkplain #isCoalescing coalesces}
    */
-  public CommitGates(EventLoopGroup group, EventLoop gossipLoop, Committer committer, Predicate<EventLoop> coalescing) {
+  public CommitGates(
+      EventLoopGroup group,
+      EventLoop gossipLoop,
+      Committer committer,
+      Predicate<EventLoop> coalescing) {
     this.coalescing = coalescing;
     List<EventLoop> all = new ArrayList<>();
     group.forEach(loop -> all.add((EventLoop) loop));

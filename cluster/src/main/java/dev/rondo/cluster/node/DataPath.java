@@ -136,7 +136,7 @@ final class DataPath {
             keyspace,
             node.settings().databases());
     local.undoWindow().follow(ClusterUndo.viewOf(state));
-    this.reads = new ReadService(state, local, leases);
+    this.reads = new ReadService(state, local, leases, timers, timeoutMillis);
     this.writes =
         new WriteService(
             state, local, requests, timers, hints, node.receiver()::writtenEarly, leases);

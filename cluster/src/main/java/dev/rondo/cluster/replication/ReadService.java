@@ -3,6 +3,7 @@ package dev.rondo.cluster.replication;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.replica.Replica;
@@ -33,8 +34,17 @@ public final class ReadService {
   private final Replica local;
   private final SlotLeases leases;
   private final MissedChanges missed;
+  private final Timers timers;
+  private final long timeoutMillis;
 
-  public ReadService(ClusterState state, Replica local, SlotLeases leases) {
+  /**
+   * @param timeoutMillis how long a sender waits for a reply; a read that has waited longer for the
+   *     disk is dropped
+   */
+  public ReadService(
+      ClusterState state, Replica local, SlotLeases leases, Timers timers, long timeoutMillis) {
+    this.timers = timers;
+    this.timeoutMillis = timeoutMillis;
     this.state = state;
     this.local = local;
     this.leases = leases;
@@ -75,7 +85,13 @@ public final class ReadService {
       ReadKind kind,
       ReplyTo replyTo,
       Function<Optional<byte[]>, ReadMessages.ReadReply> reply) {
+    long endMillis = timers.monotonicMillis() + timeoutMillis;
     return new Completion<>() {
+      @Override
+      public boolean isAbandoned() {
+        return timers.monotonicMillis() >= endMillis;
+      }
+
       @Override
       public void success(@Nullable Entry stored) {
         byte[] row;
@@ -126,7 +142,8 @@ public final class ReadService {
     if (cause instanceof StoreException e && e.kind() == StoreException.Kind.UNREADABLE) {
       return Status.UNREADABLE; // the store has logged it
     }
-    if (cause instanceof ClusterException) {
+    if (cause instanceof ClusterException
+        || (cause instanceof StoreException e && e.kind() == StoreException.Kind.OVERLOADED)) {
       return Status.NOT_READY;
     }
     LOG.warn("a read for another node failed", cause);

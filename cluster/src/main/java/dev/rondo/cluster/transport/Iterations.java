@@ -29,7 +29,9 @@ public interface Iterations {
   /** The number of the calling thread's event loop, or {@link #NO_LOOP}. */
   int currentLoop();
 
-  /** Whether the calling event loop has so many independent clients that it polls at an interval. */
+  /**
+   * Whether the calling event loop has so many independent clients that it polls at an interval.
+   */
   default boolean isCoalescing() {
     return false;
   }

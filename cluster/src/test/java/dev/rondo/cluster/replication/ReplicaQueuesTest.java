@@ -106,6 +106,17 @@ final class ReplicaQueuesTest {
   }
 
   @Test
+  void loopThatCoalescesDefersWithoutConcurrentWrites() {
+    pass(PERIOD_MILLIS);
+    assertThat(send(write("a", B, C))).containsExactly("B [a]", "C [a]");
+
+    loop.isCoalescing = true;
+
+    assertThat(send(write("b", B, C))).containsExactly("B [b]");
+    assertThat(pass(DEFERRAL_MILLIS)).containsExactly("C [b]");
+  }
+
+  @Test
   void awaitedRecordTakesTheDeferredOnesAlongInOrder() {
     send(write("a", B, C));
 

@@ -77,8 +77,14 @@ record NodeBase(
             Executors.newSingleThreadExecutor(task -> new Thread(task, "rondo-large-values")),
             Threads::stop),
         resources.add(
-            new EventLoops(new NetworkConfig(config).eventLoops(), data.store(),
- () -> isCluster ? TimeUnit.MICROSECONDS.toNanos(config.get(ClusterSettings.POLL_INTERVAL)) : 0, System::nanoTime),
+            new EventLoops(
+                new NetworkConfig(config).eventLoops(),
+                data.store(),
+                () ->
+                    isCluster
+                        ? TimeUnit.MICROSECONDS.toNanos(config.get(ClusterSettings.POLL_INTERVAL))
+                        : 0,
+                System::nanoTime),
             EventLoops::close),
         resources);
   }

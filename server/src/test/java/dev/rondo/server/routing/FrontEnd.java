@@ -104,7 +104,13 @@ final class FrontEnd implements AutoCloseable {
             replicas,
             SlotLeases.NONE,
             new UnconfirmedKeys(SlotLeases.NONE));
-    reads = new ReadService(state, replica, SlotLeases.NONE);
+    reads =
+        new ReadService(
+            state,
+            replica,
+            SlotLeases.NONE,
+            timers,
+            RequestSettings.DEFAULT.requestTimeoutMillis());
     writes =
         new WriteService(
             state,

@@ -8,8 +8,8 @@ import java.util.function.LongSupplier;
  * messages with a single command, and an interval lets several commands share them. Each hop of a
  * request then takes up to one interval longer.
  *
- * <p>That pays only while many requests arrive, and do so however late the replies are. Clients that
- * wait for each reply would lose throughput. So a <i>cycle</i> begins with a window without an
+ * <p>That pays only while many requests arrive, and do so however late the replies are. Clients
+ * that wait for each reply would lose throughput. So a <i>cycle</i> begins with a window without an
  * interval, and ends early if the throughput falls below that window's.
  *
  * <p>One for each event loop, used only there.
@@ -18,7 +18,9 @@ final class Coalescing {
   static final long WINDOW_NANOS = 100_000_000;
   static final long CYCLE_NANOS = 3_000_000_000L;
 
-  /** After a cycle has ended early, the next one waits. Each further such cycle doubles the wait. */
+  /**
+   * After a cycle has ended early, the next one waits. Each further such cycle doubles the wait.
+   */
   static final long FIRST_BACKOFF_NANOS = 500_000_000;
 
   static final long MAX_BACKOFF_NANOS = 32_000_000_000L;

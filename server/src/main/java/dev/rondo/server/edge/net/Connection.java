@@ -51,9 +51,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
     this.flow =
         new FlowControl(context, channel, session, received, replies, sender, this::resumeInput);
     this.output = new ConnectionOutput(this, context, channel, loop.gate(), replies, sender, flow);
-    this.input =
-        new ConnectionInput(
-            this, context, channel, received, replies, flow, output, loop);
+    this.input = new ConnectionInput(this, context, channel, received, replies, flow, output, loop);
   }
 
   Session session() {

@@ -16,9 +16,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.LongSupplier;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * The threads that serve clients and other nodes.
@@ -42,7 +42,8 @@ public final class EventLoops implements AutoCloseable {
    * @param store is committed at the end of their iterations
    * @param pollIntervalNanos of a busy loop, see {@link Coalescing}; 0 for none
    */
-  public EventLoops(int count, Store store, LongSupplier pollIntervalNanos, LongSupplier nanoClock) {
+  public EventLoops(
+      int count, Store store, LongSupplier pollIntervalNanos, LongSupplier nanoClock) {
     IoHandlerFactory io =
         Epoll.isAvailable() ? CorrectedEpoll.newFactory() : NioIoHandler.newFactory();
     IoHandlerFactory coalesced =
@@ -51,9 +52,11 @@ public final class EventLoops implements AutoCloseable {
           coalescings.put(loop, coalescing);
           return new CoalescedIo(io.newHandler(loop), coalescing, nanoClock);
         };
-    this.group = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory("rondo-loop"), coalesced);
+    this.group =
+        new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory("rondo-loop"), coalesced);
     this.gossip = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("rondo-gossip"), io);
-    this.gates = new CommitGates(group, gossip.next(), store::commit, loop -> coalescing(loop).isActive());
+    this.gates =
+        new CommitGates(group, gossip.next(), store::commit, loop -> coalescing(loop).isActive());
   }
 
   EventLoopGroup group() {

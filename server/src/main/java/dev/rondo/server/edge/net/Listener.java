@@ -83,7 +83,9 @@ public final class Listener implements AutoCloseable {
               EventLoop eventLoop = (EventLoop) loop;
               CommitGate gate = eventLoops.gates().of(eventLoop);
               Lookahead lookahead = new Lookahead(context.dispatcher().keyspace(), eventLoop);
-              loops.put(eventLoop, new ClientLoop(loops.size(), lookahead, gate, eventLoops.coalescing(eventLoop)));
+              loops.put(
+                  eventLoop,
+                  new ClientLoop(loops.size(), lookahead, gate, eventLoops.coalescing(eventLoop)));
             });
   }
 

@@ -226,7 +226,9 @@ final class NetFixture implements AutoCloseable {
     Client(EmbeddedChannel channel) {
       this.channel = channel;
       Lookahead lookahead = new Lookahead(context.dispatcher().keyspace(), channel.eventLoop());
-      this.connection = new Connection(context, channel, new ClientLoop(0, lookahead, gate, new Coalescing(() -> 0, 0)));
+      this.connection =
+          new Connection(
+              context, channel, new ClientLoop(0, lookahead, gate, new Coalescing(() -> 0, 0)));
       channel.pipeline().addLast(connection);
       channels.add(channel);
     }
