@@ -62,6 +62,9 @@ tls:
   # The setting tls-cluster. A running cluster needs one upgrade with "optional" first.
   betweenNodes: "yes"
 
+# The setting direct-port, for example 6381: cluster clients go straight to the leaseholder. 0 for none.
+directPort: 0
+
 sentinel:
   enabled: true
   # The setting sentinel-master-names; empty for mymaster.

@@ -5,6 +5,7 @@ volume: {size: 100Gi, storageClass: fast}
 secret: {name: credentials, password: for-clients, cluster: for-nodes}
 settings: {cluster-keep-together: "yes", maxclients: "1000000"}
 tls: {secret: certificate}
+directPort: 6381
 sentinel: {masterNames: [sessions, cache], passwordKey: password}
 zones: {enabled: true}
 nodeSelector: {disk: ssd}

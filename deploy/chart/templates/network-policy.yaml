@@ -20,7 +20,7 @@ spec:
       ports: [{port: 6379}]
     {{- end }}
     - from: {{ toJson .Values.networkPolicy.clients }}
-      ports: [{port: 6379}, {port: 26379}]
+      ports: [{port: 6379}, {port: 26379}{{ with .Values.directPort }}, {port: {{ . }}}{{ end }}]
     - from: {{ toJson .Values.networkPolicy.monitoring }}
       ports: [{port: 9121}]
 {{- end }}

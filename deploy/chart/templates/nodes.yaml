@@ -76,6 +76,9 @@ spec:
             - name: RONDO_CLUSTER_PREVIOUS_SECRET
               valueFrom: {secretKeyRef: {name: {{ include "rondo.secret" . }}, key: cluster-previous, optional: true}}
             - {name: RONDO_NODE_MEMORY, value: {{ quote .Values.memory }}}
+            {{- with .Values.directPort }}
+            - {name: RONDO_DIRECT_PORT, value: {{ quote . }}}
+            {{- end }}
             {{- if .Values.sentinel.enabled }}
             - {name: RONDO_SENTINEL_PORT, value: "26379"}
             {{- with .Values.sentinel.masterNames }}
@@ -126,6 +129,9 @@ spec:
             {{- end }}
           ports:
             - {name: redis, containerPort: 6379}
+            {{- with .Values.directPort }}
+            - {name: direct, containerPort: {{ . }}}
+            {{- end }}
             - {name: nodes, containerPort: 16379}
             {{- if .Values.sentinel.enabled }}
             - {name: sentinel, containerPort: 26379}

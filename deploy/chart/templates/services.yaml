@@ -20,6 +20,9 @@ spec:
   selector: {app: {{ .Release.Name }}}
   ports:
     - {name: redis, port: 6379}
+    {{- with .Values.directPort }}
+    - {name: direct, port: {{ . }}}
+    {{- end }}
     - {name: nodes, port: 16379}
     {{- if .Values.sentinel.enabled }}
     - {name: sentinel, port: 26379}

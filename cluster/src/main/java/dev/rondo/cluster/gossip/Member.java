@@ -26,6 +26,8 @@ import java.nio.charset.StandardCharsets;
  * @param sentinelPort where it answers as a Sentinel; 0 while no clients should be sent to it
  * @param isFull whether it refuses new data because of their limit, or did so seconds ago
  * @param share the leases that it accepts
+ * @param directPort where it listens for cluster clients, with TLS if it has a TLS port; 0 if it
+ *     does not
  */
 public record Member(
     NodeId id,
@@ -42,7 +44,8 @@ public record Member(
     int tlsPort,
     int sentinelPort,
     boolean isFull,
-    LeaseShare share) {
+    LeaseShare share,
+    int directPort) {
   /** Longer delays are reported as this one. */
   public static final int MAX_DELAY_MILLIS = 1000;
 
@@ -66,6 +69,7 @@ public record Member(
     checkRange("protocol version", protocolVersion, 0, 255);
     checkRange("TLS port", tlsPort, 0, MAX_PORT);
     checkRange("Sentinel port", sentinelPort, 0, MAX_PORT);
+    checkRange("direct port", directPort, 0, MAX_PORT);
     checkLength(busAddress.host());
     checkLength(clientAddress.host());
     checkLength(rack);
@@ -132,6 +136,15 @@ public record Member(
     return with(incarnation, heartbeat, state, address, sentinelPort);
   }
 
+  /** The same member as a slot map shows it: with its direct port, if the client can use that. */
+  public Member forClusterClients(boolean isEncrypted) {
+    if (directPort == 0 || isEncrypted != (tlsPort != 0)) {
+      return isEncrypted ? forEncryptedClients() : this;
+    }
+    NodeAddress address = new NodeAddress(clientAddress.host(), directPort);
+    return with(incarnation, heartbeat, state, address, sentinelPort);
+  }
+
   /** The same member, which is full or not. */
   public Member withFull(boolean full) {
     return new Member(
@@ -149,7 +162,8 @@ public record Member(
         tlsPort,
         sentinelPort,
         full,
-        share);
+        share,
+        directPort);
   }
 
   /** The same member with another share and delay. */
@@ -169,7 +183,8 @@ public record Member(
         tlsPort,
         sentinelPort,
         isFull,
-        newShare);
+        newShare,
+        directPort);
   }
 
   /** The fields that may differ in a copy. */
@@ -194,6 +209,7 @@ public record Member(
         tlsPort,
         newSentinelPort,
         isFull,
-        share);
+        share,
+        directPort);
   }
 }

@@ -41,19 +41,23 @@ final class ReportCodec {
     into.u8(member.protocolVersion());
     LeaseShare share = member.share();
     int flags = (member.isFull() ? FULL : 0) | (share.isFull() ? 0 : HAS_SHARE);
-    boolean hasMore = member.sentinelPort() > 0 || flags != 0;
+    boolean hasFlags = flags != 0 || member.directPort() > 0;
+    boolean hasMore = member.sentinelPort() > 0 || hasFlags;
     if (member.tlsPort() > 0 || hasMore) {
       into.u16(member.tlsPort());
     }
     if (hasMore) {
       into.u16(member.sentinelPort());
     }
-    if (flags != 0) {
+    if (hasFlags) {
       into.u8(flags);
     }
     if (!share.isFull()) {
       into.u8(PHASES.indexOf(share.phase()));
       into.u8(share.steps());
+    }
+    if (member.directPort() > 0) {
+      into.u16(member.directPort());
     }
     byte[] contents = into.done();
     if (contents.length > MAX_CONTENTS_BYTES) {
@@ -112,7 +116,8 @@ final class ReportCodec {
             tlsPort,
             sentinelPort,
             (flags & FULL) != 0,
-            (flags & HAS_SHARE) == 0 ? LeaseShare.FULL : readShare(from));
+            (flags & HAS_SHARE) == 0 ? LeaseShare.FULL : readShare(from),
+            readOptionalPort(from));
     return Report.received(member, suspicions, contents);
   }
 

@@ -135,7 +135,8 @@ final class GossiperTest {
             0,
             0,
             false,
-            LeaseShare.FULL),
+            LeaseShare.FULL,
+            0),
         List.of());
   }
 

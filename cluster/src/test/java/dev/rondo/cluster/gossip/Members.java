@@ -28,7 +28,8 @@ final class Members {
         0,
         0,
         false,
-        LeaseShare.FULL);
+        LeaseShare.FULL,
+        0);
   }
 
   static Member member(long actor, long incarnation, long heartbeat) {

@@ -14,10 +14,12 @@ import dev.rondo.cluster.transport.NodeAddress;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Holds the bytes that {@code cluster/GOSSIP.md} specifies. */
@@ -25,6 +27,10 @@ final class PacketCodecTest {
   private static final Member MEMBER = withTlsPort(0);
 
   private static Member withTlsPort(int port) {
+    return withPorts(port, 0);
+  }
+
+  private static Member withPorts(int tlsPort, int directPort) {
     return new Member(
         new NodeId(0xA1),
         0x0102,
@@ -37,10 +43,11 @@ final class PacketCodecTest {
         100,
         1000,
         8,
-        port,
+        tlsPort,
         0,
         false,
-        LeaseShare.FULL);
+        LeaseShare.FULL,
+        directPort);
   }
 
   private static final String DELTA_HEX =
@@ -197,6 +204,36 @@ final class PacketCodecTest {
   }
 
   @Test
+  void theDirectPortFollowsTheFlagsAndTheLeaseShare() {
+    Member full = withPorts(0, 6381);
+    Member slow = full.withShare(new LeaseShare(LeaseShare.Phase.SLOW, 7), 1000);
+    Map.of(
+            full, DELTA_HEX.replace("0029" + "04", "0030" + "04") + "00000000" + "00" + "18ed",
+            slow, DELTA_HEX.replace("0029" + "04", "0032" + "04") + "00000000" + "020207" + "18ed")
+        .forEach(
+            (member, packet) -> {
+              Report report = Report.of(member, List.of(new Suspicion(new NodeId(0xB2), 9)));
+              assertThat(hex(new Delta(List.of(report)))).isEqualTo(packet);
+              assertThat(((Delta) PacketCodec.decode(bytes(packet))).reports().get(0).member())
+                  .isEqualTo(member);
+            });
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, 0, 65535, 65535",
+    "6380, 0, 65535, 6380",
+    "0, 6381, 6381, 65535",
+    "6380, 6381, 65535, 6381"
+  })
+  void clusterClientsGetTheDirectPortIfItHasTheirEncryption(
+      int tlsPort, int directPort, int forPlain, int forEncrypted) {
+    Member member = withPorts(tlsPort, directPort);
+    assertThat(member.forClusterClients(false).clientAddress().port()).isEqualTo(forPlain);
+    assertThat(member.forClusterClients(true).clientAddress().port()).isEqualTo(forEncrypted);
+  }
+
+  @Test
   void unknownContentsAreForwarded() {
     String longer = DELTA_HEX.replace("0029" + "04", "002f" + "04") + "00000000" + "bcef";
     GossipPacket read = PacketCodec.decode(bytes(longer));
@@ -301,7 +338,8 @@ final class PacketCodecTest {
             1,
             1,
             false,
-            LeaseShare.FULL);
+            LeaseShare.FULL,
+            0);
     List<Suspicion> suspicions =
         LongStream.rangeClosed(1, Report.MAX_SUSPICIONS)
             .mapToObj(actor -> new Suspicion(new NodeId(actor), 1))

@@ -27,6 +27,7 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -104,6 +105,14 @@ public final class Invocation {
   /** Whether the reply may be deferred. False inside EXEC, which needs all replies when it ends. */
   public boolean mayWait() {
     return keyspace == dispatcher.keyspace();
+  }
+
+  /**
+   * The slots that a scan or count covers; null for all. Cluster clients ask every master and
+   * combine the replies. Transactions and scripts may run on any node, so they see all slots.
+   */
+  public @Nullable BitSet coveredSlots() {
+    return session.connection().isDirect() && mayWait() ? dispatcher.ownSlots() : null;
   }
 
   /** How many arguments there are, the command's name included. */

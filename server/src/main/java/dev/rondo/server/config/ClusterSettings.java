@@ -53,6 +53,14 @@ public final class ClusterSettings {
           0,
           "TCP port for other nodes; 0 for 10000 above the port for clients.");
 
+  public static final Setting<Integer> DIRECT_PORT =
+      fixed(
+          "direct-port",
+          integer(0, 65535),
+          0,
+          "Second client port, which the slot map announces to cluster clients. It redirects them with"
+              + " MOVED, and uses TLS if tls-port is set; 0 for none.");
+
   public static final Setting<String> ANNOUNCE_IP =
       fixed(
           "cluster-announce-ip",
@@ -65,6 +73,9 @@ public final class ClusterSettings {
 
   public static final Setting<Integer> ANNOUNCE_TLS_PORT =
       announcing("cluster-announce-tls-port", "tls-port");
+
+  public static final Setting<Integer> ANNOUNCE_DIRECT_PORT =
+      announcing("cluster-announce-direct-port", "direct-port");
 
   public static final Setting<Integer> ANNOUNCE_BUS_PORT =
       announcing("cluster-announce-bus-port", "the port for other nodes");
@@ -305,9 +316,11 @@ public final class ClusterSettings {
           SEEDS,
           BOOTSTRAP_QUORUM,
           BUS_PORT,
+          DIRECT_PORT,
           ANNOUNCE_IP,
           ANNOUNCE_PORT,
           ANNOUNCE_TLS_PORT,
+          ANNOUNCE_DIRECT_PORT,
           ANNOUNCE_BUS_PORT,
           ANNOUNCE_SENTINEL_PORT,
           NAME,

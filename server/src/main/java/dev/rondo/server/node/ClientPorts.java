@@ -4,6 +4,7 @@ import dev.rondo.server.admin.metrics.ServerStatistics;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.ProcessSettings;
 import dev.rondo.server.config.TlsSettings;
@@ -86,13 +87,25 @@ final class ClientPorts {
           config.get(NetworkSettings.UNIXSOCKETPERM),
           config.get(NetworkSettings.TCP_BACKLOG));
     }
+    Tls forClients = config.get(TlsSettings.PORT) == 0 ? null : tls;
+    openDirectPort(forClients);
     InetSocketAddress encrypted =
-        tls == null || config.get(TlsSettings.PORT) == 0
-            ? null
-            : listen(config.get(TlsSettings.PORT), tls);
+        forClients == null ? null : listen(config.get(TlsSettings.PORT), forClients, false);
     return config.get(NetworkSettings.PORT) == 0 && (unixSocket != null || encrypted != null)
         ? encrypted
-        : listen(config.get(NetworkSettings.PORT), null);
+        : listen(config.get(NetworkSettings.PORT), null, false);
+  }
+
+  private void openDirectPort(@Nullable Tls encryption) throws BindException {
+    int port = config.get(ClusterSettings.DIRECT_PORT);
+    if (port == 0) {
+      return;
+    }
+    if (!ClusterSettings.showsCluster(config)) {
+      throw ConfigException.unusable(
+          ClusterSettings.DIRECT_PORT, "it needs a cluster, without cluster-as-one-server");
+    }
+    var unused = listen(port, encryption, true);
   }
 
   /** To be called ten times a second. */
@@ -125,11 +138,13 @@ final class ClientPorts {
     listener.finish(clients.blocked()::disconnected, longestRequestMillis + FINISH_MARGIN_MILLIS);
   }
 
-  private InetSocketAddress listen(int port, @Nullable Tls encryption) throws BindException {
+  private InetSocketAddress listen(int port, @Nullable Tls encryption, boolean isDirect)
+      throws BindException {
     return listener.listen(
         BindAddress.parse(config.get(NetworkSettings.BIND)),
         port,
         config.get(NetworkSettings.TCP_BACKLOG),
-        encryption);
+        encryption,
+        isDirect);
   }
 }

@@ -51,7 +51,9 @@ final class ClusterConfig {
             config, ClusterSettings.ANNOUNCE_TLS_PORT, config.get(TlsSettings.PORT)),
         0,
         false,
-        LeaseShare.FULL);
+        LeaseShare.FULL,
+        ClusterSettings.announced(
+            config, ClusterSettings.ANNOUNCE_DIRECT_PORT, config.get(ClusterSettings.DIRECT_PORT)));
   }
 
   static NodeSettings node(Config config, NodeAddresses addresses) {

@@ -28,6 +28,7 @@ import dev.rondo.server.admin.backup.Manifest;
 import dev.rondo.server.admin.backup.OwnedSlots;
 import dev.rondo.server.admin.logbook.EventList;
 import dev.rondo.server.admin.metrics.ClusterMeters;
+import dev.rondo.server.admin.metrics.ForwardedShare;
 import dev.rondo.server.admin.metrics.PeerMeters;
 import dev.rondo.server.admin.metrics.RepairMeters;
 import dev.rondo.server.admin.status.ClusterView;
@@ -65,6 +66,7 @@ import dev.rondo.server.feature.tracking.TrackedKeys;
 import dev.rondo.server.routing.ClusterBroadcast;
 import dev.rondo.server.routing.ClusterRouting;
 import dev.rondo.server.routing.ClusterWideSettings;
+import dev.rondo.server.routing.DirectRouting;
 import dev.rondo.server.routing.EventBroadcast;
 import dev.rondo.server.routing.FanOutKeyspace;
 import dev.rondo.server.routing.ForwardService;
@@ -74,6 +76,7 @@ import dev.rondo.server.routing.Peers;
 import dev.rondo.server.routing.RemoteKeys;
 import dev.rondo.server.routing.RemoteTracking;
 import dev.rondo.server.routing.RoutingSettings;
+import dev.rondo.server.routing.SlotMasters;
 import dev.rondo.server.routing.SubscriberService;
 import dev.rondo.server.support.metadata.Exchange;
 import dev.rondo.server.support.metadata.Metadata;
@@ -110,6 +113,11 @@ final class ClusterMember implements OtherNodes {
   private final RoutingSettings routing;
   private final Peers peers;
   private final ClusterRouting commands;
+  private final ForwardedShare forwardedShare;
+
+  /** Null without a direct port. */
+  private final @Nullable SlotMasters masters;
+
   private final ClusterBus bus;
   private final ThreadScheduler scheduler;
   private final Node node;
@@ -148,6 +156,11 @@ final class ClusterMember implements OtherNodes {
     Forwarder forwarder = node.forwarder();
     this.peers = new Peers(state, forwarder, scheduler, System::nanoTime, routing);
     this.commands = new ClusterRouting(peers, replica, this::needsOneSlot);
+    this.forwardedShare = new ForwardedShare(commands::localCommands, commands::forwardedCommands);
+    this.masters = config.get(ClusterSettings.DIRECT_PORT) == 0 ? null : new SlotMasters(state);
+    if (masters != null) {
+      clients.subscriptions().ownSlots(masters::isOrWasOwn);
+    }
     this.keyspace = new FanOutKeyspace(peers, node.keyspace(), replica, node.flushes()::flush);
     Metadata metadata = base.data().metadata();
     base.data().metadataFiles().supportRollbackWhile(() -> !state.has(Feature.ONE_METADATA_STORE));
@@ -171,7 +184,13 @@ final class ClusterMember implements OtherNodes {
     this.slotMoves = new SlotMoves(clients.sessions(), this::report);
     this.clusterView =
         new MemberClusterView(
-            node, config, base.store().hints(), new EventList(metadata), clock, System::nanoTime);
+            node,
+            config,
+            base.store().hints(),
+            new EventList(metadata),
+            forwardedShare,
+            clock,
+            System::nanoTime);
     base.data().warmer().pauseWhile(() -> state.isCongested(self));
     tracked.others(remoteTracking::begin);
     clients.pause().awaitStart(true);
@@ -260,7 +279,14 @@ final class ClusterMember implements OtherNodes {
 
   @Override
   public CommandRouting routing() {
-    return commands;
+    return masters == null
+        ? commands
+        : new DirectRouting(commands, node.state(), masters, this::addressInSlotMap);
+  }
+
+  private @Nullable NodeAddress addressInSlotMap(NodeId id, boolean isEncrypted) {
+    Member member = node.members().member(id);
+    return member == null ? null : member.forClusterClients(isEncrypted).clientAddress();
   }
 
   @Override
@@ -401,6 +427,7 @@ final class ClusterMember implements OtherNodes {
   @Override
   public void bindMeters(MeterRegistry registry) {
     peerMeters = new PeerMeters(registry, node);
+    forwardedShare.bind(registry);
     RepairMeters.bind(registry, node.repair()::status);
     ClusterMeters.bind(
         registry,
@@ -527,6 +554,8 @@ final class ClusterMember implements OtherNodes {
     Optional.ofNullable(peerMeters).ifPresent(PeerMeters::tick);
     remoteTracking.tick();
     commands.tick();
+    forwardedShare.tick();
+    Optional.ofNullable(masters).ifPresent(SlotMasters::tick);
     Objects.requireNonNull(forwards).tick();
     Topology topology = node.topology();
     if (topology != null && topology.plan() == null) {

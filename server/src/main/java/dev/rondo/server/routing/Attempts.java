@@ -69,10 +69,19 @@ final class Attempts implements ReplyTarget {
     this.client = client;
   }
 
-  /** Makes an attempt. */
-  void next() {
-    wasRedirected = false;
+  /** Makes the first attempt, and returns whether it went to another node. */
+  boolean first() {
     Route route = call.route(router);
+    attempt(route);
+    return route instanceof Route.Forward || route instanceof Route.Read;
+  }
+
+  private void next() {
+    wasRedirected = false;
+    attempt(call.route(router));
+  }
+
+  private void attempt(Route route) {
     if (route instanceof Route.Forward forward) {
       forward(forward.to());
     } else if (route instanceof Route.Read read) {

@@ -15,6 +15,7 @@ import dev.rondo.server.edge.session.TransactionState;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
@@ -27,6 +28,8 @@ public final class ClusterRouting implements CommandRouting {
   private final Replica local;
   private final ScriptLines scripts;
   private final TimedOutSlots timedOut;
+  private final LongAdder localCommands = new LongAdder();
+  private final LongAdder forwardedCommands = new LongAdder();
 
   /**
    * @param local this node's own copies of the keys
@@ -88,7 +91,21 @@ public final class ClusterRouting implements CommandRouting {
   }
 
   private void start(RoutedCall call, ReplyTarget target) {
-    new Attempts(peers, router, local, timedOut, call, target).next();
+    if (new Attempts(peers, router, local, timedOut, call, target).first()) {
+      forwardedCommands.increment();
+    } else if (call.command.spec().hasKeys() || call instanceof RoutedTransaction) {
+      localCommands.increment();
+    }
+  }
+
+  /** How many commands on keys were not forwarded since the start. A transaction counts once. */
+  public long localCommands() {
+    return localCommands.sum();
+  }
+
+  /** How many were forwarded. */
+  public long forwardedCommands() {
+    return forwardedCommands.sum();
   }
 
   @Override

@@ -7,6 +7,8 @@
  * nothing. {@link dev.rondo.server.routing.Peers} sends all other requests: for scans, counts,
  * flushes, published messages and metadata. {@code server/FORWARD.md} specifies them.
  *
+ * <p>On the direct port, {@code DirectRouting} may answer MOVED before the first attempt.
+ *
  * <p>The package has no sockets, threads or clocks of its own.
  *
  * <p>In this module it may use {@code acl}, {@code blocking}, {@code metadata}, {@code command},

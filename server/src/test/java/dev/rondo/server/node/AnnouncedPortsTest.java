@@ -2,8 +2,12 @@ package dev.rondo.server.node;
 
 import static dev.rondo.server.node.LocalNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.server.admin.status.ClusterWarnings;
+import dev.rondo.server.edge.tls.TlsContexts;
+import dev.rondo.server.redis.client.RedisConnection;
+import dev.rondo.server.redis.client.ServerAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -32,6 +36,53 @@ class AnnouncedPortsTest {
       try (Socket bus = new Socket(InetAddress.getLoopbackAddress(), node.port + 10_000)) {
         assertThat(bus.isConnected()).isTrue();
       }
+    }
+  }
+
+  @Test
+  void theDirectPortHasTheEncryptionAndThePasswordOfTheClientPort(@TempDir Path directory)
+      throws Exception {
+    Path tls = directory.resolve("tls");
+    assertThat(new ProcessBuilder("../scripts/certificates", tls.toString()).start().waitFor())
+        .isZero();
+    int direct = LocalNode.freePort();
+    int mapped = LocalNode.freePort();
+    try (LocalNode node = new LocalNode(directory)) {
+      node.start(
+          "--cluster-enabled", "yes",
+          "--requirepass", "pw",
+          "--direct-port", "" + direct,
+          "--cluster-announce-direct-port", "" + mapped,
+          "--tls-port", "" + LocalNode.freePort(),
+          "--tls-auth-clients", "no",
+          "--tls-cert-file", tls + "/server.crt",
+          "--tls-key-file", tls + "/server.key",
+          "--tls-ca-cert-file", tls + "/ca.crt");
+      ServerAddress anonymous =
+          new ServerAddress(
+              "127.0.0.1",
+              direct,
+              "",
+              "",
+              new ServerAddress.Encryption(
+                  TlsContexts.client(tls.resolve("ca.crt"), null, null), false),
+              60_000);
+      try (RedisConnection client = RedisConnection.open(anonymous)) {
+        assertThatThrownBy(() -> client.call("CLUSTER", "NODES")).hasMessageContaining("NOAUTH");
+        client.call("AUTH", "pw");
+        assertThat(client.call("CLUSTER", "NODES").toString()).contains(":" + mapped + "@");
+      }
+      assertThat(node.send("AUTH pw", "CLUSTER NODES"))
+          .as("without TLS")
+          .contains(":" + node.port + "@");
+    }
+  }
+
+  @Test
+  void theDirectPortNeedsACluster(@TempDir Path directory) {
+    try (LocalNode node = new LocalNode(directory)) {
+      assertThatThrownBy(() -> node.start("--direct-port", "" + LocalNode.freePort()))
+          .hasMessageContaining("it needs a cluster");
     }
   }
 

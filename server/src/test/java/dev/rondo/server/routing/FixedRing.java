@@ -2,6 +2,7 @@ package dev.rondo.server.routing;
 
 import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.storage.key.Slots;
@@ -19,6 +20,12 @@ final class FixedRing {
 
   final Set<NodeId> dead = new HashSet<>();
   final Set<NodeId> laggards = new HashSet<>();
+
+  /** The nodes that warm up, are slow or stop. They accept no leases. */
+  final Set<NodeId> cold = new HashSet<>();
+
+  /** The node that still holds all leases, whatever the ring says. */
+  @Nullable NodeId leaseholder;
 
   final Map<NodeId, String> centres = new HashMap<>();
 
@@ -98,6 +105,21 @@ final class FixedRing {
     @Override
     public boolean isCaughtUp(NodeId node) {
       return !laggards.contains(node);
+    }
+
+    @Override
+    public boolean accepts(NodeId node, int slot) {
+      return !cold.contains(node);
+    }
+
+    @Override
+    public boolean isLagging(NodeId node) {
+      return cold.contains(node) || !isCaughtUp(node);
+    }
+
+    @Override
+    public @Nullable NodeId writeCoordinator(int slot, Level level) {
+      return leaseholder != null ? leaseholder : ClusterState.super.writeCoordinator(slot, level);
     }
 
     @Override

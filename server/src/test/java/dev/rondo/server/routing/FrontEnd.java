@@ -67,6 +67,7 @@ final class FrontEnd implements AutoCloseable {
   final ReadService reads;
   final WriteService writes;
   final ClusterRouting routing;
+  final SlotMasters masters;
   final Limit limit = new Limit();
 
   private final FrontEnds cluster;
@@ -117,6 +118,8 @@ final class FrontEnd implements AutoCloseable {
 
     keyspace = new FanOutKeyspace(peers, coordinator, replica, coordinator::flush);
     routing = new ClusterRouting(peers, replica, () -> true);
+    masters = new SlotMasters(state);
+    subscriptions.ownSlots(masters::isOrWasOwn);
     dispatcher = routingDispatcher(FrontEndCommands.rows(cluster, this));
     forwardService = newForwardService(number);
   }
@@ -128,7 +131,8 @@ final class FrontEnd implements AutoCloseable {
         CommandChecks.withoutLimits(pause, clock),
         new CommandReports(observer, monitors, Audit.NONE, cluster.nanos::get),
         () -> cluster.policy,
-        routing,
+        new DirectRouting(
+            routing, peers.state(), masters, (node, tls) -> peers.state().addressOf(node)),
         null);
   }
 

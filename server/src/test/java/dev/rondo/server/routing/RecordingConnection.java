@@ -9,7 +9,12 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** A connection that keeps what is pushed to it, in RESP2. */
-public record RecordingConnection(List<String> pushed) implements ClientConnection {
+public record RecordingConnection(List<String> pushed, boolean isDirect)
+    implements ClientConnection {
+  public RecordingConnection(List<String> pushed) {
+    this(pushed, false);
+  }
+
   @Override
   public void execute(Runnable task) {
     task.run();

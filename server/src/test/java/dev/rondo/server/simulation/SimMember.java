@@ -361,7 +361,8 @@ final class SimMember implements Inbox {
         0,
         0,
         false,
-        LeaseShare.FULL);
+        LeaseShare.FULL,
+        0);
   }
 
   /** Begins a commit when a message leaves, and remembers the writes that are under way. */

@@ -41,7 +41,8 @@ public enum Check {
   BACKUP_MISSING(Severity.ADVICE),
   BACKUP_OLD(Severity.ADVICE),
   OLDER_VERSION(Severity.ADVICE),
-  SCRIPT_OVER_SLOTS(Severity.ADVICE);
+  SCRIPT_OVER_SLOTS(Severity.ADVICE),
+  COMMANDS_FORWARDED(Severity.ADVICE);
 
   private final Severity severity;
 

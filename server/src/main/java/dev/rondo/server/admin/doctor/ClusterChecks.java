@@ -23,6 +23,10 @@ final class ClusterChecks {
   /** A daily backup may be late by some hours. */
   private static final Duration BACKUP_OLD_AFTER = Duration.ofHours(36);
 
+  /** Below 5,000 commands per second, forwarding costs too little CPU time to matter. */
+  private static final long BUSY_COMMANDS_PER_MINUTE = 300_000;
+
+  private static final int MANY_FORWARDED_PERCENT = 25;
   private static final String BACKUP_REMEDY = "Set backup-dir, and run this every day:";
 
   private final Survey survey;
@@ -45,6 +49,7 @@ final class ClusterChecks {
     checks.bus();
     checks.backups();
     checks.versions();
+    checks.forwarding();
   }
 
   private void change(Layout.Change change) {
@@ -226,6 +231,23 @@ final class ClusterChecks {
               "The upgrade is not complete.",
               "It completes when all nodes are up and the ring does not change. To see them, run:",
               "rondo status"));
+    }
+  }
+
+  private void forwarding() {
+    List<Facts.Forwarding> ofNodes =
+        answers.keySet().stream().flatMap(node -> survey.forwardingOf(node).stream()).toList();
+    Facts.Forwarding all =
+        new Facts.Forwarding(
+            ofNodes.stream().mapToLong(Facts.Forwarding::commands).sum(),
+            ofNodes.stream().mapToLong(Facts.Forwarding::forwarded).sum());
+    if (all.commands() >= BUSY_COMMANDS_PER_MINUTE && all.percent() >= MANY_FORWARDED_PERCENT) {
+      findings.accept(
+          Check.COMMANDS_FORWARDED.found(
+              "In the last minute, %d%% of the commands were forwarded to another node."
+                  .formatted(all.percent()),
+              "Forwarding costs CPU time and latency. To avoid it, set direct-port on all nodes and use cluster clients.",
+              ""));
     }
   }
 

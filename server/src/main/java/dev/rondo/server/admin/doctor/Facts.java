@@ -115,6 +115,7 @@ public record Facts(
    *
    * @param held the number of slots
    * @param roundTripMicros to each other live node, by its id
+   * @param forwarding null if its clients have sent no commands on keys in the last minute
    */
   public record Leases(
       long held,
@@ -122,7 +123,20 @@ public record Facts(
       LeaseShare.Phase phase,
       long delayMillis,
       Delay.Cause cause,
-      Map<String, Long> roundTripMicros) {}
+      Map<String, Long> roundTripMicros,
+      @Nullable Forwarding forwarding) {}
+
+  /**
+   * The commands on keys that the node's clients have sent in the last minute.
+   *
+   * @param commands positive
+   * @param forwarded those of them that it sent to another node
+   */
+  public record Forwarding(long commands, long forwarded) {
+    long percent() {
+      return Math.round(100.0 * forwarded / commands);
+    }
+  }
 
   /**
    * Anti-entropy; only members of a cluster have it.

@@ -60,6 +60,10 @@ public record Survey(Layout layout, Map<NodeId, Facts> facts, Set<NodeId> silent
         .map(Facts::leases);
   }
 
+  Optional<Facts.Forwarding> forwardingOf(Node node) {
+    return leasesOf(node).map(Facts.Leases::forwarding);
+  }
+
   boolean isWarmingUp(Node node) {
     return leasesOf(node).filter(its -> its.phase() == LeaseShare.Phase.WARMING_UP).isPresent();
   }

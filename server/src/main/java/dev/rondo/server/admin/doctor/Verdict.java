@@ -43,6 +43,7 @@ public record Verdict(
    * @param reason why it may be stopped, or why not
    * @param name null if it has none
    * @param downSinceMillis since 1970; null unless it is down, and that is recorded
+   * @param forwardedPercent of its clients' commands on keys in the last minute; null for none
    */
   public record OfNode(
       String id,
@@ -53,7 +54,8 @@ public record Verdict(
       boolean mayStop,
       String reason,
       @Nullable String name,
-      @Nullable Long downSinceMillis) {
+      @Nullable Long downSinceMillis,
+      @Nullable Long forwardedPercent) {
     /** How texts name it. */
     public String label() {
       return name == null ? address : name;
@@ -205,6 +207,7 @@ public record Verdict(
         mayStop,
         reason,
         node.name().isEmpty() ? null : node.name(),
-        node.state() == State.DOWN ? node.downSinceMillis() : null);
+        node.state() == State.DOWN ? node.downSinceMillis() : null,
+        survey.forwardingOf(node).map(Facts.Forwarding::percent).orElse(null));
   }
 }

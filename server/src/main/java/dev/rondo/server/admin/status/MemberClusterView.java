@@ -17,6 +17,7 @@ import dev.rondo.cluster.transaction.StuckTransaction;
 import dev.rondo.server.admin.doctor.Facts;
 import dev.rondo.server.admin.doctor.Layout;
 import dev.rondo.server.admin.logbook.EventList;
+import dev.rondo.server.admin.metrics.ForwardedShare;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StorageSettings;
@@ -53,6 +54,7 @@ public final class MemberClusterView implements ClusterView {
   private final Config config;
   private final HintStore hints;
   private final EventList events;
+  private final ForwardedShare forwardedShare;
   private final InstantSource clock;
   private final LongSupplier nanoClock;
   private final long startedNanos;
@@ -64,9 +66,11 @@ public final class MemberClusterView implements ClusterView {
       Config config,
       HintStore hints,
       EventList events,
+      ForwardedShare forwardedShare,
       InstantSource clock,
       LongSupplier nanoClock) {
     this.events = events;
+    this.forwardedShare = forwardedShare;
     this.node = node;
     this.config = config;
     this.hints = hints;
@@ -205,7 +209,14 @@ public final class MemberClusterView implements ClusterView {
         share.phase(),
         delay.usualMillis(),
         delay.cause(),
-        roundTrips);
+        roundTrips,
+        forwarding());
+  }
+
+  private Facts.@Nullable Forwarding forwarding() {
+    ForwardedShare.Counts counts = forwardedShare.lastMinute();
+    long commands = counts.local() + counts.forwarded();
+    return commands == 0 ? null : new Facts.Forwarding(commands, counts.forwarded());
   }
 
   /** A node without a place in the ring has no leases to wait for. */

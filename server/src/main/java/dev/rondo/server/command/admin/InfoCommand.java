@@ -12,6 +12,9 @@ import java.util.function.Function;
 
 /** INFO. */
 public final class InfoCommand {
+  /** Tells tools that scans on this connection cover only some slots. */
+  private static final String DIRECT_PORT = "\r\n# Connection\r\nrondo_direct_port:1\r\n";
+
   private final Function<List<String>, String> report;
 
   /**
@@ -32,7 +35,8 @@ public final class InfoCommand {
   }
 
   private void info(Invocation call) {
-    String text = report.apply(Bytes.texts(call.arguments(), 1));
+    boolean showsPort = call.argumentCount() == 1 && call.session().connection().isDirect();
+    String text = report.apply(Bytes.texts(call.arguments(), 1)) + (showsPort ? DIRECT_PORT : "");
     call.reply(out -> out.verbatim("txt", text));
   }
 }

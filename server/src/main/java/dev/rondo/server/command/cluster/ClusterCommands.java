@@ -140,7 +140,7 @@ public final class ClusterCommands {
       varying(
           "info",
           2,
-          verbatim(it -> InfoText.of(it, cluster().servesKeys().getAsBoolean())),
+          call -> replyText(call, InfoText.of(now(), cluster().servesKeys().getAsBoolean())),
           "Returns the state of the cluster."),
       of("keyslot", 3, SlotKeys::slotOf, "Returns the slot of a key.")
           .flags(STALE)
@@ -162,14 +162,10 @@ public final class ClusterCommands {
       varying(
               "nodes",
               2,
-              ifShown(verbatim(it -> new NodesText(it).nodes())),
+              ifShown(call -> replyText(call, new NodesText(slotMap(call)).nodes())),
               "Shows a line for each node.")
           .complexity(OF_NODES),
-      varying(
-              "shards",
-              2,
-              ifShown(topology(it -> TopologyReplies.shards(it, view == SlotsView.ALL))),
-              "Shows slots with their nodes.")
+      varying("shards", 2, ifShown(this::shards), "Shows slots with their nodes.")
           .complexity(OF_NODES)
           .since("7.0.0"),
       varying(
@@ -296,11 +292,13 @@ public final class ClusterCommands {
     return call.session().connection().isEncrypted() ? now().forEncryptedClients() : now();
   }
 
-  private Handler verbatim(Function<ClusterReport, String> text) {
-    return call -> {
-      String shown = text.apply(now(call));
-      call.reply(out -> out.verbatim("txt", shown));
-    };
+  /** The same with the direct ports. Rondo's own subcommands serve tools, which need the others. */
+  private ClusterReport slotMap(Invocation call) {
+    return now().forClusterClients(call.session().connection().isEncrypted());
+  }
+
+  private static void replyText(Invocation call, String text) {
+    call.reply(out -> out.verbatim("txt", text));
   }
 
   private Handler topology(Function<ClusterReport, Reply> reply) {
@@ -308,7 +306,11 @@ public final class ClusterCommands {
   }
 
   private void slots(Invocation call) {
-    call.reply(slots.of(now(call), call.session().connection().isEncrypted()));
+    call.reply(slots.of(slotMap(call), call.session().connection().isEncrypted()));
+  }
+
+  private void shards(Invocation call) {
+    call.reply(TopologyReplies.shards(slotMap(call), view == SlotsView.ALL));
   }
 
   private void myId(Invocation call) {
@@ -317,7 +319,7 @@ public final class ClusterCommands {
   }
 
   private void replicas(Invocation call) {
-    ClusterReport now = now(call);
+    ClusterReport now = slotMap(call);
     String id = call.text(2);
     for (KnownNode node : now.present()) {
       if (ClusterIds.of(node.id()).equalsIgnoreCase(id)) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,15 +92,22 @@ public record ClusterReport(
 
   /** The same cluster with the ports for clients that use TLS. */
   ClusterReport forEncryptedClients() {
+    return withMembers(Member::forEncryptedClients);
+  }
+
+  /** The same cluster with the ports of the slot map. */
+  ClusterReport forClusterClients(boolean isEncrypted) {
+    return withMembers(member -> member.forClusterClients(isEncrypted));
+  }
+
+  private ClusterReport withMembers(UnaryOperator<Member> change) {
     return new ClusterReport(
         self,
         nodes.stream()
             .map(
                 node ->
                     new KnownNode(
-                        node.member().forEncryptedClients(),
-                        node.status(),
-                        node.clockOffsetMillis()))
+                        change.apply(node.member()), node.status(), node.clockOffsetMillis()))
             .toList(),
         epoch,
         ranges,

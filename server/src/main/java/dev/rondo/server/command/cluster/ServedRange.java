@@ -60,9 +60,12 @@ record ServedRange(int first, int last, KnownNode master, List<KnownNode> replic
     return nodes.stream()
         .filter(KnownNode::isLive)
         .min(
-            Comparator.comparing((KnownNode node) -> !node.dataCentre().equals(here))
-                .thenComparing(node -> !node.isCaughtUp())
-                .thenComparing(node -> !node.member().share().isFull()))
+            Comparator.comparingInt(
+                node ->
+                    MasterRank.of(
+                        node.dataCentre().equals(here),
+                        node.isCaughtUp(),
+                        node.member().isInFullService())))
         .orElse(nodes.get(0));
   }
 

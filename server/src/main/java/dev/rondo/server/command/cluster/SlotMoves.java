@@ -14,8 +14,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pushes SMIGRATED when a new ring has given slots another master. Nodes send no MOVED, so some
- * cluster clients would never learn of a new node otherwise. One thread at a time may use it.
+ * Pushes SMIGRATED when a new ring has given slots another master. The client port sends no MOVED,
+ * so some cluster clients would never learn of a new node otherwise. One thread at a time may use
+ * it.
  */
 public final class SlotMoves {
   private record Move(NodeAddress from, NodeAddress to) {}
@@ -43,8 +44,10 @@ public final class SlotMoves {
     }
     settled = now;
     if (before != null) {
-      Map<Move, String> plain = moves(before, now);
-      Map<Move, String> encrypted = moves(before.forEncryptedClients(), now.forEncryptedClients());
+      Map<Move, String> plain =
+          moves(before.forClusterClients(false), now.forClusterClients(false));
+      Map<Move, String> encrypted =
+          moves(before.forClusterClients(true), now.forClusterClients(true));
       for (Session session : sessions.all()) {
         Map<Move, String> moves = session.connection().isEncrypted() ? encrypted : plain;
         session.connection().execute(() -> push(session, now.epoch(), moves));

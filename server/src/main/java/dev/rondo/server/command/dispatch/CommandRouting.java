@@ -6,7 +6,9 @@ import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.edge.session.Session;
 import dev.rondo.storage.key.Key;
+import java.util.BitSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Runs commands on the nodes that are responsible for them. */
 @FunctionalInterface
@@ -19,6 +21,18 @@ public interface CommandRouting {
       Session session,
       Consistency consistency,
       ReplyTarget target);
+
+  /** The MOVED error for a command that arrived on the direct port; null to run the command. */
+  default @Nullable String redirection(Command command, Session session, Consistency consistency) {
+    return null;
+  }
+
+  /**
+   * The slots that the slot map gives to this node; null for all. The set belongs to the caller.
+   */
+  default @Nullable BitSet ownSlots() {
+    return null;
+  }
 
   /** Whether commands may run on other nodes. */
   default boolean forwards() {

@@ -27,6 +27,7 @@ import dev.rondo.server.edge.session.TrackingOptions;
 import dev.rondo.server.edge.session.TransactionState;
 import dev.rondo.server.edge.session.WatchedKeys;
 import dev.rondo.storage.key.Key;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -121,6 +122,11 @@ public final class Dispatcher {
     return routing.forwards();
   }
 
+  /** See {@link CommandRouting#ownSlots}. */
+  public @Nullable BitSet ownSlots() {
+    return routing.ownSlots();
+  }
+
   /** Dispatches a request that specifies no consistency. */
   public Verdict dispatch(Session session, Command command, ReplyTarget target) {
     return dispatch(session, command, ConsistencyChoice.NONE, target);
@@ -173,6 +179,12 @@ public final class Dispatcher {
     Consistency consistency =
         consistency(
             session, isReadOnly ? chosen.orElse(policy.get().ofReadOnly()) : chosen, command);
+    String moved =
+        session.connection().isDirect() ? routing.redirection(command, session, consistency) : null;
+    if (moved != null) {
+      refuse(session, command.spec(), moved, target);
+      return;
+    }
     StaleRead stale = null;
     if (isReadOnly && routes() && command.is(READONLY)) {
       Consistency lower =

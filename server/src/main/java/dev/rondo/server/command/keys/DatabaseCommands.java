@@ -10,6 +10,7 @@ import static dev.rondo.server.command.table.CommandGroup.SERVER;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.scan.KeyCount;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.storage.Done;
@@ -26,7 +27,7 @@ final class DatabaseCommands {
 
   List<CommandSpec> rows() {
     return List.of(
-        CommandSpec.named("dbsize", 1, SERVER, DatabaseCommands::size)
+        CommandSpec.named("dbsize", 1, SERVER, KeyCount::run)
             .flags(READONLY, FAST)
             .categories("keyspace")
             .tips("request_policy:all_shards", "response_policy:agg_sum")
@@ -53,13 +54,6 @@ final class DatabaseCommands {
         .categories("keyspace", "dangerous")
         .tips("request_policy:all_shards", "response_policy:all_succeeded")
         .since("1.0.0");
-  }
-
-  private static void size(Invocation call) {
-    call.keyspace()
-        .count(
-            call.session().database(),
-            call.answering((Long size, ReplyWriter out) -> out.integer(size)));
   }
 
   private void flushAll(Invocation call) {

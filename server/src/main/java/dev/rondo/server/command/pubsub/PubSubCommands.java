@@ -314,14 +314,17 @@ public final class PubSubCommands {
 
   /**
    * Counts subscribers and replies. Inside EXEC and scripts, which do not query other nodes, only
-   * local subscribers are counted.
+   * local subscribers are counted. The same holds on the direct port, whose clients add up all
+   * nodes.
    */
   private void count(
       SubscriptionKind kind,
       List<String> names,
       Invocation call,
       Function<Map<String, Long>, Reply> reply) {
-    if (!call.mayWait() || !countsAllNodes.getAsBoolean()) {
+    if (!call.mayWait()
+        || call.session().connection().isDirect()
+        || !countsAllNodes.getAsBoolean()) {
       call.reply(reply.apply(subscriptions.subscribers(kind, names)));
       return;
     }

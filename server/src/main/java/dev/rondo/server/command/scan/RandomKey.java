@@ -53,8 +53,7 @@ final class RandomKey {
 
   private void read(long cursor, Completion<Long> done) {
     PageChain.read(
-        call.keyspace(),
-        call.session().database(),
+        call,
         cursor,
         CANDIDATES,
         page -> {

@@ -10,6 +10,7 @@ import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -61,8 +62,7 @@ public final class ScanCommands {
     }
     Scan scan = new Scan(options);
     PageChain.read(
-        call.keyspace(),
-        call.session().database(),
+        call,
         cursor,
         scan.pageKeys,
         scan::wantsMore,
@@ -114,10 +114,7 @@ public final class ScanCommands {
     KeyFilter filter = KeyFilter.matching(call.argument(1));
     byte[] only = filter.literalOrNull();
     if (only != null) {
-      call.inspect(
-          new Key(call.session().database(), only),
-          false,
-          (entry, out) -> writeKeys(out, entry == null ? List.of() : List.of(only)));
+      oneKey(call, new Key(call.session().database(), only));
       return;
     }
     if (isEmpty(call)) {
@@ -126,8 +123,7 @@ public final class ScanCommands {
     }
     List<byte[]> found = new ArrayList<>();
     PageChain.read(
-        call.keyspace(),
-        call.session().database(),
+        call,
         ScanPage.END,
         MAX_PAGE_KEYS,
         page -> {
@@ -139,6 +135,18 @@ public final class ScanCommands {
           return true;
         },
         call.answering((end, out) -> writeKeys(out, found)));
+  }
+
+  private static void oneKey(Invocation call, Key key) {
+    BitSet slots = call.coveredSlots();
+    if (slots != null && !slots.get(key.slot())) {
+      call.reply(ReplyWriter::emptyArray);
+    } else {
+      call.inspect(
+          key,
+          false,
+          (entry, out) -> writeKeys(out, entry == null ? List.of() : List.of(key.bytes())));
+    }
   }
 
   private void randomKey(Invocation call) {

@@ -30,6 +30,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
   private final NetworkContext context;
   private final Channel channel;
   private final int eventLoop;
+  private final boolean isDirect;
 
   /** Each forwarded command carries it. */
   private final String remoteAddress;
@@ -39,10 +40,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
   private final ConnectionInput input;
   private final ConnectionOutput output;
 
-  Connection(NetworkContext context, Channel channel, ClientLoop loop) {
+  Connection(NetworkContext context, Channel channel, ClientLoop loop, boolean isDirect) {
     this.context = context;
     this.channel = channel;
     this.eventLoop = loop.number();
+    this.isDirect = isDirect;
     this.remoteAddress = Addresses.remote(channel);
     this.session = context.newSession(this);
     ReceivedBytes received = new ReceivedBytes(channel.alloc(), context.waitingMemory());
@@ -212,6 +214,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
   @Override
   public boolean isEncrypted() {
     return channel.pipeline().get(SslHandler.class) != null;
+  }
+
+  @Override
+  public boolean isDirect() {
+    return isDirect;
   }
 
   @Override

@@ -91,18 +91,20 @@ public final class Listener implements AutoCloseable {
    * Starts listening on one port; see {@link ServerSockets#listen}.
    *
    * @param tls encrypts the connections; null for none
+   * @param isDirect whether this is the port for cluster clients
    */
   public InetSocketAddress listen(
-      List<BindAddress> addresses, int port, int backlog, @Nullable Tls tls) throws BindException {
-    return sockets.listen(addresses, port, backlog, channel -> admit(channel, tls));
+      List<BindAddress> addresses, int port, int backlog, @Nullable Tls tls, boolean isDirect)
+      throws BindException {
+    return sockets.listen(addresses, port, backlog, channel -> admit(channel, tls, isDirect));
   }
 
   /** Listens on a Unix socket; see {@link ServerSockets#listenUnix}. */
   public void listenUnix(Path path, int permissions, int backlog) throws IOException {
-    sockets.listenUnix(path, permissions, backlog, channel -> admit(channel, null));
+    sockets.listenUnix(path, permissions, backlog, channel -> admit(channel, null, false));
   }
 
-  private void admit(Channel channel, @Nullable Tls tls) {
+  private void admit(Channel channel, @Nullable Tls tls, boolean isDirect) {
     if (isProtected.getAsBoolean() && !Addresses.isLocal(channel)) {
       reject(channel, tls, PROTECTED);
       return;
@@ -112,14 +114,14 @@ public final class Listener implements AutoCloseable {
       tls.acceptClient(channel, certifiedName::complete);
     }
     if (context.sessions().tryConnect(maxClients.getAsInt())) {
-      serve(channel, certifiedName);
+      serve(channel, certifiedName, isDirect);
     } else {
       reserve.screen(
           channel,
           tls == null ? SILENCE_MILLIS : TLS_SILENCE_MILLIS,
           () -> {
             context.sessions().connectBeyondLimit();
-            serve(channel, certifiedName);
+            serve(channel, certifiedName, isDirect);
           },
           () -> rejectBeyondLimit(channel, tls));
     }
@@ -137,14 +139,14 @@ public final class Listener implements AutoCloseable {
     reject(channel, canReply ? null : tls, TOO_MANY);
   }
 
-  private void serve(Channel channel, CompletableFuture<String> certifiedName) {
+  private void serve(Channel channel, CompletableFuture<String> certifiedName, boolean isDirect) {
     ClientLoop loop = loops.get(channel.eventLoop());
     if (loop == null) {
       throw new IllegalStateException("a channel on a foreign event loop");
     }
     KeepAlive.configure(channel, keepAliveSeconds.getAsInt());
     context.traffic().connected();
-    Connection connection = new Connection(context, channel, loop);
+    Connection connection = new Connection(context, channel, loop, isDirect);
     var unused =
         certifiedName.thenAccept(
             name -> connection.runOrClose(() -> context.certified(connection.session(), name)));

@@ -65,6 +65,11 @@ public interface ClientConnection {
     return false;
   }
 
+  /** Whether the client is connected to {@code direct-port}, and so is a cluster client. */
+  default boolean isDirect() {
+    return false;
+  }
+
   /** The address it connected to, as {@code host:port}. */
   String localAddress();
 

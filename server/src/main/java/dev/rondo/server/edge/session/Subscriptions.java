@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,8 @@ public final class Subscriptions {
     }
   }
 
+  private volatile IntPredicate isOwnSlot = slot -> true;
+
   public Subscriptions() {
     for (SubscriptionKind kind : SubscriptionKind.values()) {
       byKind.put(kind, new ConcurrentHashMap<>());
@@ -43,6 +47,11 @@ public final class Subscriptions {
 
   private static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  /** Sets the slots whose keyspace events the clients of the direct port get. */
+  public void ownSlots(IntPredicate isOwn) {
+    isOwnSlot = isOwn;
   }
 
   /** Subscribes a client; no effect when it is already. */
@@ -120,10 +129,32 @@ public final class Subscriptions {
       byte[] channel,
       byte[] message,
       @Nullable ClientConnection unanswered) {
+    return publish(kind, channel, message, unanswered, any -> true);
+  }
+
+  /**
+   * Publishes the event of a key. Cluster clients subscribe on every master, so on the direct port
+   * only the master of the key's slot sends it.
+   */
+  public void publishEvent(int slot, byte[] channel, byte[] message) {
+    publish(
+        SubscriptionKind.CHANNEL,
+        channel,
+        message,
+        null,
+        client -> !client.isDirect() || isOwnSlot.test(slot));
+  }
+
+  private int publish(
+      SubscriptionKind kind,
+      byte[] channel,
+      byte[] message,
+      @Nullable ClientConnection unanswered,
+      Predicate<ClientConnection> isReceiver) {
     String name = new String(channel, StandardCharsets.ISO_8859_1);
-    int receivers = send(sessions(kind, name), unanswered, kind, channel, message);
+    int receivers = send(sessions(kind, name), isReceiver, unanswered, kind, channel, message);
     return kind == SubscriptionKind.CHANNEL
-        ? receivers + publishToPatterns(channel, message, unanswered)
+        ? receivers + publishToPatterns(channel, message, unanswered, isReceiver)
         : receivers;
   }
 
@@ -140,14 +171,19 @@ public final class Subscriptions {
   }
 
   private int publishToPatterns(
-      byte[] channel, byte[] message, @Nullable ClientConnection unanswered) {
+      byte[] channel,
+      byte[] message,
+      @Nullable ClientConnection unanswered,
+      Predicate<ClientConnection> isReceiver) {
     int receivers = 0;
     for (Map.Entry<String, Subscribers> each : of(SubscriptionKind.PATTERN).entrySet()) {
       GlobPattern pattern = each.getValue().pattern();
       if (pattern != null && pattern.matches(channel)) {
         byte[] name = bytes(each.getKey());
         Set<Session> sessions = each.getValue().sessions();
-        receivers += send(sessions, unanswered, SubscriptionKind.PATTERN, name, channel, message);
+        receivers +=
+            send(
+                sessions, isReceiver, unanswered, SubscriptionKind.PATTERN, name, channel, message);
       }
     }
     return receivers;
@@ -156,6 +192,7 @@ public final class Subscriptions {
   /** Sends a message of these parts, after its type, and returns the number of receivers. */
   private static int send(
       Set<Session> to,
+      Predicate<ClientConnection> isReceiver,
       @Nullable ClientConnection unanswered,
       SubscriptionKind kind,
       byte[]... parts) {
@@ -169,6 +206,9 @@ public final class Subscriptions {
         };
     int receivers = 0;
     for (Session session : to) {
+      if (!isReceiver.test(session.connection())) {
+        continue;
+      }
       if (session.connection() == unanswered) {
         session.connection().pushBehindReplies(message);
       } else {

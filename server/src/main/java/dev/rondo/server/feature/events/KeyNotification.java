@@ -1,6 +1,5 @@
 package dev.rondo.server.feature.events;
 
-import dev.rondo.server.edge.session.SubscriptionKind;
 import dev.rondo.server.edge.session.Subscriptions;
 import dev.rondo.storage.key.Key;
 import java.nio.charset.StandardCharsets;
@@ -19,10 +18,10 @@ public record KeyNotification(Key key, String event, boolean onKeyChannel, boole
     byte[] name = event.getBytes(StandardCharsets.ISO_8859_1);
     if (onKeyChannel) {
       byte[] channel = channel("__keyspace@", key.bytes());
-      subscriptions.publish(SubscriptionKind.CHANNEL, channel, name);
+      subscriptions.publishEvent(key.slot(), channel, name);
     }
     if (onEventChannel) {
-      subscriptions.publish(SubscriptionKind.CHANNEL, channel("__keyevent@", name), key.bytes());
+      subscriptions.publishEvent(key.slot(), channel("__keyevent@", name), key.bytes());
     }
   }
 

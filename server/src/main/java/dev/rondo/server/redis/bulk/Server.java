@@ -41,6 +41,10 @@ public final class Server implements Destination, Closeable {
     RedisConnection connection = RedisConnection.openAndPing(address);
     try {
       Server server = new Server(ServerInfo.ask(connection), List.of(ClusterMaster.alone(address)));
+      if (server.info.isDirectPort()) {
+        throw ServerErrorException.permanent(
+            address + " is a direct-port, which shows only some keys: use the node's client port");
+      }
       server.connections.put(new Route(0, 0), connection);
       return server;
     } catch (IOException | RuntimeException e) {

@@ -53,6 +53,11 @@ public record ServerInfo(Map<String, String> fields, boolean listsDatabases) {
     return !isRondo() && text("cluster_enabled").equals("1");
   }
 
+  /** Whether the connection goes to a direct port, which serves only the slots of its node. */
+  boolean isDirectPort() {
+    return fields.containsKey("rondo_direct_port");
+  }
+
   public boolean isSentinel() {
     return text("redis_mode").equals("sentinel") || text("server_mode").equals("sentinel");
   }

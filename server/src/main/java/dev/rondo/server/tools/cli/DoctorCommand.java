@@ -129,6 +129,9 @@ final class DoctorCommand implements Callable<Integer> {
     if (verdict.nodes().stream().anyMatch(each -> each.name() != null)) {
       columns.add("name");
     }
+    if (verdict.nodes().stream().anyMatch(each -> each.forwardedPercent() != null)) {
+      columns.add("forwarded");
+    }
     lines.addAll(TextTable.of(columns, verdict.nodes().stream().map(DoctorCommand::row).toList()));
     int exitStatus =
         switch (verdict.status()) {
@@ -189,6 +192,8 @@ final class DoctorCommand implements Callable<Integer> {
         "may-stop",
         node.mayStop() ? "yes" : "no",
         "name",
-        Objects.requireNonNullElse(node.name(), ""));
+        Objects.requireNonNullElse(node.name(), ""),
+        "forwarded",
+        node.forwardedPercent() == null ? "" : node.forwardedPercent() + "%");
   }
 }

@@ -95,6 +95,7 @@ function card({verdict, figures}, node) {
       its?.leases && [
         figure('Lease share', () => `${its.leases.sharePercent} %`),
         figure('Delay', () => `${its.leases.delayMillis} ms`),
+        figure('Forwarded', () => node.forwardedPercent === undefined ? '–' : `${node.forwardedPercent} %`),
         figure('Hints', () => short(its.hints.reduce((sum, each) => sum + each.count, 0))),
         figure('To peers', () => peerLatency(verdict, its.leases.roundTripMicros)),
       ]),

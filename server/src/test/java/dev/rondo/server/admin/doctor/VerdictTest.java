@@ -160,7 +160,34 @@ class VerdictTest {
         .contains("n2 cannot read its StatefulSet: 401");
   }
 
+  private Verdict withForwarding(long commands, long forwarded) {
+    String leases =
+        """
+        "leases":{"held":9,"share-percent":100,"phase":"full","delay-millis":0,"cause":"disk",\
+        "round-trip-micros":{},"forwarding":{"commands":%d,"forwarded":%d}},"repair\""""
+            .formatted(commands, forwarded);
+    facts =
+        Map.of(new NodeId(3), JsonReader.read(FACTS.replace("\"repair\"", leases), Facts.class));
+    return verdict("uuu", "123");
+  }
+
   @Test
+  void muchForwardingUnderLoadGivesAdvice() {
+    Verdict busy = withForwarding(600_000, 400_000);
+    assertThat(busy.status()).isEqualTo(Verdict.Status.OK);
+    assertThat(busy.nodes())
+        .extracting(Verdict.OfNode::forwardedPercent)
+        .containsExactly(null, null, 67L);
+    assertThat(busy.findings())
+        .extracting(Finding::text)
+        .contains("In the last minute, 67% of the commands were forwarded to another node.");
+    for (Verdict quiet : List.of(withForwarding(600, 400), withForwarding(600_000, 6000))) {
+      assertThat(quiet.findings())
+          .extracting(Finding::finding)
+          .doesNotContain("commands-forwarded");
+    }
+  }
+
   private Verdict withThirdNode(String phase) {
     String leases =
         """

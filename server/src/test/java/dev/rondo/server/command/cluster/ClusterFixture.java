@@ -69,7 +69,8 @@ final class ClusterFixture {
         0,
         0,
         false,
-        LeaseShare.FULL);
+        LeaseShare.FULL,
+        0);
   }
 
   ClusterReport report() {

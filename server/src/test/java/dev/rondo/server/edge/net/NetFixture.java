@@ -226,7 +226,7 @@ final class NetFixture implements AutoCloseable {
     Client(EmbeddedChannel channel) {
       this.channel = channel;
       Lookahead lookahead = new Lookahead(context.dispatcher().keyspace(), channel.eventLoop());
-      this.connection = new Connection(context, channel, new ClientLoop(0, lookahead, gate));
+      this.connection = new Connection(context, channel, new ClientLoop(0, lookahead, gate), false);
       channel.pipeline().addLast(connection);
       channels.add(channel);
     }

@@ -30,7 +30,8 @@ final class Nodes {
             0,
             0,
             false,
-            LeaseShare.FULL)
+            LeaseShare.FULL,
+            0)
         .withSentinelPort(26_379);
   }
 

@@ -1,0 +1,93 @@
+package dev.rondo.server.routing;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.server.command.dispatch.CommandRouting;
+import dev.rondo.server.command.dispatch.Dispatcher;
+import dev.rondo.server.command.replies.ReplyTarget;
+import dev.rondo.server.command.table.Command;
+import dev.rondo.server.command.table.CommandFlag;
+import dev.rondo.server.edge.session.Session;
+import dev.rondo.storage.key.Key;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The routing of a node with a direct port. A redirection only saves forwarding, so in every
+ * doubtful case the command runs as on the client port. Thread-safe.
+ *
+ * @param usual runs the commands that are not redirected
+ */
+public record DirectRouting(
+    CommandRouting usual, ClusterState state, SlotMasters masters, Addresses addresses)
+    implements CommandRouting {
+
+  /** The addresses in the slot map. */
+  public interface Addresses {
+    /** Returns null for an unknown node. */
+    @Nullable NodeAddress of(NodeId node, boolean isEncrypted);
+  }
+
+  /**
+   * Redirects only to a master that also coordinates the slot. Otherwise that node would forward
+   * the command, too.
+   */
+  @Override
+  public @Nullable String redirection(Command command, Session session, Consistency consistency) {
+    Key first = command.spec().hasKeys() ? command.firstKey(session.database()) : null;
+    if (first == null) {
+      return null;
+    }
+    int slot = first.slot();
+    NodeId master = masters.stableOther(slot);
+    if (master == null
+        || staysHere(command, session, slot)
+        || !master.equals(state.writeCoordinator(slot, consistency.write()))) {
+      return null;
+    }
+    NodeAddress address = addresses.of(master, session.connection().isEncrypted());
+    // Redis writes an IPv6 address without brackets here
+    return address == null ? null : "MOVED " + slot + " " + address.host() + ":" + address.port();
+  }
+
+  private boolean staysHere(Command command, Session session, int slot) {
+    return !Router.mayRunElsewhere(command.spec())
+        || command.is(CommandFlag.NEVER_FORWARDED)
+        || command.is(CommandFlag.PUBSUB)
+        // another connection would not have the watched keys
+        || session.multi().watchedKeyCount() > 0
+        || command.keys(session.database()).stream().anyMatch(key -> key.slot() != slot)
+        || isReplicaRead(command, session, slot);
+  }
+
+  /** After READONLY, a client reads from a replica on purpose. */
+  private boolean isReplicaRead(Command command, Session session, int slot) {
+    return session.levels().readOnly()
+        && command.is(CommandFlag.READONLY)
+        && state.replicas(slot).contains(state.self());
+  }
+
+  @Override
+  public BitSet ownSlots() {
+    return masters.own();
+  }
+
+  @Override
+  public void route(
+      Dispatcher dispatcher,
+      Command command,
+      Session session,
+      Consistency consistency,
+      ReplyTarget target) {
+    usual.route(dispatcher, command, session, consistency, target);
+  }
+
+  @Override
+  public boolean missesMajority(List<Key> keys, Level level) {
+    return usual.missesMajority(keys, level);
+  }
+}

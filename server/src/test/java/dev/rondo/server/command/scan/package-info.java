@@ -1,0 +1,4 @@
+@NullMarked
+package dev.rondo.server.command.scan;
+
+import org.jspecify.annotations.NullMarked;
