@@ -173,4 +173,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 50Gi}
-# Written by "scripts/chart generate" from deploy/chart: 1cef7364d872bcf5
+# Written by "scripts/chart generate" from deploy/chart: b7b3d12d5a53e18b
