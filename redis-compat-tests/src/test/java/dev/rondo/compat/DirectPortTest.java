@@ -12,6 +12,7 @@ import io.lettuce.core.RedisException;
 import io.lettuce.core.cluster.RedisClusterClient;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -87,7 +88,8 @@ class DirectPortTest {
   }
 
   private static RawClient direct(int node) {
-    return RawClient.connect(new InetSocketAddress("127.0.0.1", directPorts.get(node)), LIMIT);
+    InetAddress host = InetAddress.getLoopbackAddress();
+    return RawClient.connect(new InetSocketAddress(host, directPorts.get(node)), LIMIT);
   }
 
   private static Reply direct(int node, String... command) {
