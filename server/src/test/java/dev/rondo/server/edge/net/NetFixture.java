@@ -228,7 +228,7 @@ final class NetFixture implements AutoCloseable {
       Lookahead lookahead = new Lookahead(context.dispatcher().keyspace(), channel.eventLoop());
       this.connection =
           new Connection(
-              context, channel, new ClientLoop(0, lookahead, gate, new Coalescing(() -> 0, 0)));
+              context, channel, new ClientLoop(0, lookahead, gate, new Coalescing(() -> 0, 0)), false);
       channel.pipeline().addLast(connection);
       channels.add(channel);
     }
