@@ -20,7 +20,7 @@ import org.rocksdb.WriteBufferManager;
 /**
  * The configuration of RocksDB: level compaction, LZ4, 64 MB write buffers, and a common memory
  * limit for blocks, indexes, filters and write buffers. A column family that is only read in order
- * has smaller write buffers and no filters. Owns the native objects that the options refer to.
+ * has no filters. Owns the native objects that the options refer to.
  */
 final class RocksOptions implements AutoCloseable {
   private static final long MB = 1L << 20;
@@ -59,6 +59,7 @@ final class RocksOptions implements AutoCloseable {
   private final ColumnFamilyOptions entryFamily;
   private final ColumnFamilyOptions bodyFamily;
   private final ColumnFamilyOptions pageFamily;
+  private final ColumnFamilyOptions indexFamily;
   private final ColumnFamilyOptions logFamily;
 
   RocksOptions(long memoryBytes) {
@@ -70,7 +71,8 @@ final class RocksOptions implements AutoCloseable {
     bodyFamily = own(bodyFamilyOptions(memtables));
     // a page that is looked up exists, so the last level needs no filters
     pageFamily = own(new ColumnFamilyOptions(columnFamily).setOptimizeFiltersForHits(true));
-    logFamily = own(logFamilyOptions(Math.min(LOG_MEMTABLE_BYTES, memtables)));
+    indexFamily = own(unfilteredOptions(memtables));
+    logFamily = own(unfilteredOptions(Math.min(LOG_MEMTABLE_BYTES, memtables)));
   }
 
   private DBOptions databaseOptions(long memoryBytes, long memtableBytes) {
@@ -131,7 +133,7 @@ final class RocksOptions implements AutoCloseable {
         .setBlobGarbageCollectionForceThreshold(BlobGarbage.MAX_SHARE);
   }
 
-  private ColumnFamilyOptions logFamilyOptions(long memtableBytes) {
+  private ColumnFamilyOptions unfilteredOptions(long memtableBytes) {
     return commonOptions(memtableBytes).setTableFormatConfig(table());
   }
 
@@ -186,7 +188,8 @@ final class RocksOptions implements AutoCloseable {
       case BODIES -> bodyFamily;
       case PAGES -> pageFamily;
       case HINTS -> logFamily;
-      case EXPIRY, META -> columnFamily;
+      case EXPIRY -> indexFamily;
+      case META -> columnFamily;
     };
   }
 

@@ -14,7 +14,6 @@ import dev.rondo.storage.memory.ReplacedTrees;
 import dev.rondo.storage.pages.TreePages;
 import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.table.DraftMarks;
-import dev.rondo.storage.table.ExpiryIndex;
 import dev.rondo.storage.table.Family;
 import dev.rondo.storage.table.MetaRows;
 import dev.rondo.storage.table.PageKeys;
@@ -49,6 +48,7 @@ public final class TableBatch implements AutoCloseable {
   private final UnreadableRows unreadable;
   private final LongConsumer indexed;
   private final Table.Batch into;
+  private final IndexChanges index = new IndexChanges();
 
   /** The earliest time that the batch adds to the expiry index. */
   private long earliestMillis = StoredRow.NOT_INDEXED;
@@ -75,12 +75,14 @@ public final class TableBatch implements AutoCloseable {
     this.into = table.newBatch();
   }
 
+  /** Without the expiry index, which adds at most two keys for each row. */
   long sizeBytes() {
     return into.sizeBytes();
   }
 
   /** Writes the batch to the table and begins a new one; after an exception the batch is kept. */
   void write() {
+    index.drainTo(into);
     into.write();
     indexed.accept(earliestMillis);
     earliestMillis = StoredRow.NOT_INDEXED;
@@ -177,11 +179,8 @@ public final class TableBatch implements AutoCloseable {
     if (beforeMillis == afterMillis) {
       return;
     }
-    if (beforeMillis != StoredRow.NOT_INDEXED) {
-      into.delete(Family.EXPIRY, ExpiryIndex.encode(beforeMillis, rowKey));
-    }
+    index.move(rowKey, beforeMillis, afterMillis);
     if (afterMillis != StoredRow.NOT_INDEXED) {
-      into.put(Family.EXPIRY, ExpiryIndex.encode(afterMillis, rowKey), NOTHING);
       earliestMillis = Math.min(earliestMillis, afterMillis);
     }
   }
