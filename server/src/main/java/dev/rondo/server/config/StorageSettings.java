@@ -134,7 +134,12 @@ public final class StorageSettings {
               + " all nodes.");
 
   public static final Setting<Integer> READ_THREADS =
-      fixed("read-threads", integer(1, 256), 4, "Threads for reads from the disk.");
+      fixed(
+          "read-threads",
+          integer(0, 256),
+          0,
+          "Threads for reads from the disk; 0 for four per event loop, but at most one per 192 MB"
+              + " of heap, and at least four.");
 
   public static final Setting<Long> NODE_MEMORY =
       fixed(

@@ -5,6 +5,7 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.OutputBufferLimits;
 import dev.rondo.server.config.OutputBufferLimits.ClientClass;
+import dev.rondo.server.config.ThreadPlan;
 import dev.rondo.server.edge.net.PushLimit;
 import dev.rondo.server.edge.session.Session;
 import java.util.concurrent.atomic.AtomicReference;
@@ -13,7 +14,6 @@ import java.util.function.Supplier;
 /** The limits of clients and threads, from the current settings. Thread-safe. */
 final class NetworkConfig {
   private static final long MIN_PUSH_BYTES = 32L << 20;
-  private static final int MAX_LOOPS = 8;
 
   private final Config config;
 
@@ -21,14 +21,9 @@ final class NetworkConfig {
     this.config = config;
   }
 
-  /**
-   * How many event loops serve clients. One processor is left to the table, the log and the system.
-   */
+  /** How many event loops serve clients. */
   int eventLoops() {
-    int configured = config.get(NetworkSettings.IO_THREADS);
-    return configured > 0
-        ? configured
-        : Math.max(1, Math.min(MAX_LOOPS, Runtime.getRuntime().availableProcessors() - 1));
+    return ThreadPlan.eventLoops(config, Runtime.getRuntime().availableProcessors());
   }
 
   /**

@@ -8,6 +8,7 @@ import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MemoryPlan;
 import dev.rondo.server.config.StorageSettings;
+import dev.rondo.server.config.ThreadPlan;
 import dev.rondo.server.feature.expiry.ExpiredKeys;
 import dev.rondo.server.feature.functions.Libraries;
 import dev.rondo.server.support.metadata.Metadata;
@@ -111,7 +112,7 @@ record NodeData(
         memory.lentRowBytes(),
         memory.blockCacheBytes(),
         config.get(StorageSettings.MIN_FREE_DISK),
-        config.get(StorageSettings.READ_THREADS),
+        ThreadPlan.readThreads(config, Runtime.getRuntime().availableProcessors(), memory),
         HintLimits.DEFAULT);
   }
 }

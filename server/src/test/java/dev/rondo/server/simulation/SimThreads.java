@@ -57,6 +57,11 @@ final class SimThreads implements StoreThreads {
   }
 
   @Override
+  public void executeScan(Task task) {
+    execute(task);
+  }
+
+  @Override
   public void executeLong(Task task) {
     execute(task);
   }

@@ -264,7 +264,8 @@ public final class DiskStore implements Store {
   public void scanSlots(
       int firstSlot, int lastSlot, long cursor, int maxRows, Completion<ScanPage> done) {
     if (!failsClosed(done)) {
-      threads.execute(onThread(done, () -> rows.scanSlots(firstSlot, lastSlot, cursor, maxRows)));
+      threads.executeScan(
+          onThread(done, () -> rows.scanSlots(firstSlot, lastSlot, cursor, maxRows)));
     }
   }
 
@@ -304,7 +305,7 @@ public final class DiskStore implements Store {
             done.failure(cause);
           }
         };
-    threads.execute(
+    threads.executeScan(
         onThread(next, () -> parts.slotDropper.step(firstSlot, lastSlot, before.nextCursor())));
   }
 

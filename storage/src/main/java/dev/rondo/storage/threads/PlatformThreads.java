@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threads of a store: some that may wait for the disk, and a few for regular work, so that long
- * operations do not delay it.
+ * The threads of a store: some that may wait for the disk, and a few each for scans and for regular
+ * work, so that none of these delays another.
  */
 public final class PlatformThreads implements StoreThreads {
   private static final Logger LOG = LoggerFactory.getLogger(PlatformThreads.class);
@@ -31,19 +31,27 @@ public final class PlatformThreads implements StoreThreads {
    */
   private static final int TIMER_THREADS = 5;
 
+  /** Few, because scans mostly use the CPU, which clients need more. */
+  private static final int SCAN_THREADS = 2;
+
   private final ThreadPoolExecutor workers;
+  private final ThreadPoolExecutor scanners;
   private final ThreadPoolExecutor longWorker;
   private final ScheduledThreadPoolExecutor scheduler;
 
   public PlatformThreads(int workerCount) {
-    AtomicInteger number = new AtomicInteger();
-    ThreadFactory named = task -> new Thread(task, "rondo-store-" + number.incrementAndGet());
-    workers = pool(workerCount, named);
+    workers = pool(workerCount, numbered("rondo-store-"));
+    scanners = pool(SCAN_THREADS, numbered("rondo-store-scan-"));
     longWorker = pool(1, task -> new Thread(task, "rondo-store-long"));
     scheduler =
         new ScheduledThreadPoolExecutor(
             TIMER_THREADS, task -> new Thread(task, "rondo-store-timer"));
     scheduler.setRemoveOnCancelPolicy(true);
+  }
+
+  private static ThreadFactory numbered(String prefix) {
+    AtomicInteger number = new AtomicInteger();
+    return task -> new Thread(task, prefix + number.incrementAndGet());
   }
 
   private static ThreadPoolExecutor pool(int threads, ThreadFactory factory) {
@@ -54,6 +62,11 @@ public final class PlatformThreads implements StoreThreads {
   @Override
   public void execute(Task task) {
     submit(workers, task, task::run);
+  }
+
+  @Override
+  public void executeScan(Task task) {
+    submit(scanners, task, task::run);
   }
 
   @Override
@@ -145,11 +158,13 @@ public final class PlatformThreads implements StoreThreads {
   public void close() {
     scheduler.shutdown(); // an interrupt would close a file that a task is writing
     workers.shutdown();
+    scanners.shutdown();
     longWorker.shutdown();
     boolean interrupted = Thread.interrupted();
     try {
       if (!scheduler.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)
           || !workers.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)
+          || !scanners.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)
           || !longWorker.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
         LOG.error("operations are still under way after {} seconds", CLOSE_SECONDS);
       }

@@ -8,6 +8,8 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreSettings.Fsync;
 import java.io.IOException;
@@ -80,6 +82,27 @@ class ColdReadTest {
       assertThat(TestStore.await(thread)).startsWith("rondo-store-");
       assertThat(store.store.statistics().pendingRows()).isZero();
       assertThat(store.get("k2")).isEqualTo("2");
+    }
+  }
+
+  @Test
+  void readsDoNotWaitBehindScans() throws IOException {
+    CompletableFuture<Boolean> released = new CompletableFuture<>();
+    try (TestStore store = cold()) {
+      List<CompletableFuture<Boolean>> scans = new ArrayList<>();
+      try {
+        for (int i = 0; i < 2 * settings.readThreads(); i++) {
+          CompletableFuture<Boolean> scan = new CompletableFuture<>();
+          Completion<ScanPage> slow = TestStore.borrowing(scan, page -> released.join());
+          store.store.scanSlots(0, Slots.COUNT - 1, ScanPage.END, 10, slow);
+          scans.add(scan);
+        }
+
+        assertThat(store.get("k1")).isEqualTo("1");
+      } finally {
+        released.complete(true);
+      }
+      assertThat(scans).allMatch(TestStore::await);
     }
   }
 
