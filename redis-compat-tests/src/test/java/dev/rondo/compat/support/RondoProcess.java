@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -29,12 +30,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>System properties: {@code rondo.lib} names that directory (default {@code
  * ../server/target/rondo/lib}), {@code rondo.java} the Java executable (default: the one that runs
- * the tests).
+ * the tests), and {@code rondo.loops} the number of event loops (default: 2). The last also turns
+ * on the optimizing compiler, which exposes a missing {@code volatile}.
  */
 public final class RondoProcess extends ServerProcess {
 
   static final String MEMBER_HEAP = "256m";
 
+  private static final @Nullable Integer LOOPS = Integer.getInteger("rondo.loops");
   private static final String HEAP = "512m";
   private static final String MAIN = "dev.rondo.server.Main";
   private static final Pattern READY = Pattern.compile("(?m)^.*\\bready\\b.*$");
@@ -330,6 +333,10 @@ public final class RondoProcess extends ServerProcess {
     }
     line.add(java());
     line.addAll(jvmOptions);
+    if (LOOPS != null) {
+      // the last value of an option counts; each compiler needs a thread
+      line.addAll(List.of("-XX:TieredStopAtLevel=4", "-XX:CICompilerCount=2"));
+    }
     if (!lib.equals(libDirectory())) {
       // with an archive of other jars, Java does not use its own either
       line.removeIf(option -> option.startsWith("-XX:SharedArchiveFile="));
@@ -343,7 +350,8 @@ public final class RondoProcess extends ServerProcess {
     line.addAll(List.of("--port", "0", "--dir", dataDirectory().toString()));
     if (options.stream()
         .noneMatch(option -> option.equals("--config") || option.endsWith(".conf"))) {
-      line.addAll(List.of("--io-threads", "2")); // races between loops show on two cores, too
+      // races between loops show on two cores, too
+      line.addAll(List.of("--io-threads", Objects.requireNonNullElse(LOOPS, 2).toString()));
       if (!Effort.IS_FULL) {
         line.addAll(List.of("--min-free-disk", "4mb")); // so it writes a smaller reserve
       }
