@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,8 +35,10 @@ class BenchCommandTest {
                 "" + sentinel)) {
       // an overloaded machine may cause errors, but no losses
       assertThat(bench(node, "--json").out())
-          .contains("\"requests\":200,", "\"lost\":0,\"unverified-sessions\":0");
+          .contains("\"requests\":200,", "\"lost\":0,\"unverified-sessions\":0")
+          .contains("\"cpu\":{\"servers\":1,", "\"event-loops\":1,\"replicas\":1,");
       assertThat(bench(node, "--cluster --rate 0 --pipeline 7").out())
+          .containsPattern("\nCPU time of 1 server: [\\d.]+ us per request")
           .containsPattern("\n0 of \\d+ acknowledged writes lost\n");
       LocalNode.await()
           .until(
@@ -49,6 +52,24 @@ class BenchCommandTest {
       assertThat(bench(node, "--no-fill --prefix absent: --json").out())
           .containsPattern("\"missing\":[1-9]");
       assertThat(node.rondo("bench").err()).contains("NOAUTH");
+    }
+  }
+
+  @Test
+  void countsTheCpuTimeOfEachMemberOnce() throws IOException {
+    try (LocalNode asked = new LocalNode(directory);
+        LocalNode other = new LocalNode(directory)) {
+      String seeds = asked.address() + "," + other.address();
+      for (LocalNode node : List.of(asked, other)) {
+        node.start("--requirepass", "secret", "--seeds", seeds, "--cluster-replicas", "2");
+      }
+
+      // a new cluster may refuse the first runs
+      LocalNode.await()
+          .untilAsserted(
+              () ->
+                  assertThat(bench(asked, "--json").out())
+                      .contains("\"cpu\":{\"servers\":2,", "\"event-loops\":2,\"replicas\":2,"));
     }
   }
 

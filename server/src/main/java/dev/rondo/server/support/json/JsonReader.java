@@ -10,6 +10,7 @@ import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,11 +28,30 @@ public final class JsonReader {
    * @throws IllegalArgumentException when the text is no JSON, or does not fit the record
    */
   public static <T extends Record> T read(String text, Class<T> type) {
+    return read(text, whole -> whole, type);
+  }
+
+  /** As {@link #read(String, Class)}, for one field of an object; the others may have fractions. */
+  public static <T extends Record> T readField(String text, String name, Class<T> type) {
+    return read(
+        text,
+        whole -> {
+          if (whole instanceof JsonObject fields && fields.has(name)) {
+            return fields.get(name);
+          }
+          throw new IllegalArgumentException("JSON misses the field " + name);
+        },
+        type);
+  }
+
+  private static <T extends Record> T read(
+      String text, UnaryOperator<JsonElement> part, Class<T> type) {
     try {
-      JsonElement tree = Json.GSON.fromJson(text, JsonElement.class);
-      if (tree == null) {
+      JsonElement whole = Json.GSON.fromJson(text, JsonElement.class);
+      if (whole == null) {
         throw new IllegalArgumentException("no JSON");
       }
+      JsonElement tree = part.apply(whole);
       requirePlain(tree, 0);
 
       requireType(tree, type);

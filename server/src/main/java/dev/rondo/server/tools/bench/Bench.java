@@ -49,6 +49,15 @@ public final class Bench {
       Duration interval,
       Duration timeout) {}
 
+  /** Is told the bounds of the measured part of a run. */
+  public interface Period {
+    /** The warm-up is over; must not block. */
+    void began();
+
+    /** The last request has ended, and the sessions are not read back yet. */
+    void ended();
+  }
+
   private final ClientLoop loop;
   private final Workload workload;
   private final Load load;
@@ -112,12 +121,13 @@ public final class Bench {
   }
 
   /** Sends the load, and passes on each interval when it is complete. */
-  public Report measure(Consumer<Figures> progress) throws IOException {
+  public Report measure(Consumer<Figures> progress, Period period) throws IOException {
     complete(
         new Bulk(IntStream.range(0, clients.length).mapToObj(workload::probe).iterator(), 1),
         "cannot connect: ");
-    Measurement measurement = new Measurement(progress);
+    Measurement measurement = new Measurement(progress, period);
     run(measurement);
+    period.ended();
     Bulk readBack = new Bulk(workload.readBack(), BULK_PIPELINE);
     run(readBack);
     Report.Writes writes =
@@ -218,13 +228,15 @@ public final class Bench {
     private final long endNanos = beginNanos + load.warmUp().plus(load.duration()).toNanos();
     private final Map<String, Long> errors = new LinkedHashMap<>();
     private final Timeline timeline;
+    private final Period period;
     private int nextClient;
     private long issued;
     private long counted;
     private long acknowledged;
     private boolean hasEnded;
 
-    Measurement(Consumer<Figures> progress) {
+    Measurement(Consumer<Figures> progress, Period period) {
+      this.period = period;
       timeline =
           new Timeline(beginNanos + load.warmUp().toNanos(), load.interval().toNanos(), progress);
     }
@@ -268,6 +280,9 @@ public final class Bench {
         return;
       }
       List<Tally> tallies = timeline.at(dueNanos);
+      if (counted == 0 && !tallies.isEmpty()) {
+        period.began();
+      }
       for (int i = 0;
           (i < load.pipeline() && counted < load.requests()) || workload.isInVisit();
           i++) {

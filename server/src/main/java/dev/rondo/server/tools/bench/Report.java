@@ -9,13 +9,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param writes null if the workload does not check them
  * @param errors how often each message occurred
+ * @param cpu null if it is unknown
  */
 public record Report(
     Figures total,
     @Nullable Writes writes,
     Map<String, Long> errors,
     List<Figures> phases,
-    List<Figures> intervals) {
+    List<Figures> intervals,
+    @Nullable CpuUse cpu) {
+  /** This report with the CPU time of the servers. */
+  public Report with(@Nullable CpuUse use) {
+    return new Report(total, writes, errors, phases, intervals, use);
+  }
+
   /**
    * The updates of sessions, including the warm-up.
    *

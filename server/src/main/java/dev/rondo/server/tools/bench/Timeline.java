@@ -78,6 +78,7 @@ final class Timeline {
         writes,
         errors,
         phases.stream().map(phase -> phase.figures(total.startNanos)).toList(),
-        intervals);
+        intervals,
+        null);
   }
 }

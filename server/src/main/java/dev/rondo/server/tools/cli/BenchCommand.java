@@ -7,6 +7,8 @@ import dev.rondo.server.redis.client.RedisConnection;
 import dev.rondo.server.redis.client.ServerAddress;
 import dev.rondo.server.support.json.Json;
 import dev.rondo.server.tools.bench.Bench;
+import dev.rondo.server.tools.bench.CpuMeter;
+import dev.rondo.server.tools.bench.CpuUse;
 import dev.rondo.server.tools.bench.DiscoveredRoutes;
 import dev.rondo.server.tools.bench.Figures;
 import dev.rondo.server.tools.bench.Plot;
@@ -30,6 +32,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,7 +47,7 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = {
       "Sends a session workload at a fixed rate to Rondo or Redis.",
-      "Reports latency from the time when each request was due, errors, missing sessions and lost writes."
+      "Reports latency from the time when each request was due, errors, missing sessions, lost writes and the servers' CPU time."
     })
 final class BenchCommand implements Callable<Integer> {
   private static final String HEADER =
@@ -158,8 +161,10 @@ final class BenchCommand implements Callable<Integer> {
       }
       // loading the formatter with the first row would delay requests
       var unused = String.format(Locale.ROOT, "%5.2f %5d", 0.1, 1L);
+      CpuMeter cpu = new CpuMeter(serversOf(routes), this::note);
       printTable(HEADER);
-      report = bench.measure(this::printRow);
+      report = bench.measure(this::printRow, cpu);
+      report = report.with(cpu.use(report.total(), new CpuUse.Traffic(mix(), bytes, isCluster)));
     }
     print(report);
     if (svg != null) {
@@ -197,10 +202,19 @@ final class BenchCommand implements Callable<Integer> {
     requireRange("--bytes", bytes, mix.equals("strings") ? Workload.MIN_BYTES : 1, 1 << 20);
     require(ttl > 0, "--ttl must be positive");
     require(!prefix.isEmpty(), "--prefix must not be empty");
+    return new Workload(mix(), prefix, sessions, bytes, ttl, new SplittableRandom());
+  }
+
+  private Workload.Mix mix() {
     Optional<Workload.Mix> named =
         Arrays.stream(Workload.Mix.values()).filter(each -> Json.name(each).equals(mix)).findAny();
     require(named.isPresent(), "--workload must be strings, hashes or growing");
-    return new Workload(named.orElseThrow(), prefix, sessions, bytes, ttl, new SplittableRandom());
+    return named.orElseThrow();
+  }
+
+  private List<ServerAddress> serversOf(Routes routes) {
+    byte[] key = prefix.getBytes(UTF_8);
+    return IntStream.range(0, clients).mapToObj(client -> routes.serverFor(client, key)).toList();
   }
 
   private Routes routes() throws IOException {
@@ -250,6 +264,9 @@ final class BenchCommand implements Callable<Integer> {
     report.phases().forEach(this::printRow);
     printRow(report.total());
     report.errors().forEach((message, count) -> printTable("errors: " + count + " x " + message));
+    if (report.cpu() != null) {
+      printTable(report.cpu().toString());
+    }
     if (report.writes() != null) {
       printTable(report.writes().toString());
     }

@@ -1,15 +1,15 @@
 package dev.rondo.server.tools.cli;
 
+import dev.rondo.server.admin.capacity.Costs;
 import dev.rondo.server.admin.capacity.SizePlan;
 import dev.rondo.server.config.InvalidSettingException;
 import dev.rondo.server.config.MemorySize;
 import dev.rondo.server.support.json.Json;
 import java.io.PrintWriter;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
+import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
@@ -28,8 +28,6 @@ import picocli.CommandLine.TypeConversionException;
     },
     sortOptions = false)
 final class PlanCommand implements Callable<Integer> {
-  private static final double GB = 1L << 30;
-  private static final double BITS_OF_GIGABIT = 8 / 1e9;
   private static final int MAX_COPIES = 16;
 
   @Option(
@@ -47,6 +45,13 @@ final class PlanCommand implements Callable<Integer> {
   private long sessionBytes;
 
   @Option(
+      names = "--session-minutes",
+      defaultValue = "30",
+      description =
+          "How long a session lasts until it expires; 0 for ever. Default: ${DEFAULT-VALUE}")
+  private double sessionMinutes;
+
+  @Option(
       names = "--reads",
       required = true,
       converter = Amount.class,
@@ -59,6 +64,12 @@ final class PlanCommand implements Callable<Integer> {
       converter = Amount.class,
       description = "Writes per second.")
   private long writes;
+
+  @Option(
+      names = "--clients",
+      defaultValue = "plain",
+      description = "plain, whose requests are forwarded, or cluster. Default: ${DEFAULT-VALUE}")
+  private String clients = "plain";
 
   @Option(
       names = "--copies",
@@ -79,19 +90,33 @@ final class PlanCommand implements Callable<Integer> {
   private int cores;
 
   @Option(
-      names = "--read-cost",
-      defaultValue = "20",
-      description = {
-        "Microseconds of processor time that a read takes on one node of your machines, without a",
-        "cluster; scripts/bench measures it. Default: ${DEFAULT-VALUE}"
-      })
-  private double readMicros;
+      names = "--nodes",
+      description = "Predicts the load of so many nodes. Default: the fewest that suffice")
+  private @Nullable Integer nodes;
 
   @Option(
-      names = "--write-cost",
-      defaultValue = "30",
-      description = "The same for a write. Default: ${DEFAULT-VALUE}")
-  private double writeMicros;
+      names = "--costs",
+      paramLabel = "FILE",
+      description = "The output of rondo bench --json for a few nodes on your machines.")
+  private @Nullable Path costsFile;
+
+  @Option(
+      names = "--read-cost",
+      description = {
+        "Microseconds of CPU time that a read takes on one busy node without a cluster.",
+        "Default: derived from --costs, or from a built-in run"
+      })
+  private @Nullable Double readMicros;
+
+  @Option(names = "--write-cost", description = "The same for a write.")
+  private @Nullable Double writeMicros;
+
+  @Option(
+      names = "--expiry-cost",
+      defaultValue = "50",
+      description =
+          "The same for the expiry and purge of a session on one replica. Default: ${DEFAULT-VALUE}")
+  private double endMicros;
 
   @Option(
       names = "--disk-read-cost",
@@ -104,6 +129,19 @@ final class PlanCommand implements Callable<Integer> {
       defaultValue = "5",
       description = "Percent of the reads that need the disk. Default: ${DEFAULT-VALUE}")
   private double diskPercent;
+
+  @Option(
+      names = "--disk-bandwidth",
+      defaultValue = "500mb",
+      converter = Amount.class,
+      description = "What a node's disk reads and writes per second. Default: ${DEFAULT-VALUE}")
+  private long diskBandwidth;
+
+  @Option(
+      names = "--disk-latency",
+      defaultValue = "0.2",
+      description = "Milliseconds that a read from the disk takes. Default: ${DEFAULT-VALUE}")
+  private double diskMillis;
 
   @Option(names = "--json", description = "Prints JSON, on one line.")
   private boolean json;
@@ -126,38 +164,63 @@ final class PlanCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     SizePlan.Load load =
-        new SizePlan.Load(sessions, sessionBytes, reads, writes, copies, failures, cores);
-    check(load);
-    SizePlan plan;
+        new SizePlan.Load(
+            sessions,
+            sessionBytes,
+            60 * sessionMinutes,
+            (double) reads,
+            (double) writes,
+            diskPercent / 100,
+            clients.equals("cluster"),
+            copies,
+            failures);
+    PlanReport report;
     try {
-      plan =
-          SizePlan.of(
-              load,
-              readMicros,
-              writeMicros,
-              Math.max(0, diskReadMicros - readMicros) * diskPercent / 100);
+      Costs.Run run = costsFile == null ? Costs.DEFAULT_RUN : CostsFile.read(costsFile);
+      SizePlan.Machine machine = machine(Costs.of(run));
+      check(load, machine.costs());
+      SizePlan plan =
+          nodes == null ? SizePlan.of(load, machine) : SizePlan.withNodes(nodes, load, machine);
+      report = new PlanReport(load, machine, run, plan);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage());
     }
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
-      out.println(Json.of(fields(plan)));
+      out.println(Json.of(report.fields()));
     } else {
-      lines(load, plan).forEach(out::println);
+      report.lines().forEach(out::println);
     }
     return 0;
   }
 
-  private void check(SizePlan.Load load) {
+  private SizePlan.Machine machine(Costs measured) {
+    Costs costs =
+        new Costs(
+            Objects.requireNonNullElse(readMicros, measured.readMicros()),
+            Objects.requireNonNullElse(writeMicros, measured.writeMicros()),
+            measured.busyCpus());
+    return new SizePlan.Machine(cores, costs, diskReadMicros, endMicros, diskBandwidth, diskMillis);
+  }
+
+  private void check(SizePlan.Load load, Costs costs) {
     String mistake = null;
     if (copies < 1 || copies > MAX_COPIES) {
       mistake = "--copies must be 1 to " + MAX_COPIES;
     } else if (failures < 0 || cores < 1) {
       mistake = "--failures must be 0 or more, and --cores 1 or more";
-    } else if (!(readMicros > 0 && writeMicros > 0)) {
+    } else if (!(costs.readMicros() > 0 && costs.writeMicros() > 0)) {
       mistake = "--read-cost and --write-cost must be more than 0";
     } else if (!(diskReadMicros > 0 && diskPercent >= 0 && diskPercent <= 100)) {
       mistake = "--disk-read-cost must be more than 0, and --disk-reads 0 to 100";
+    } else if (!(sessionMinutes >= 0 && endMicros >= 0)) {
+      mistake = "--session-minutes and --expiry-cost must be 0 or more";
+    } else if (!(diskBandwidth > 0 && diskMillis >= 0)) {
+      mistake = "--disk-bandwidth must be more than 0, and --disk-latency 0 or more";
+    } else if (!load.clusterClients() && !clients.equals("plain")) {
+      mistake = "--clients must be plain or cluster";
+    } else if (nodes != null && (nodes < copies || nodes > SizePlan.MAX_NODES)) {
+      mistake = "--nodes must be from --copies to " + SizePlan.MAX_NODES;
     } else if (failures > load.tolerable()) {
       mistake =
           "%d copies tolerate %d failed nodes, because a majority must answer: %d need --copies %d"
@@ -166,59 +229,5 @@ final class PlanCommand implements Callable<Integer> {
     if (mistake != null) {
       throw new ParameterException(spec.commandLine(), mistake);
     }
-  }
-
-  private static Map<String, Object> fields(SizePlan plan) {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("nodes", plan.nodes());
-    fields.put("node-memory", plan.memoryBytes());
-    fields.put("disk-bytes", plan.diskBytes());
-    fields.put("network-bytes-per-second", plan.networkBytes());
-    fields.put("busy-cores", Math.round(plan.cores()));
-    fields.put("replace-seconds", plan.replaceSeconds());
-    return fields;
-  }
-
-  private static List<String> lines(SizePlan.Load load, SizePlan plan) {
-    double memory = plan.memoryBytes() / GB;
-    return List.of(
-        text("%,d nodes, each with", plan.nodes()),
-        text("  %,d processors", load.coresOfNode()),
-        text("  %,.0f GB of memory, of which node-memory %.0fgb", Math.ceil(memory * 1.25), memory),
-        text("  %,.0f GB of disk (SSD)", Math.max(1, Math.ceil(plan.diskBytes() / GB))),
-        text("  %.1f Gbit/s of network in each direction", gigabits(plan)),
-        "",
-        text(
-            "Processors: a read takes %.0f microseconds on all nodes together, and a write %.0f."
-                + " The load keeps %,.0f processors busy. Nodes should use at most %.0f %% of"
-                + " theirs, also while %d of them failed.",
-            plan.readMicros(),
-            plan.writeMicros(),
-            plan.cores(),
-            100 * SizePlan.TARGET,
-            load.failures()),
-        text(
-            "Disk: each session is on %d nodes. Replaced and expired sessions may take as much room"
-                + " again, and a disk should be at most %.0f %% full.",
-            load.copies(), 100 * SizePlan.TARGET),
-        text(
-            "Memory: room for the %.0f %% of the sessions that are used most; the others are read"
-                + " from the disk. The system needs a fifth beside node-memory.",
-            100 * SizePlan.IN_MEMORY),
-        "Network: clients use any node, which gets sessions from others and sends them copies.",
-        text(
-            "A lost node is replaced in about %,d seconds; on busy nodes, expect twice as long.",
-            plan.replaceSeconds()),
-        "",
-        "Machines differ by a factor of two and more. Before you buy some, measure a read and a write"
-            + " on one of them, and name them with --read-cost and --write-cost.");
-  }
-
-  private static double gigabits(SizePlan plan) {
-    return Math.max(0.1, plan.networkBytes() * BITS_OF_GIGABIT);
-  }
-
-  private static String text(String format, Object... values) {
-    return String.format(Locale.ROOT, format, values);
   }
 }

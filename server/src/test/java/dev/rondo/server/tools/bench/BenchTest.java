@@ -161,7 +161,21 @@ class BenchTest {
 
   private static Report measure(Bench bench) throws IOException {
     List<Figures> printed = new ArrayList<>();
-    Report report = bench.measure(printed::add);
+    List<String> bounds = new ArrayList<>();
+    Bench.Period period =
+        new Bench.Period() {
+          @Override
+          public void began() {
+            bounds.add("began");
+          }
+
+          @Override
+          public void ended() {
+            bounds.add("ended");
+          }
+        };
+    Report report = bench.measure(printed::add, period);
+    assertThat(bounds).containsExactly("began", "ended");
     assertThat(printed).isEqualTo(report.intervals());
     assertThat(printed.stream().mapToLong(Figures::requests).sum())
         .isEqualTo(report.total().requests());

@@ -1,0 +1,98 @@
+package dev.rondo.server.tools.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.server.support.json.Json;
+import dev.rondo.server.tools.bench.CpuUse;
+import dev.rondo.server.tools.bench.Workload;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+class PlanCommandTest {
+  private static final String LARGE = "--sessions 50m --reads 1m --writes 200k ";
+  private static final String AS_MEASURED =
+      "--sessions 1k --session-minutes 0 --disk-reads 0 --reads 5k --writes 1k --cores 2 --nodes 3 ";
+  private static final CpuUse.Traffic TRAFFIC =
+      new CpuUse.Traffic(Workload.Mix.STRINGS, 2000, false);
+  private static final String RUN =
+      Json.of(Map.of("total", 1.5, "cpu", new CpuUse(3, 150_000, 6000, 0, 3, 3L, TRAFFIC)));
+
+  @TempDir Path directory;
+
+  private static String plan(int status, String options) {
+    StringWriter printed = new StringWriter();
+    PrintWriter out = new PrintWriter(printed, true);
+    assertThat(
+            new CommandLine(new PlanCommand()).setOut(out).setErr(out).execute(options.split(" ")))
+        .as("%s", printed)
+        .isEqualTo(status);
+    return printed.toString();
+  }
+
+  private static int nodes(String options) {
+    return Integer.parseInt(plan(0, options).split(" ", -1)[0]);
+  }
+
+  private String costs(String json) throws IOException {
+    return "--costs " + Files.writeString(directory.resolve("bench.json"), json);
+  }
+
+  @Test
+  void takesItsCostsFromARun() throws IOException {
+    assertThat(plan(0, AS_MEASURED + costs(RUN) + " --json"))
+        .contains("\"nanos-per-request\":150000,", "\"warnings\":[]");
+    assertThat(plan(0, AS_MEASURED + costs(RUN.replace("6000", "100")))).contains("nearly idle");
+  }
+
+  @Test
+  void cheaperRequestsNeedFewerNodes() {
+    assertThat(nodes(LARGE + "--clients cluster")).isLessThan(nodes(LARGE));
+    assertThat(nodes(LARGE + "--read-cost 5 --write-cost 10")).isLessThan(nodes(LARGE));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--cores 32, counts only 10 of a node's 32 CPUs",
+    "--nodes 3, 3 nodes are too few",
+    "--clients cluster --disk-reads 50 --disk-latency 1, the ceiling of the read threads lets a node use only",
+    "--session-size 8kb, measure with --bytes 8192"
+  })
+  void warns(String options, String warning) {
+    assertThat(plan(0, LARGE + options)).contains("Warning: ", warning);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "cpu, gpu, misses the field cpu",
+    "replicas, other, not Rondo",
+    "strings, hashes, workload was not strings",
+    "percent\":0, percent\":7, 7 % of the requests failed",
+    "servers\":3, servers\":0, out of range",
+    "{, [, malformed JSON"
+  })
+  void refusesUnsuitableRuns(String part, String instead, String reason) throws IOException {
+    assertThat(plan(2, LARGE + costs(RUN.replace(part, instead)))).contains(reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--clients, other",
+    "--nodes, 2",
+    "--session-minutes, -1",
+    "--disk-bandwidth, 0",
+    "--read-cost, 0",
+    "--costs, absent.json"
+  })
+  void refusesWrongOptions(String option, String value) {
+    assertThat(plan(2, LARGE + option + " " + value)).startsWith(option);
+  }
+}
