@@ -7,11 +7,11 @@ import java.util.List;
  * scripts/bench-ceilings} in {@code docs/operating/SCALE.md}, with heads in the page cache.
  */
 final class Ceilings {
-  private static final double LOGGED_SETS_PER_SECOND = 260_000;
-  private static final double NEW_ROWS_PER_SECOND = 200_000;
-  private static final double TOUCHED_ROWS_PER_SECOND = 460_000;
-  private static final double SWEPT_ROWS_PER_SECOND = 140_000;
-  private static final double PURGED_ROWS_PER_SECOND = 80_000;
+  private static final double LOGGED_SETS_PER_SECOND = 300_000;
+  private static final double NEW_ROWS_PER_SECOND = 180_000;
+  private static final double TOUCHED_ROWS_PER_SECOND = 450_000;
+  private static final double SWEPT_ROWS_PER_SECOND = 95_000;
+  private static final double PURGED_ROWS_PER_SECOND = 67_000;
 
   /** The CPU time for which a read holds its thread, beside the wait for the disk. */
   private static final double READ_THREAD_MICROS = 70;

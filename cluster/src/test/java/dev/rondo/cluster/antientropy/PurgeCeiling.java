@@ -1,0 +1,79 @@
+package dev.rondo.cluster.antientropy;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.vectorclock.Deletions;
+import dev.rondo.storage.Patience;
+import dev.rondo.storage.engine.DiskStore;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.store.SlotLeaves;
+import dev.rondo.storage.store.StoreSettings;
+import dev.rondo.storage.version.HybridClock;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Measures the purge of tombstones by its CPU time, for {@code scripts/bench-ceilings}. The
+ * argument is the store that {@code StoreCeilings} has left, and the output has the same form.
+ */
+public final class PurgeCeiling {
+  private PurgeCeiling() {}
+
+  public static void main(String[] args) {
+    InstantSource clock = InstantSource.system();
+    StoreSettings settings =
+        new StoreSettings(
+            Path.of(args[0]), 16, StoreSettings.Fsync.EVERYSEC, 700L << 20, 96L << 20, 0, 4);
+    ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    Scheduler scheduler =
+        (millis, task) -> {
+          Future<?> due = timer.schedule(task, millis, TimeUnit.MILLISECONDS);
+          return () -> due.cancel(false);
+        };
+    try (DiskStore store = DiskStore.open(settings, clock, new SplittableRandom(1))) {
+      store.pauseExpiry(true);
+      HybridClock time = new HybridClock(clock);
+      Replica replica = new Replica(store, clock, time, Deletions.KEEP_TOMBSTONE);
+      Purge purge = new Purge(store, replica.undoWindow(), scheduler, clock::millis, 0, key -> {});
+      long tombstones = tombstones(store);
+      BitSet slots = new BitSet();
+      slots.set(0, Slots.COUNT);
+
+      long before = cpuNanosOfStore();
+      purge.settled(slots, time.next());
+      Patience.await().atMost(Duration.ofHours(1)).until(() -> purge.purged() >= tombstones);
+      double micros = (cpuNanosOfStore() - before) / 1e3 / tombstones;
+      System.out.printf(
+          Locale.ROOT, "purge, heads in the page cache|%f|%f|ends%n", micros, 1e6 / micros);
+    } finally {
+      timer.shutdown();
+    }
+  }
+
+  private static long tombstones(DiskStore store) {
+    CompletableFuture<List<SlotLeaves>> leaves = new CompletableFuture<>();
+    store.leaves(
+        0, Slots.COUNT - 1, Completions.of(leaves::complete, leaves::completeExceptionally));
+    return leaves.join().stream().mapToLong(SlotLeaves::tombstones).sum();
+  }
+
+  /** The purge takes one step after another, on any of these threads. */
+  private static long cpuNanosOfStore() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> thread.getName().matches("rondo-commit|rondo-store-(?!timer).*"))
+        .mapToLong(thread -> ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId()))
+        .sum();
+  }
+}
