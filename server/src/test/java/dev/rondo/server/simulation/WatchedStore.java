@@ -11,6 +11,7 @@ import dev.rondo.storage.store.Draft;
 import dev.rondo.storage.store.FlushedRows;
 import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.store.PurgedPage;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.Store;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -189,6 +191,16 @@ final class WatchedStore implements Store {
   private void confirm() {
     attempted.forEach(Runnable::run);
     attempted.clear();
+  }
+
+  @Override
+  public void purgeTombstones(
+      int firstSlot,
+      int lastSlot,
+      long cursor,
+      BiPredicate<Key, Entry> mayGo,
+      Completion<PurgedPage> done) {
+    sometime(() -> real.purgeTombstones(firstSlot, lastSlot, cursor, mayGo, loud(done)));
   }
 
   @Override
@@ -383,6 +395,11 @@ final class WatchedStore implements Store {
   @Override
   public long size(int database) {
     return real.size(database);
+  }
+
+  @Override
+  public long tombstones(int database) {
+    return real.tombstones(database);
   }
 
   @Override

@@ -158,6 +158,13 @@ public final class StripedLocks {
     return locks[stripe].version();
   }
 
+  /** The versions of all stripes. */
+  public long[] versions() {
+    long[] versions = new long[STRIPES];
+    Arrays.setAll(versions, this::version);
+    return versions;
+  }
+
   /** Whether a change of the stripe was being made visible when this version was read. */
   public static boolean isChanging(long version) {
     return (version & 1) != 0;

@@ -30,6 +30,11 @@ public final class RowCounts {
     return counts.get(id * KINDS + 1);
   }
 
+  /** The rows without elements. A concurrent change may be counted in part. */
+  public long tombstones(int id) {
+    return Math.max(0, rows(id) - live(id));
+  }
+
   public long expiring(int id) {
     return counts.get(id * KINDS + 2);
   }

@@ -9,6 +9,7 @@ import dev.rondo.storage.store.StoreStatistics;
 import dev.rondo.storage.table.Table;
 import dev.rondo.storage.threads.StoreThreads;
 import dev.rondo.storage.writeback.SpaceReclaimer;
+import java.util.stream.IntStream;
 
 /** The regular background work of a store, and its figures. */
 final class BackgroundWork {
@@ -128,6 +129,7 @@ final class BackgroundWork {
         table.readerBytes(),
         table.diskBytes() + parts.bodies.diskBytes(),
         table.rows(),
+        tombstones(),
         parts.sweeper.purgedRows(),
         parts.unreadable.keys().size(),
         commits.commits(),
@@ -136,6 +138,13 @@ final class BackgroundWork {
         parts.backpressure.parkedEver(),
         parts.syncer.lastSyncMillis(),
         isWritable());
+  }
+
+  private long tombstones() {
+    DatabaseMap map = parts.databases.current();
+    return IntStream.range(0, map.databases())
+        .mapToLong(database -> parts.counts.tombstones(map.physical(database)))
+        .sum();
   }
 
   boolean isWritable() {

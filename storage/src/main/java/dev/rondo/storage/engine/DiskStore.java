@@ -21,6 +21,7 @@ import dev.rondo.storage.store.Draft;
 import dev.rondo.storage.store.FlushedRows;
 import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.store.PurgedPage;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.Store;
@@ -38,6 +39,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -265,6 +267,20 @@ public final class DiskStore implements Store {
       int firstSlot, int lastSlot, long cursor, int maxRows, Completion<ScanPage> done) {
     if (!failsClosed(done)) {
       threads.execute(onThread(done, () -> rows.scanSlots(firstSlot, lastSlot, cursor, maxRows)));
+    }
+  }
+
+  @Override
+  public void purgeTombstones(
+      int firstSlot,
+      int lastSlot,
+      long cursor,
+      BiPredicate<Key, Entry> mayGo,
+      Completion<PurgedPage> done) {
+    if (!failsClosed(done)) {
+      threads.executeLong(
+          changeOnThread(
+              done, () -> parts.tombstonePurger.purge(firstSlot, lastSlot, cursor, mayGo)));
     }
   }
 
@@ -506,6 +522,11 @@ public final class DiskStore implements Store {
   @Override
   public long sizeWithExpiry(int database) {
     return rows.sizeWithExpiry(database);
+  }
+
+  @Override
+  public long tombstones(int database) {
+    return parts.counts.tombstones(parts.databases.current().physical(database));
   }
 
   @Override

@@ -37,6 +37,7 @@ import dev.rondo.storage.rows.RowPublisher;
 import dev.rondo.storage.rows.RowScanner;
 import dev.rondo.storage.rows.SlotCounter;
 import dev.rondo.storage.rows.SlotDropper;
+import dev.rondo.storage.rows.TombstonePurger;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreSettings.Fsync;
 import dev.rondo.storage.table.Family;
@@ -98,6 +99,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
   final BulkReader bulkReader;
   final SlotCounter slotCounter;
   final SlotDropper slotDropper;
+  final TombstonePurger tombstonePurger;
   final ExpirySweeper sweeper;
   final DatabasePurger purger;
   final RetainedDatabases retained;
@@ -173,6 +175,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
     leafCounter = new LeafCounter(leaves, scanner, locks, databases);
     slotCounter = new SlotCounter(slotCounts, scanner, locks, unreadable);
     slotDropper = new SlotDropper(scans, lookup, publisher, databases);
+    tombstonePurger = new TombstonePurger(scans, lookup, publisher, locks, databases);
     sweeper =
         new ExpirySweeper(
             memory, table, lookup, publisher, locks, databases, pages, commits, horizon, clock,

@@ -152,7 +152,12 @@ public final class RowLookup {
 
   /** Runs background work on a row's version under its lock, which is seldom held for the disk. */
   boolean whileLocked(Key physical, Predicate<StoredRow> work) {
-    Loaded loaded = find(physical, false);
+    return whileLocked(find(physical, false), work);
+  }
+
+  /** The same for a row that was read already; it is read again if it may have changed. */
+  boolean whileLocked(Loaded loaded, Predicate<StoredRow> work) {
+    Key physical = loaded.key();
     int stripe = StripedLocks.stripeOf(physical);
     locks.lock(stripe);
     try {

@@ -6,6 +6,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -92,6 +93,19 @@ public interface Store extends MerkleStore, AutoCloseable {
    */
   void scanSlots(int firstSlot, int lastSlot, long cursor, int maxRows, Completion<ScanPage> done);
 
+  /**
+   * Reads a page as {@link #scanSlots} does, and removes some of its tombstones with one commit.
+   * Takes no thread that reads for clients.
+   *
+   * @param mayGo is asked about tombstones only, and decides under the row's lock
+   */
+  void purgeTombstones(
+      int firstSlot,
+      int lastSlot,
+      long cursor,
+      BiPredicate<Key, Entry> mayGo,
+      Completion<PurgedPage> done);
+
   /** Reads the rows of slots that move. */
   BulkReads bulkReads();
 
@@ -123,6 +137,9 @@ public interface Store extends MerkleStore, AutoCloseable {
 
   /** How many of those have an expiry. */
   long sizeWithExpiry(int database);
+
+  /** The number of tombstones in a database. */
+  long tombstones(int database);
 
   /**
    * The size of all keys and values of a database in bytes; an estimate for rows that the first

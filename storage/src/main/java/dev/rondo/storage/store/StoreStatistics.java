@@ -11,6 +11,7 @@ package dev.rondo.storage.store;
  * @param tableReaderBytes index and filter memory outside the block cache, in bytes
  * @param diskBytes size of all table files and the body log, in bytes
  * @param estimatedRows RocksDB's estimate of all rows, all databases
+ * @param tombstones of all databases in use
  * @param expiredRows rows purged by the sweeper because their time had passed, since start
  * @param unreadableRows rows known to be unreadable now; see {@link Store#unreadable}
  * @param commits batches written, since start
@@ -29,6 +30,7 @@ public record StoreStatistics(
     long tableReaderBytes,
     long diskBytes,
     long estimatedRows,
+    long tombstones,
     long expiredRows,
     long unreadableRows,
     long commits,

@@ -151,6 +151,10 @@ public final class NodeMetrics implements AutoCloseable {
         "disk.bytes", "Size of the table files and the body log.", StoreStatistics::diskBytes);
     storeGauge("rows", "Estimate of all rows.", StoreStatistics::estimatedRows);
     storeGauge(
+        "tombstones",
+        "Deleted and expired keys that are not purged yet.",
+        StoreStatistics::tombstones);
+    storeGauge(
         "unreadable.rows",
         "Rows found damaged and not replaced yet.",
         StoreStatistics::unreadableRows);

@@ -132,6 +132,7 @@ final class NodeFiguresFixture {
         2 * MB,
         900 * MB,
         1_005,
+        211,
         206,
         3,
         207,

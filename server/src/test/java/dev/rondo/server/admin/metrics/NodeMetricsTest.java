@@ -44,6 +44,7 @@ class NodeMetricsTest {
             "rondo_clients_blocked 2.0",
             "rondo_store_cache_hits_total 201.0",
             "rondo_store_rows 1005.0",
+            "rondo_store_tombstones 211.0",
             "rondo_store_writable 1.0");
   }
 

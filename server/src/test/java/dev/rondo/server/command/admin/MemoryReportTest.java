@@ -45,7 +45,7 @@ final class MemoryReportTest {
             new ProcessFigures(
                 heapMib * MIB, 0, 100 * MIB, 0, 0, residentMib * MIB, 1000 * MIB, 0, 0),
             any.server(),
-            new StoreStatistics(hits, misses, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, true),
+            new StoreStatistics(hits, misses, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, true),
             any.saves(),
             any.commands(),
             any.errors(),

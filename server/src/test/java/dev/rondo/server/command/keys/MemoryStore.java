@@ -8,6 +8,7 @@ import dev.rondo.storage.store.BulkReads;
 import dev.rondo.storage.store.Draft;
 import dev.rondo.storage.store.FlushedRows;
 import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.store.PurgedPage;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.Store;
@@ -27,6 +28,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -178,6 +180,16 @@ final class MemoryStore implements Store, StoreTransaction.Rows {
   }
 
   @Override
+  public void purgeTombstones(
+      int firstSlot,
+      int lastSlot,
+      long cursor,
+      BiPredicate<Key, Entry> mayGo,
+      Completion<PurgedPage> done) {
+    throw new UnsupportedOperationException("no test needs it");
+  }
+
+  @Override
   public void dropSlots(int firstSlot, int lastSlot, Completion<Long> done) {
     throw new UnsupportedOperationException("no test needs it");
   }
@@ -276,6 +288,11 @@ final class MemoryStore implements Store, StoreTransaction.Rows {
 
   @Override
   public void setIdleMillis(Key key, long idleMillis) {
+    throw new UnsupportedOperationException("nobody asks");
+  }
+
+  @Override
+  public long tombstones(int database) {
     throw new UnsupportedOperationException("nobody asks");
   }
 

@@ -34,6 +34,7 @@ import dev.rondo.storage.store.BulkReads;
 import dev.rondo.storage.store.Draft;
 import dev.rondo.storage.store.FlushedRows;
 import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.store.PurgedPage;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.Store;
@@ -57,6 +58,7 @@ import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -348,6 +350,16 @@ final class NetFixture implements AutoCloseable {
     }
 
     @Override
+    public void purgeTombstones(
+        int firstSlot,
+        int lastSlot,
+        long cursor,
+        BiPredicate<Key, Entry> mayGo,
+        Completion<PurgedPage> done) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
     public void dropSlots(int firstSlot, int lastSlot, Completion<Long> done) {
       throw new UnsupportedOperationException();
     }
@@ -414,6 +426,11 @@ final class NetFixture implements AutoCloseable {
 
     @Override
     public void setIdleMillis(Key key, long idleMillis) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long tombstones(int database) {
       throw new UnsupportedOperationException();
     }
 

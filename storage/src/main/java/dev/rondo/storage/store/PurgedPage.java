@@ -1,0 +1,9 @@
+package dev.rondo.storage.store;
+
+/**
+ * The result of {@link Store#purgeTombstones}.
+ *
+ * @param scanned the rows as they were before
+ * @param purged how many of them were removed
+ */
+public record PurgedPage(ScanPage scanned, int purged) {}
