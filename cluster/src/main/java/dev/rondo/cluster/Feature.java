@@ -36,6 +36,12 @@ public enum Feature {
   /** A member may report a reduced lease share, and other replicas request the remaining leases. */
   LEASE_SHARES(10),
 
+  /**
+   * A promise may concern recent events. The previous release checks its open writes against its
+   * own {@code repair-settle-age}, whatever the event.
+   */
+  RECENT_PROMISES(10),
+
   /** The message AskOpenWrites, with which a leaseholder finds clean slots. */
   CLEAN_SLOTS(10),
 

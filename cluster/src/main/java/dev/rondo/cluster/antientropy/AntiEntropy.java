@@ -1,5 +1,6 @@
 package dev.rondo.cluster.antientropy;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.Timers;
@@ -30,7 +31,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the anti-entropy of one node: compares its slots in passes, one range at a time. A pass is
  * spread over its interval. If it was requested, or hints were dropped, it runs as fast as the
- * bandwidth allows. It pauses while the node has many requests of clients. Thread-safe.
+ * bandwidth allows. Between its ranges, those of the {@link PurgeSchedule} are settled. Both pause
+ * while the node has many requests of clients. Thread-safe.
  */
 public final class AntiEntropy {
   private static final Logger LOG = LoggerFactory.getLogger(AntiEntropy.class);
@@ -60,6 +62,7 @@ public final class AntiEntropy {
 
   private final Promises promises;
   private final Purge purge;
+  private final PurgeSchedule purgeSchedule;
   private final RepairService service;
   private final RepairCounts total = new RepairCounts();
   private final AtomicLongArray comparedMillis = new AtomicLongArray(Slots.COUNT);
@@ -125,6 +128,7 @@ public final class AntiEntropy {
       Scheduler scheduler,
       LongSupplier nanoClock,
       RepairSettings settings,
+      int databases,
       Supplier<List<NodeId>> members,
       BooleanSupplier isMoving,
       Consumer<Key> marked) {
@@ -153,6 +157,7 @@ public final class AntiEntropy {
             store,
             local.undoWindow(),
             scheduler,
+            nanoClock,
             local::nowMillis,
             settings.settleAgeMillis(),
             marked);
@@ -169,6 +174,9 @@ public final class AntiEntropy {
             settings.settleAgeMillis());
     this.service = new RepairService(state, store, client, promises, purge);
     this.nextPassNanos = nanoClock.getAsLong() + settings.firstPassMillis() * NANOS_PER_MILLI;
+    this.purgeSchedule =
+        new PurgeSchedule(
+            state, store, local.undoWindow(), databases, settings.settleAgeMillis(), nextPassNanos);
     this.lastBehindNanos = nanoClock.getAsLong() - BEHIND_MILLIS * NANOS_PER_MILLI;
     // events that were settled before a restart must stay in the past, whatever the clock shows now
     local.observe(store.settledUpTo());
@@ -208,17 +216,30 @@ public final class AntiEntropy {
     if (isMoving.getAsBoolean() || state.isRecovering()) {
       return;
     }
-    SlotRange range;
-    Pass current;
-    synchronized (this) {
-      current = currentPass(nanoClock.getAsLong());
-      if (roundUnderWay || current == null || !isDue(current) || waitsForClients()) {
-        return;
-      }
-      range = current.plan.get(current.next).withoutDead(state);
-      roundUnderWay = true;
+    Runnable round = nextRound(nanoClock.getAsLong());
+    if (round != null) {
+      round.run();
     }
-    round(current, range);
+  }
+
+  /** A pass goes first, because it settles its ranges, too. */
+  private synchronized @Nullable Runnable nextRound(long now) {
+    Pass current = currentPass(now);
+    boolean isPassDue = current != null && isDue(current);
+    if (roundUnderWay || !(isPassDue || purgeSchedule.isDue(now)) || waitsForClients()) {
+      return null;
+    }
+    if (current != null && isPassDue) {
+      SlotRange range = current.plan.get(current.next).withoutDead(state);
+      roundUnderWay = true;
+      return () -> round(current, range);
+    }
+    SlotRange offered = purgeSchedule.take(now);
+    if (offered == null) {
+      return null;
+    }
+    roundUnderWay = true;
+    return () -> settleIfWorthwhile(offered);
   }
 
   private @Nullable Pass currentPass(long now) {
@@ -274,40 +295,81 @@ public final class AntiEntropy {
   private void round(Pass current, SlotRange range) {
     promises.obtain(
         promisedUpTo -> {
-          RangeRound round = new RangeRound(parts, purge, range, promisedUpTo);
+          RangeRound round = new RangeRound(parts, purge, range, new Goal(promisedUpTo, true));
           round.run(() -> ended(current, round));
         });
   }
 
-  private void ended(Pass of, RangeRound round) {
+  private void settleIfWorthwhile(SlotRange range) {
+    purgeSchedule.isWorthwhile(
+        range,
+        Completions.of(
+            isWorthwhile -> {
+              if (isWorthwhile) {
+                promises.obtain(promisedUpTo -> settle(range, promisedUpTo));
+              } else {
+                goOn();
+              }
+            },
+            cause -> {
+              LOG.debug("slots {} to {} could not be counted", range.first(), range.last(), cause);
+              goOn();
+            }));
+  }
+
+  private void settle(SlotRange range, long promisedUpTo) {
+    if (promisedUpTo == 0 || !range.isComplete()) {
+      goOn();
+      return;
+    }
+    RangeRound round = new RangeRound(parts, purge, range, new Goal(promisedUpTo, false));
+    round.run(
+        () -> {
+          count(round);
+          goOn();
+        });
+  }
+
+  private void count(RangeRound round) {
     RepairCounts found = round.tally();
-    SlotRange range = round.range();
     total.add(found);
     if (found.differences() > 0) {
       LOG.info(
           "slots {} to {}: {} keys differed, {} were repaired",
-          range.first(),
-          range.last(),
+          round.range().first(),
+          round.range().last(),
           found.differences(),
           found.repairedKeys());
     }
-    boolean complete = range.isComplete() && found.failures() == 0;
+  }
+
+  private void ended(Pass of, RangeRound round) {
+    count(round);
+    SlotRange range = round.range();
+    boolean complete = range.isComplete() && round.tally().failures() == 0;
     if (complete) {
       long now = local.nowMillis();
       for (int slot = range.first(); slot <= range.last(); slot++) {
         comparedMillis.set(slot, now);
       }
     }
-    boolean goesOn;
     synchronized (this) {
-      roundUnderWay = false;
       of.next++;
       of.slotsDone += range.slots();
       of.incomplete += complete ? 0 : range.slots();
       if (of == pass && of.next == of.plan.size()) {
         finish(of);
       }
-      goesOn = asked || (pass != null && isDue(pass));
+    }
+    goOn();
+  }
+
+  /** Ends a round, and starts the next one if it is due. */
+  private void goOn() {
+    boolean goesOn;
+    synchronized (this) {
+      roundUnderWay = false;
+      goesOn = asked || (pass != null && isDue(pass)) || purgeSchedule.isDue(nanoClock.getAsLong());
     }
     if (goesOn) {
       // as a task of its own, so that the stack does not grow

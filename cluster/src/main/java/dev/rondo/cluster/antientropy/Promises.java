@@ -1,6 +1,7 @@
 package dev.rondo.cluster.antientropy;
 
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
@@ -25,6 +26,12 @@ import java.util.function.Supplier;
 final class Promises {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
+  /** The previous release's default of {@code repair-settle-age}. */
+  private static final long FORMER_SETTLE_AGE_MILLIS = 600_000;
+
+  /** How many promises are obtained, at most, within the settle age. */
+  private static final int RENEWALS = 6;
+
   private final ClusterState state;
   private final Replica local;
   private final HintStore hints;
@@ -34,9 +41,7 @@ final class Promises {
   private final Supplier<List<NodeId>> members;
   private final BooleanSupplier isMoving;
 
-  /**
-   * How old events are when they are settled, and how long a promise is used before the next one.
-   */
+  /** How old events are when they are settled. */
   private final long settleAgeMillis;
 
   private long promisedUpTo;
@@ -75,13 +80,14 @@ final class Promises {
 
   /** Gives this node's promise, if it can. */
   boolean give(long upTo) {
+    long ageMillis = local.hybridClock().millis() - HybridClock.millisOf(upTo);
     boolean can =
         state.isCaughtUp(state.self())
-            && HybridClock.millisOf(upTo) < local.hybridClock().millis()
+            && ageMillis > 0
             && hints.targets().isEmpty()
             && !state.isProvisional() // its tombstones may concern another cluster
             && !isMoving.getAsBoolean()
-            && !requests.hasWriteOlderThan(settleAgeMillis / 2);
+            && !requests.hasWriteOlderThan(Math.min(ageMillis, settleAgeMillis) / 2);
     if (can) {
       local.observe(upTo);
     }
@@ -101,7 +107,11 @@ final class Promises {
       done.accept(known);
       return;
     }
-    long upTo = HybridClock.ofMillis(local.hybridClock().millis() - settleAgeMillis);
+    long ageMillis =
+        state.has(Feature.RECENT_PROMISES)
+            ? settleAgeMillis
+            : Math.max(settleAgeMillis, FORMER_SETTLE_AGE_MILLIS);
+    long upTo = HybridClock.ofMillis(local.hybridClock().millis() - ageMillis);
     List<NodeId> others =
         members.get().stream().filter(node -> !node.equals(state.self())).toList();
     if (!others.stream().allMatch(state::isLive) || !give(upTo)) {
@@ -119,7 +129,8 @@ final class Promises {
 
   private synchronized long known(long epoch, long nowNanos) {
     boolean holds =
-        promisedEpoch == epoch && nowNanos - promisedNanos < settleAgeMillis * NANOS_PER_MILLI;
+        promisedEpoch == epoch
+            && nowNanos - promisedNanos < settleAgeMillis * NANOS_PER_MILLI / RENEWALS;
     return holds ? promisedUpTo : 0;
   }
 

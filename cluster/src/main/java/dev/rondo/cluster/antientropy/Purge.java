@@ -8,12 +8,15 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.store.PurgedPage;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.Store;
+import dev.rondo.storage.version.HybridClock;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -25,16 +28,21 @@ import org.slf4j.LoggerFactory;
 /**
  * Purges tombstones that are no longer needed from this node's disk: of settled slots those that
  * have seen nothing later. Each replica does so independently; a comparison that finds a tombstone
- * on one side only knows the reason. One page of a slot at a time. Thread-safe.
+ * on one side only knows the reason. One page at a time, with pauses for clients. Thread-safe.
  */
 final class Purge {
   private static final Logger LOG = LoggerFactory.getLogger(Purge.class);
-  private static final int PAGE_ROWS = 512;
   private static final int MAX_SLOTS = 64;
+
+  /** A page is followed by a pause of so many times its duration, which grows with the load. */
+  private static final int PAUSE_FACTOR = 3;
+
+  private static final long MAX_PAUSE_MILLIS = 50;
 
   private final Store store;
   private final UndoWindow undoWindow;
   private final Scheduler scheduler;
+  private final LongSupplier nanoClock;
   private final LongSupplier wallMillis;
   private final long expiryMarginMillis;
   private final Consumer<Key> marked;
@@ -55,6 +63,7 @@ final class Purge {
       Store store,
       UndoWindow undoWindow,
       Scheduler scheduler,
+      LongSupplier nanoClock,
       LongSupplier wallMillis,
       long expiryMarginMillis,
       Consumer<Key> marked) {
@@ -62,6 +71,7 @@ final class Purge {
     this.store = store;
     this.undoWindow = undoWindow;
     this.scheduler = scheduler;
+    this.nanoClock = nanoClock;
     this.wallMillis = wallMillis;
     this.expiryMarginMillis = expiryMarginMillis;
   }
@@ -109,53 +119,63 @@ final class Purge {
     store.leaves(first, last, orElse(this::nextSoon, leaves -> slots(from, leaves)));
   }
 
+  /** Neighbouring slots with tombstones, which share a scan. */
+  private record Run(int first, int last) {}
+
   private void slots(int first, List<SlotLeaves> leaves) {
-    List<Integer> withTombstones = new ArrayList<>();
-    for (int i = 0; i < leaves.size(); i++) {
-      if (leaves.get(i).tombstones() > 0) {
-        withTombstones.add(first + i);
+    List<Run> runs = new ArrayList<>();
+    int begin = 0;
+    for (int i = 0; i <= leaves.size(); i++) {
+      if (i == leaves.size() || leaves.get(i).tombstones() == 0) {
+        if (begin < i) {
+          runs.add(new Run(first + begin, first + i - 1));
+        }
+        begin = i + 1;
       }
     }
-    Loop.forEach(withTombstones, (slot, done) -> page(slot, ScanPage.END, done), this::nextSoon);
+    Loop.forEach(runs, (run, done) -> page(run, ScanPage.END, done), this::nextSoon);
   }
 
-  private void page(int slot, long cursor, Runnable done) {
-    store.scanSlots(
-        slot,
-        slot,
-        cursor,
-        PAGE_ROWS,
-        orElse(
-            done,
-            page ->
-                Loop.forEach(
-                    toPurge(page),
-                    (row, next) -> purge(row.key(), next),
-                    () -> {
-                      if (page.nextCursor() == ScanPage.END) {
-                        done.run();
-                      } else {
-                        page(slot, page.nextCursor(), done);
-                      }
-                    })));
+  private void page(Run run, long cursor, Runnable done) {
+    long beganNanos = nanoClock.getAsLong();
+    Consumer<PurgedPage> pause =
+        page -> {
+          count(page);
+          long next = page.scanned().nextCursor();
+          long millis =
+              TimeUnit.NANOSECONDS.toMillis(PAUSE_FACTOR * (nanoClock.getAsLong() - beganNanos));
+          var unused =
+              scheduler.schedule(
+                  Math.min(millis, MAX_PAUSE_MILLIS),
+                  next == ScanPage.END ? done : () -> page(run, next, done));
+        };
+    store.purgeTombstones(run.first(), run.last(), cursor, this::mayGo, orElse(done, pause));
   }
 
-  private List<ScanPage.Row> toPurge(ScanPage page) {
-    page.rows().stream()
+  private void count(PurgedPage page) {
+    purged.add(page.purged());
+    page.scanned().rows().stream()
         .filter(row -> row.entry().isMarked())
         .forEach(row -> marked.accept(row.key()));
-    return page.rows().stream().filter(row -> mayGo(row.key(), row.entry())).toList();
   }
 
   private boolean mayGo(Key key, Entry entry) {
-    long sinceEnd = wallMillis.getAsLong() - entry.expireAtMillis();
-    boolean mayHaveJustExpired =
-        entry.hasExpiry() && sinceEnd >= 0 && sinceEnd < expiryMarginMillis;
-    return entry.isTombstone()
+    long settledUpTo = store.settledUpTo(key.slot());
+    return entry.clock().latest() <= settledUpTo
         && !entry.isMarked()
-        && !mayHaveJustExpired
-        && !undoWindow.isOpen(key.database()) // an undo must not restore what was deleted since
-        && entry.clock().latest() <= store.settledUpTo(key.slot());
+        && !mayHaveJustExpired(entry, settledUpTo)
+        && !undoWindow.isOpen(key.database()); // an undo must not restore what was deleted since
+  }
+
+  /**
+   * Replicas purge at different moments. Comparing with the settled event makes them choose the
+   * same rows, so that their Merkle trees are equal afterwards. The clock matters if hybrid time
+   * leads.
+   */
+  private boolean mayHaveJustExpired(Entry entry, long settledUpTo) {
+    long now = wallMillis.getAsLong();
+    long oldEnough = Math.min(HybridClock.millisOf(settledUpTo), now - expiryMarginMillis);
+    return entry.hasExpiry() && entry.expireAtMillis() > oldEnough && entry.expireAtMillis() <= now;
   }
 
   /**
@@ -192,15 +212,6 @@ final class Purge {
           }
         },
         done);
-  }
-
-  private void purge(Key key, Runnable done) {
-    Consumer<Boolean> count =
-        isGone -> {
-          purged.add(isGone ? 1 : 0);
-          done.run();
-        };
-    dropIf(store, key, stored -> mayGo(key, stored), orElse(done, count));
   }
 
   private static <T> Completion<T> orElse(Runnable otherwise, Consumer<T> then) {

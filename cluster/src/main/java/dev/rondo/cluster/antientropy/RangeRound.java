@@ -4,6 +4,7 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
@@ -12,29 +13,31 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compares a range of slots with the other replicas, one after another, and settles the slots in
- * which all replicas are equal.
+ * which all replicas are equal up to the promised event.
  */
 final class RangeRound {
   private static final Logger LOG = LoggerFactory.getLogger(RangeRound.class);
 
+  /**
+   * How many slots are compared at once if only old differences are repaired. Most of that time is
+   * spent waiting for writes in flight.
+   */
+  private static final int SETTLING_WIDTH = 8;
+
   private final RepairParts parts;
   private final Purge purge;
   private final SlotRange range;
-  private final long promisedUpTo;
+  private final Goal goal;
   private final RepairCounts tally = new RepairCounts();
+
+  /** Guarded by this. */
   private final BitSet unequal = new BitSet();
 
-  /** Slots in which something was repaired. */
-  private final BitSet repaired = new BitSet();
-
-  /**
-   * @param promisedUpTo the event up to which equal slots can be settled; 0 for none
-   */
-  RangeRound(RepairParts parts, Purge purge, SlotRange range, long promisedUpTo) {
+  RangeRound(RepairParts parts, Purge purge, SlotRange range, Goal goal) {
     this.parts = parts;
     this.purge = purge;
     this.range = range;
-    this.promisedUpTo = promisedUpTo;
+    this.goal = goal;
   }
 
   SlotRange range() {
@@ -52,45 +55,61 @@ final class RangeRound {
    * @param done runs at the end, also after a failure
    */
   void run(Runnable done) {
-    Loop.forEach(range.peers(), this::compareWith, () -> passOn(() -> settle(done)));
+    Loop.forEach(range.peers(), this::compareWith, () -> compareAgain(() -> settle(done)));
+  }
+
+  /**
+   * This node may have received old versions after it was compared with a replica: from a later
+   * replica, or by a read repair. So all replicas but the last are compared a second time.
+   */
+  private void compareAgain(Runnable done) {
+    List<NodeId> peers = range.peers();
+    if (peers.size() > 1 && (tally.repairedKeys() > 0 || !slotsToSettle().isEmpty())) {
+      Loop.forEach(peers.subList(0, peers.size() - 1), this::compareWith, done);
+    } else {
+      done.run();
+    }
   }
 
   private void compareWith(NodeId peer, Runnable next) {
     Consumer<List<Integer>> compare =
-        differing -> Loop.forEach(differing, (slot, goOn) -> compareSlot(slot, peer, goOn), next);
+        differing ->
+            Loop.forEach(
+                differing,
+                goal.repairsAll() ? 1 : SETTLING_WIDTH,
+                (slot, ended) -> compareSlot(slot, peer, ended),
+                Completions.always(next));
     SlotComparison.findDiffering(parts, range, peer, orFailing(next, compare));
   }
 
-  /** Entries that this node received from one replica may be missing on those compared before. */
-  private void passOn(Runnable done) {
-    if (range.peers().size() == 1 || repaired.isEmpty()) {
-      done.run();
-      return;
-    }
-    List<Integer> slots = repaired.stream().boxed().toList();
-    Loop.forEach(
-        range.peers(),
-        (peer, next) -> Loop.forEach(slots, (slot, goOn) -> compareSlot(slot, peer, goOn), next),
-        done);
-  }
-
-  private void compareSlot(int slot, NodeId peer, Runnable next) {
+  private void compareSlot(int slot, NodeId peer, Completion<Done> done) {
     RepairCounts ofSlot = new RepairCounts();
     SlotComparison.run(
         parts,
         slot,
         peer,
+        goal,
         ofSlot,
         () -> {
-          if (!ofSlot.isClean()) {
-            unequal.set(slot);
-          }
-          if (ofSlot.repairedKeys() > 0) {
-            repaired.set(slot);
+          if (!ofSlot.allowsSettling()) {
+            markUnequal(slot, slot);
           }
           tally.add(ofSlot);
-          next.run();
+          done.success(Done.DONE);
         });
+  }
+
+  private synchronized void markUnequal(int firstSlot, int lastSlot) {
+    unequal.set(firstSlot, lastSlot + 1);
+  }
+
+  private synchronized BitSet slotsToSettle() {
+    BitSet equal = new BitSet();
+    if (goal.promisedUpTo() != 0 && range.isComplete()) {
+      equal.set(range.first(), range.last() + 1);
+      equal.andNot(unequal);
+    }
+    return equal;
   }
 
   private <T> Completion<T> orFailing(Runnable end, Consumer<T> next) {
@@ -98,26 +117,25 @@ final class RangeRound {
         next,
         cause -> {
           LOG.debug("slots {} to {} could not be compared", range.first(), range.last(), cause);
-          unequal.set(range.first(), range.last() + 1);
+          markUnequal(range.first(), range.last());
           tally.failed();
           end.run();
         });
   }
 
   private void settle(Runnable done) {
-    BitSet equal = new BitSet();
-    equal.set(range.first(), range.last() + 1);
-    equal.andNot(unequal);
-    if (promisedUpTo == 0 || !range.isComplete() || equal.isEmpty()) {
+    BitSet equal = slotsToSettle();
+    if (equal.isEmpty()) {
       done.run();
       return;
     }
     byte[] slots = SlotNumbers.encode(equal); // a node that misses them receives the next ones
     Loop.forEach(
         range.peers(),
-        (peer, next) -> parts.client().settle(peer, slots, promisedUpTo, Completions.always(next)),
+        (peer, next) ->
+            parts.client().settle(peer, slots, goal.promisedUpTo(), Completions.always(next)),
         () -> {
-          purge.settled(equal, promisedUpTo);
+          purge.settled(equal, goal.promisedUpTo());
           done.run();
         });
   }

@@ -5,11 +5,16 @@ import java.util.concurrent.atomic.LongAdder;
 /** Counts what a comparison finds and repairs. Thread-safe. */
 final class RepairCounts {
   private final LongAdder differences = new LongAdder();
+  private final LongAdder recent = new LongAdder();
   private final LongAdder repaired = new LongAdder();
   private final LongAdder failures = new LongAdder();
 
-  void different() {
+  /**
+   * @param isRecent whether the key differs only after the promised event
+   */
+  void different(boolean isRecent) {
     differences.increment();
+    recent.add(isRecent ? 1 : 0);
   }
 
   void repaired() {
@@ -35,13 +40,14 @@ final class RepairCounts {
     return failures.sum();
   }
 
-  /** Whether everything was compared and nothing differed. */
-  boolean isClean() {
-    return differences() == 0 && failures() == 0;
+  /** Whether everything was compared, and nothing differed up to the promised event. */
+  boolean allowsSettling() {
+    return differences() == recent.sum() && failures() == 0;
   }
 
   void add(RepairCounts other) {
     differences.add(other.differences());
+    recent.add(other.recent.sum());
     repaired.add(other.repairedKeys());
     failures.add(other.failures());
   }

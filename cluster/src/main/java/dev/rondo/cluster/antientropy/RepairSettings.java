@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  * @param recheckMillis keys that were written within this time are checked again after the same
  *     time before they count as different
  * @param settleAgeMillis only older events are settled: much longer than a request takes, and than
- *     clocks differ
+ *     clocks differ. Ranges with many tombstones are settled once in this time
  * @param timeoutMillis how long another node may take for a reply
  */
 public record RepairSettings(
@@ -23,7 +23,7 @@ public record RepairSettings(
     long timeoutMillis) {
   /** The default: 16 MB a second, once an hour. */
   public static final RepairSettings DEFAULT =
-      new RepairSettings(() -> 16L << 20, 3_600_000, 60_000, 1000, 600_000, 30_000);
+      new RepairSettings(() -> 16L << 20, 3_600_000, 60_000, 1000, 60_000, 30_000);
 
   public RepairSettings {
     if (passMillis <= 0 || firstPassMillis < 0 || recheckMillis <= 0 || timeoutMillis <= 0) {

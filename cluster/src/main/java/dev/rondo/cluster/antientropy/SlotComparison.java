@@ -41,6 +41,7 @@ final class SlotComparison {
   private final RepairParts parts;
   private final int slot;
   private final NodeId peer;
+  private final Goal goal;
   private final RepairCounts tally;
   private final Runnable done;
   private final RowRepair repair;
@@ -52,10 +53,11 @@ final class SlotComparison {
   private boolean again;
 
   private SlotComparison(
-      RepairParts parts, int slot, NodeId peer, RepairCounts tally, Runnable done) {
+      RepairParts parts, int slot, NodeId peer, Goal goal, RepairCounts tally, Runnable done) {
     this.parts = parts;
     this.slot = slot;
     this.peer = peer;
+    this.goal = goal;
     this.tally = tally;
     this.done = done;
     this.repair = new RowRepair(parts, peer, tally);
@@ -86,8 +88,9 @@ final class SlotComparison {
    * @param tally counts what is found
    * @param done runs at the end, also after a failure
    */
-  static void run(RepairParts parts, int slot, NodeId peer, RepairCounts tally, Runnable done) {
-    new SlotComparison(parts, slot, peer, tally, done).leaves();
+  static void run(
+      RepairParts parts, int slot, NodeId peer, Goal goal, RepairCounts tally, Runnable done) {
+    new SlotComparison(parts, slot, peer, goal, tally, done).leaves();
   }
 
   private void leaves() {
@@ -191,6 +194,11 @@ final class SlotComparison {
     if (verdict == RepairAction.SAME || (mine == null && wasFlushed(key, theirs))) {
       return;
     }
+    boolean isRecent =
+        Entry.clockOf(mine).differsOnlyAfter(goal.promisedUpTo(), Entry.clockOf(theirs));
+    if (isRecent && !goal.repairsAll()) {
+      return;
+    }
     if (again) {
       if (!fresh.contains(key)) {
         return;
@@ -200,7 +208,7 @@ final class SlotComparison {
       freshLeaves.add(leaf);
       return;
     }
-    tally.different();
+    tally.different(isRecent);
     found.add(
         new Difference(
             key,

@@ -137,6 +137,7 @@ public final class SlotSync {
           parts,
           slot,
           peer,
+          Goal.REPAIR,
           tally,
           () -> {
             noteCompared(slot, tally);

@@ -16,10 +16,12 @@
  * fill a replica in a plan or in a recovery.
  *
  * <p>When all members have given a {@link dev.rondo.cluster.antientropy.Promises promise} about
- * writes up to an event, and a later comparison found all replicas of a slot equal, the slot is
- * <em>settled</em> up to that event. Then each replica {@link dev.rondo.cluster.antientropy.Purge
- * purges} the tombstones that have seen nothing later. It also refuses entries that have seen
- * nothing later and of which it has no row: they were deleted.
+ * writes up to an event, and a later comparison found all replicas of a slot equal up to it, the
+ * slot is <em>settled</em> up to that event. Then each replica {@link
+ * dev.rondo.cluster.antientropy.Purge purges} the tombstones that have seen nothing later. It also
+ * refuses entries that have seen nothing later and of which it has no row: they were deleted.
+ * {@link dev.rondo.cluster.antientropy.PurgeSchedule} has ranges with many tombstones settled
+ * between the passes.
  *
  * <p>The package has no thread, clock or randomness of its own.
  *

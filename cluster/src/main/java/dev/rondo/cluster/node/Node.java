@@ -289,6 +289,7 @@ public final class Node implements Inbox {
             world.scheduler(),
             world.nanoClock(),
             settings.repair(),
+            settings.databases(),
             rings::members,
             this::isMoving,
             data.keyspace.transactions()::resolve);

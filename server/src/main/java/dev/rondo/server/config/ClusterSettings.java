@@ -267,7 +267,7 @@ public final class ClusterSettings {
           "repair-settle-age",
           integer(10, Integer.MAX_VALUE),
           Math.toIntExact(RepairSettings.DEFAULT.settleAgeMillis() / 1000),
-          "Minimum age in seconds at which a tombstone is purged; must exceed the clock skew.");
+          "Minimum age in seconds at which a tombstone is purged; must exceed the clock skew. Five times cluster-request-timeout applies if that is longer.");
 
   /** Which subscribers PUBSUB counts. */
   public enum PubSubCounts {

@@ -22,6 +22,9 @@ import java.util.List;
 
 /** Converts the settings to the parameters of the cluster's components. */
 final class ClusterConfig {
+  /** A tombstone must outlast late messages and the retries of a command. */
+  private static final long MIN_SETTLE_TIMEOUTS = 5;
+
   private ClusterConfig() {}
 
   static RoutingSettings routing(Config config) {
@@ -93,7 +96,9 @@ final class ClusterConfig {
         passMillis,
         Math.min(passMillis, usual.firstPassMillis()),
         usual.recheckMillis(),
-        config.get(ClusterSettings.SETTLE_AGE) * 1000L,
+        Math.max(
+            config.get(ClusterSettings.SETTLE_AGE) * 1000L,
+            MIN_SETTLE_TIMEOUTS * config.get(ClusterSettings.REQUEST_TIMEOUT)),
         usual.timeoutMillis());
   }
 }

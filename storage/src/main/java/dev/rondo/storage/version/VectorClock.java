@@ -385,6 +385,23 @@ public final class VectorClock {
             > 1;
   }
 
+  /**
+   * Whether two versions differ only in writes after an event: both have such a write, and both
+   * have seen or superseded the same writes up to the event.
+   */
+  public boolean differsOnlyAfter(long event, VectorClock other) {
+    return latest() > event
+        && other.latest() > event
+        && coversUpTo(event, other)
+        && other.coversUpTo(event, this);
+  }
+
+  private boolean coversUpTo(long event, VectorClock other) {
+    return IntStream.range(0, other.size())
+        .filter(i -> ReservedActors.countsWrites(other.actor(i)))
+        .allMatch(i -> counterOf(other.actor(i)) >= Math.min(other.counter(i), event));
+  }
+
   /** Whether this version has seen every write that both others have seen. */
   public boolean coversCommon(VectorClock one, VectorClock other) {
     return LongStream.concat(
