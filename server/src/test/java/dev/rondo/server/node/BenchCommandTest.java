@@ -46,6 +46,8 @@ class BenchCommandTest {
           .contains("total")
           .doesNotContain("unexpected", "writes lost");
       assertThat(svg).content().startsWith("<svg");
+      assertThat(bench(node, "--workload churn --prefix c: --json").out())
+          .contains("\"requests\":200,");
       assertThat(bench(node, "--no-fill --prefix absent: --json").out())
           .containsPattern("\"missing\":[1-9]");
       assertThat(node.rondo("bench").err()).contains("NOAUTH");

@@ -33,7 +33,8 @@ public final class Workload {
   public enum Mix {
     STRINGS,
     HASHES,
-    GROWING
+    GROWING,
+    CHURN
   }
 
   final int valueBytes;
@@ -77,7 +78,7 @@ public final class Workload {
     return switch (mix) {
       case STRINGS -> List.of(forAll(this::set));
       case HASHES -> List.of(forAll(this::newHash), forAll(this::touch));
-      case GROWING -> List.of();
+      case GROWING, CHURN -> List.of();
     };
   }
 
@@ -104,6 +105,7 @@ public final class Workload {
       case STRINGS -> nextOfStrings(random.nextInt(120), random.nextInt(sessions));
       case HASHES -> nextOfHashes(random.nextInt(100), random.nextInt(sessions));
       case GROWING -> nextOfGrowing(random.nextInt(20));
+      case CHURN -> nextOfChurn(random.nextInt(120));
     };
   }
 
@@ -139,7 +141,7 @@ public final class Workload {
       return second;
     }
     boolean isNew = draw == 0 || logins == 0;
-    byte[] key = key(isNew ? ++logins : logins - random.nextLong(Math.min(logins, sessions)));
+    byte[] key = isNew ? key(++logins) : recentKey();
     secondOfVisit = new Request(false, EXPIRE, key, GROWING_SECONDS);
     return draw <= 5
         ? new Request(
@@ -149,6 +151,24 @@ public final class Workload {
             bytes("attribute" + random.nextInt(8)),
             value(1 + random.nextInt(1 + valueBytes * 2 / 5)))
         : new Request(false, HSET, key, ACCESSED, timestamp());
+  }
+
+  /** A logout ends the session that has just left the recent ones, so nothing creates it again. */
+  private Request nextOfChurn(int draw) {
+    if (draw < 3 || logins == 0) {
+      return new Request(false, SET, key(++logins), value(valueBytes), EX, ttl);
+    } else if (draw < 4) {
+      return new Request(false, DEL, key(Math.max(0, logins - sessions)));
+    } else if (draw < 12) {
+      return new Request(false, SET, recentKey(), value(valueBytes), EX, ttl);
+    }
+    return draw < 20
+        ? new Request(false, EXPIRE, recentKey(), ttl)
+        : new Request(true, GET, recentKey());
+  }
+
+  private byte[] recentKey() {
+    return key(logins - random.nextLong(Math.min(logins, sessions)));
   }
 
   /** Whether the next request must follow the previous one on its connection. */

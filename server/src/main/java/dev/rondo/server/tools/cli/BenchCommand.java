@@ -74,7 +74,7 @@ final class BenchCommand implements Callable<Integer> {
       description = "The Sentinels' password. Default: REDIS_SENTINEL_AUTH, or none")
   private String sentinelPassword;
 
-  @Option(names = "--workload", description = "strings, hashes or growing." + DEFAULT)
+  @Option(names = "--workload", description = "strings, hashes, growing or churn." + DEFAULT)
   private String mix = "strings";
 
   @Option(names = "--prefix", description = "The prefix of all keys." + DEFAULT)
@@ -199,7 +199,7 @@ final class BenchCommand implements Callable<Integer> {
     require(!prefix.isEmpty(), "--prefix must not be empty");
     Optional<Workload.Mix> named =
         Arrays.stream(Workload.Mix.values()).filter(each -> Json.name(each).equals(mix)).findAny();
-    require(named.isPresent(), "--workload must be strings, hashes or growing");
+    require(named.isPresent(), "--workload must be strings, hashes, growing or churn");
     return new Workload(named.orElseThrow(), prefix, sessions, bytes, ttl, new SplittableRandom());
   }
 
