@@ -77,7 +77,7 @@ final class BenchCommand implements Callable<Integer> {
       description = "The Sentinels' password. Default: REDIS_SENTINEL_AUTH, or none")
   private String sentinelPassword;
 
-  @Option(names = "--workload", description = "strings, hashes or growing." + DEFAULT)
+  @Option(names = "--workload", description = "strings, hashes, growing or churn." + DEFAULT)
   private String mix = "strings";
 
   @Option(names = "--prefix", description = "The prefix of all keys." + DEFAULT)
@@ -208,7 +208,7 @@ final class BenchCommand implements Callable<Integer> {
   private Workload.Mix mix() {
     Optional<Workload.Mix> named =
         Arrays.stream(Workload.Mix.values()).filter(each -> Json.name(each).equals(mix)).findAny();
-    require(named.isPresent(), "--workload must be strings, hashes or growing");
+    require(named.isPresent(), "--workload must be strings, hashes, growing or churn");
     return named.orElseThrow();
   }
 
