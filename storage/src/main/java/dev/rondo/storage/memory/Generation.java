@@ -17,7 +17,6 @@ public final class Generation {
   final RowEvictor evictor;
   final ChangedHashes rowHashes = new ChangedHashes();
   final ExpiryQueue expiries = new ExpiryQueue();
-  final TombstoneQueue tombstones = new TombstoneQueue();
 
   /** Of the rows that have, had or took a tree. */
   final Map<Key, ReplacedTrees> trees = new ConcurrentHashMap<>();

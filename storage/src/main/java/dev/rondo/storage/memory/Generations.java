@@ -88,7 +88,6 @@ public final class Generations {
     Generation generation = done.generation();
     watermark.raise(generation.number);
     done.forgetRemoved();
-    generation.evictor.evictFirst(generation.tombstones);
     new WrittenContents(this, watermark).release(done, locks, pages);
     synchronized (this) {
       beingWritten = null;

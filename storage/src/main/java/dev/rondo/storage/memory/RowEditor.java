@@ -107,9 +107,6 @@ final class RowEditor {
     if (change.addsIndexRow()) {
       generation.expiries.add(change.after().indexedExpiryMillis(), rowHash);
     }
-    if (after.entry().isTombstone() && !after.isAbsent()) {
-      generation.tombstones.add(rowHash);
-    }
     noteTrees(change, generation, isFirst);
   }
 

@@ -11,9 +11,8 @@ import java.util.function.BooleanSupplier;
  * cells to empty whole pages, and otherwise evicts what the table on the disk has, by the CLOCK
  * algorithm: a hand passes the cells, and evicts those that were not used since its last turn.
  *
- * <p>Tombstones go first, because clients seldom ask for them. Contents go before heads, while
- * these take at most two thirds of the memory: a head is enough for a touch. Thread-safe; one
- * thread evicts at a time, and the others do not wait for it.
+ * <p>Contents go before heads, while these take at most two thirds of the memory: a head is enough
+ * for a touch. Thread-safe; one thread evicts at a time, and the others do not wait for it.
  */
 final class RowEvictor {
   /** The cells that the hand passes in a step: some ten microseconds. */
@@ -27,10 +26,6 @@ final class RowEvictor {
   /** Without need, pages are emptied only if more than this part of them is free. */
   private static final int MAX_FREE_SHARE = 4;
 
-  /** Allows tombstones about a third of the kept memory, and their queue a 64th. */
-  private static final int KEPT_BYTES_PER_TOMBSTONE = 256;
-
-  private final TombstoneQueue tombstones = new TombstoneQueue();
   private final RowTable rows;
   private final Contents contents;
   private final Budget budget;
@@ -55,13 +50,6 @@ final class RowEvictor {
         left = locked(this::evict) ? left - 1 : 0;
       }
     }
-  }
-
-  /** Takes over the tombstones of a generation that the disk has; not for event loops. */
-  void evictFirst(TombstoneQueue written) {
-    tombstones.takeOver(written);
-    while (tombstones.size() > budget.maxKeptBytes() / KEPT_BYTES_PER_TOMBSTONE
-        && locked(this::evictTombstones)) {}
   }
 
   /** Gives back the pages that evictions, removals and the collector have emptied in part. */
@@ -102,27 +90,8 @@ final class RowEvictor {
         || rows.heads.compact(this::relocate);
   }
 
-  private boolean evict() {
-    return evictTombstones() || advanceHand();
-  }
-
-  private boolean evictTombstones() {
-    int[] oldest = tombstones.take();
-    for (int rowHash : oldest) {
-      rows.visit(rowHash, this::evictIfTombstone);
-    }
-    return oldest.length > 0;
-  }
-
-  private boolean evictIfTombstone(Head head, RowIndex index, int place) {
-    boolean goes =
-        head.is(Head.WHOLE) && watermark.has(head.generation()) && head.row().entry().isTombstone();
-    index.isComplete &= !goes;
-    return !goes;
-  }
-
   /** Advances one of the hands; each kind loses in proportion to its memory. */
-  private boolean advanceHand() {
+  private boolean evict() {
     long cached = budget.keepsTooMuch() ? 0 : contents.cached.weightBytes();
     long objects = Contents.OBJECT_FACTOR * contents.objectBytes();
     long heads = mayEvictHeads(cached, objects) ? rows.heads.weightBytes() : 0;

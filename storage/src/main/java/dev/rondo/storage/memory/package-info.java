@@ -14,9 +14,9 @@
  * If a row changes before that, its old head stays for the writer. So the table always gets the
  * rows of one moment.
  *
- * <p><b>Eviction</b> ({@code RowEvictor}) takes only what the disk has ({@code Watermark}), first
- * tombstones, then contents, then heads. The cells of bodies are in memory that is only lent
- * ({@code Budget}, {@code MemoryLimiter}).
+ * <p><b>Eviction</b> ({@code RowEvictor}) takes only what the disk has ({@code Watermark}),
+ * contents before heads. The cells of bodies are in memory that is only lent ({@code Budget},
+ * {@code MemoryLimiter}).
  *
  * <p>In this module it may use {@code bodies}, {@code bytes}, {@code change}, {@code entry}, {@code
  * key}, {@code store} and {@code tree}.

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.storage.ManualClock;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.change.RowChange;
-import dev.rondo.storage.change.StripedLocks;
 import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.BodyCodec;
 import dev.rondo.storage.entry.DataType;
@@ -208,39 +207,6 @@ class RowMemoryTest {
     assertThat(memory.limiter().weightBytes()).isBetween(15 * MB, 17 * MB);
     assertThat(keys("k", 20_000)).allMatch(key -> memory.get(key, false) != null);
     assertThat(keys("k", 20_000).filter(this::hasContents).count()).isBetween(5000L, 8000L);
-  }
-
-  private void bury(Key key) {
-    memory.changes().apply(RowChange.put(key, StoredRow.ABSENT, string(1).asTombstone(), () -> 1));
-  }
-
-  private void writeGeneration() {
-    memory.generations().endCurrent();
-    EndedGeneration ended = Objects.requireNonNull(memory.generations().beingWritten());
-    while (ended.peek() != null) {
-      ended.advance();
-    }
-    memory.generations().markWritten(new StripedLocks(), (key, collection) -> null);
-  }
-
-  @Test
-  void evictsWrittenTombstonesBeforeContents() {
-    keys("dead", 30_000).forEach(this::bury);
-    bury(key("revived"));
-    change(key("revived"), 10);
-    bury(key("buried again"));
-    writeGeneration();
-    bury(key("buried again"));
-    assertThat(keys("dead", 30_000)).allMatch(key -> memory.peek(key) != null);
-
-    keys("k", 6800).forEach(key -> cache(key, 2000));
-
-    assertThat(keys("k", 6800)).allMatch(this::hasContents);
-    assertThat(keys("dead", 30_000)).anyMatch(key -> memory.peek(key) == null);
-    keys("more", 1000).forEach(key -> cache(key, 2000));
-    assertThat(keys("dead", 30_000)).allMatch(key -> memory.peek(key) == null);
-    assertThat(memory.peek(key("revived"))).isNotNull();
-    assertThat(memory.peek(key("buried again"))).isNotNull();
   }
 
   @Test
