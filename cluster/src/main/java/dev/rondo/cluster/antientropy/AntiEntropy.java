@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -116,6 +117,7 @@ public final class AntiEntropy {
   /**
    * @param members all members of the ring
    * @param isMoving whether slots move: meanwhile nothing is compared or promised
+   * @param offersClone see {@link Promises}
    * @param marked receives the keys with a mark that purging finds
    */
   public AntiEntropy(
@@ -131,6 +133,7 @@ public final class AntiEntropy {
       int databases,
       Supplier<List<NodeId>> members,
       BooleanSupplier isMoving,
+      LongPredicate offersClone,
       Consumer<Key> marked) {
     this.state = state;
     this.hints = hints;
@@ -171,6 +174,7 @@ public final class AntiEntropy {
             client,
             members,
             isMoving,
+            offersClone,
             settings.settleAgeMillis());
     this.service = new RepairService(state, store, client, promises, purge);
     this.nextPassNanos = nanoClock.getAsLong() + settings.firstPassMillis() * NANOS_PER_MILLI;

@@ -13,14 +13,15 @@ import dev.rondo.storage.version.HybridClock;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /**
  * Collects the promises of all members of the ring: that none of them will give a write a number up
- * to a certain event, and that no entry with such a number is under way or kept as a hint. Then the
+ * to a certain event, and that no entry with such a number is in flight or kept as a hint. Then the
  * replicas have all writes up to that event. Thread-safe.
  *
- * <p>A node can promise if it is caught up, has no hints, has no old write under way, and its clock
+ * <p>A node can promise if it is caught up, has no hints, has no old write in flight, and its clock
  * is later. A promise is valid for the ring in which it was given.
  */
 final class Promises {
@@ -40,6 +41,7 @@ final class Promises {
   private final RepairClient client;
   private final Supplier<List<NodeId>> members;
   private final BooleanSupplier isMoving;
+  private final LongPredicate offersClone;
 
   /** How old events are when they are settled. */
   private final long settleAgeMillis;
@@ -51,6 +53,8 @@ final class Promises {
   /**
    * @param members all members of the ring
    * @param isMoving whether slots move, or this node hands its rows over to another cluster
+   * @param offersClone whether replicas may still fetch a large collection that this node wrote up
+   *     to an event. No replica has its row meanwhile, and its requests may be younger than it
    */
   Promises(
       ClusterState state,
@@ -61,6 +65,7 @@ final class Promises {
       RepairClient client,
       Supplier<List<NodeId>> members,
       BooleanSupplier isMoving,
+      LongPredicate offersClone,
       long settleAgeMillis) {
     this.state = state;
     this.local = local;
@@ -70,6 +75,7 @@ final class Promises {
     this.client = client;
     this.members = members;
     this.isMoving = isMoving;
+    this.offersClone = offersClone;
     this.settleAgeMillis = settleAgeMillis;
   }
 
@@ -87,6 +93,7 @@ final class Promises {
             && hints.targets().isEmpty()
             && !state.isProvisional() // its tombstones may concern another cluster
             && !isMoving.getAsBoolean()
+            && !offersClone.test(upTo)
             && !requests.hasWriteOlderThan(Math.min(ageMillis, settleAgeMillis) / 2);
     if (can) {
       local.observe(upTo);

@@ -75,15 +75,14 @@ final class PurgeSchedule {
 
   private void beginCycle() {
     long live = IntStream.range(0, databases).mapToLong(store::size).sum();
-    long tombstones =
-        IntStream.range(0, databases)
-            .filter(database -> !undoWindow.isOpen(database))
-            .mapToLong(store::tombstones)
-            .sum();
+    long tombstones = IntStream.range(0, databases).mapToLong(store::tombstones).sum();
     epoch = state.epoch();
     next = 0;
     cycle = List.of();
-    if (tombstones * IDLE_ROWS_PER_TOMBSTONE > live && state.has(Feature.RECENT_PROMISES)) {
+    // while a flush can be undone, each purge would scan its rows and spare its tombstones
+    if (tombstones * IDLE_ROWS_PER_TOMBSTONE > live
+        && IntStream.range(0, databases).noneMatch(undoWindow::isOpen)
+        && state.has(Feature.RECENT_PROMISES)) {
       cycle = SlotRange.plan(state, Set.of());
       long slots =
           IntStream.range(0, Slots.COUNT)

@@ -118,6 +118,11 @@ public final class CloneDelivery {
     new Delivery(new Request(key, version, ranges, requirement, deadlineNanos), done).start();
   }
 
+  /** Whether replicas may still fetch a clone that was made up to an event. */
+  public boolean offersUpTo(long event) {
+    return offered.values().stream().anyMatch(clone -> clone.event() <= event);
+  }
+
   /** Answers a replica; false if the request is not for an offered clone. */
   public boolean answer(ReadMessages.ReadRanges request, ReplyTo replyTo) {
     OfferedClone clone = offered.get(request.snapshot());

@@ -31,6 +31,7 @@ final class OfferedClone implements CloneOffer.RangeReading {
   private final Replica local;
   private final CloneOffer.RangeReading original;
   private final ClonedRanges ranges;
+  private final long event;
 
   /** The open reads, and one more until it is closed. */
   private final AtomicInteger users = new AtomicInteger(1);
@@ -47,12 +48,18 @@ final class OfferedClone implements CloneOffer.RangeReading {
   OfferedClone(Replica local, CloneOffer.RangeReading original, Entry version) {
     this.local = local;
     this.original = original;
+    this.event = version.clock().latest();
     long actor = local.writes().actors().cloning();
     this.ranges =
         new ClonedRanges(
             version.type(),
             new Dot(
                 actor, version.clock().counterOf(actor), version.elements().latestHybridTime()));
+  }
+
+  /** The hybrid time of the write that made it. */
+  long event() {
+    return event;
   }
 
   @Override

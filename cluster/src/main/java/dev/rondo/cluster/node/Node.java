@@ -292,6 +292,7 @@ public final class Node implements Inbox {
             settings.databases(),
             rings::members,
             this::isMoving,
+            data.keyspace.cloneDelivery()::offersUpTo,
             data.keyspace.transactions()::resolve);
     this.ringPart = new RingPart(core, data, recovery, repair, seeds);
     this.handlers = handlers();

@@ -58,7 +58,6 @@ public final class NodeFacts implements Supplier<Facts> {
           "min-replicas-to-write",
           "proto-max-bulk-len",
           "readonly-reads-one",
-          "repair-settle-age",
           "reported-redis-version",
           "sentinel-master-names",
           "sloppy-quorum");
