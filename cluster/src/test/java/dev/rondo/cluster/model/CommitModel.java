@@ -38,13 +38,26 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
     /** Without it, an executor that finds no entry says that nothing was done. */
     MISSING_ENTRY_MAY_BE_FINISHED,
     END_NEEDS_ITS_MARK,
-    ENTRY_OUTLASTS_ITS_MARKS
+    ENTRY_OUTLASTS_ITS_MARKS,
+    /** Without it, an executor replies as soon as it has sent its commit. */
+    REPLY_FOLLOWS_THE_COMMIT,
+    /** Without it, a client may scan before the executor has seen all its marks end. */
+    SCAN_AWAITS_THE_EFFECTS
   }
 
-  /** The keys that a transaction changes, and those that it only reads; a letter for each. */
-  record Work(String changed, String read) {
+  /**
+   * The keys of a transaction; a letter for each.
+   *
+   * @param read only read, and validated
+   * @param guarded only read, and marked instead
+   */
+  record Work(String changed, String read, String guarded) {
+    String marked() {
+      return changed + guarded;
+    }
+
     String used() {
-      return changed + read;
+      return marked() + read;
     }
   }
 
@@ -121,6 +134,7 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
     private int[] marks = {NONE, NONE, NONE};
     private final List<Attempt> attempts = new ArrayList<>();
     private final List<Plain> plain = new ArrayList<>();
+    private boolean hasMissedOwnWrite;
 
     private State copy() {
       State copy = new State();
@@ -230,9 +244,13 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
         case COMMITTING -> add("the executor stops waiting for its commit", this::loseAnswer);
         case ASKING -> add("the executor asks the ledger", this::findOut);
         case COMMITTED -> add("the executor replies", next -> next.phase = Phase.SUCCEEDED);
+        case SUCCEEDED -> scan();
         default -> {}
       }
-      for (int key : keys(work.changed)) {
+      if (now.phase == Phase.COMMITTING && !has(Cure.REPLY_FOLLOWS_THE_COMMIT)) {
+        add("the executor replies", next -> next.phase = Phase.SUCCEEDED);
+      }
+      for (int key : keys(work.marked())) {
         mark(key);
         end(key);
       }
@@ -245,10 +263,24 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
       if (now.isEntered || Arrays.stream(state.marks).anyMatch(mark -> mark == id)) {
         add("a resolver asks the ledger", this::decide);
       }
-      int needed = bits(work.changed);
+      int needed = bits(work.marked());
       if (now.isEntered
           && (has(Cure.ENTRY_OUTLASTS_ITS_MARKS) ? now.applied == needed : now.applied != 0)) {
         add("the entry leaves the ledger", next -> next.isEntered = false);
+      }
+    }
+
+    /** A scan does not wait at marks. It changes nothing, so only a stale one is a step. */
+    private void scan() {
+      if (now.applied != bits(work.marked()) && has(Cure.SCAN_AWAITS_THE_EFFECTS)) {
+        return;
+      }
+      for (int key : keys(work.changed)) {
+        if (state.marks[key] == id) {
+          State next = state.copy();
+          next.hasMissedOwnWrite = true;
+          add(next, "its client scans", key);
+        }
       }
     }
 
@@ -261,7 +293,7 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
               next.seen[key] = state.values[key];
               if (++next.reads == work.used().length()) {
                 next.phase = Phase.MARKING;
-                next.marksUnderWay = bits(work.changed);
+                next.marksUnderWay = bits(work.marked());
               }
             };
         add(next(read), "reads", key);
@@ -286,7 +318,7 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
     /** A mark or a validation that fails is one for which the executor stops waiting. */
     private void validateAndCommit() {
       add("the executor gives up", next -> abort(next, Phase.DID_NOTHING));
-      boolean hasMarks = now.marked == bits(work.changed);
+      boolean hasMarks = now.marked == bits(work.marked());
       for (int key : keys(work.read)) {
         if ((hasMarks || !has(Cure.VALIDATION_FOLLOWS_MARKS))
             && (state.values[key] == now.seen[key] || !has(Cure.VALIDATION))
@@ -350,6 +382,8 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
         State next = next(attempt -> attempt.applied |= 1 << key);
         if (ends) {
           next.marks[key] = NONE;
+        }
+        if (ends && (bits(work.changed) & 1 << key) != 0) {
           next.values[key] = hash(state.values[key], id, hash(now.seen));
         }
         add(next, "applies", key);
@@ -364,6 +398,9 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
 
   @Override
   public @Nullable String violation(State state) {
+    if (state.hasMissedOwnWrite) {
+      return "a client does not see its own transaction";
+    }
     return hasOrder(state, 0, new long[KEYS.length()])
         ? null
         : "no order explains the replies and the keys";
@@ -422,6 +459,7 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
   @Override
   public long fingerprint(State state) {
     long hash = hash(hash(state.values), state.marks[0], state.marks[1], state.marks[2]);
+    hash = hash(hash, state.hasMissedOwnWrite ? 1 : 0);
     for (Attempt attempt : state.attempts) {
       hash = hash(hash, attempt.fingerprint());
     }

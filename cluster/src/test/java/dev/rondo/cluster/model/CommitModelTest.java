@@ -13,11 +13,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Each case has its transactions, and the number of plain requests. {@code xy/r} changes x and y,
- * and reads r.
+ * and reads r. {@code x//r} changes x, and marks r in place of validating it.
  */
 class CommitModelTest {
   @ParameterizedTest
-  @CsvSource({"xy/r, 2", "xy/r r/x, 1", "xy/r yx/, 0"})
+  @CsvSource({"xy/r, 2", "xy/r r/x, 1", "xy/r yx/, 0", "x/y/r, 2", "x//r r/x, 1"})
   void isStrictlySerializable(String works, int plainRequests) {
     assertThat(counterexample(works, plainRequests, null)).isEmpty();
   }
@@ -43,6 +43,9 @@ class CommitModelTest {
     "MISSING_ENTRY_MAY_BE_FINISHED, xy/, 0",
     "END_NEEDS_ITS_MARK, xy/, 0",
     "ENTRY_OUTLASTS_ITS_MARKS, xy/, 0",
+    "REPLY_FOLLOWS_THE_COMMIT, xy/, 0",
+    "SCAN_AWAITS_THE_EFFECTS, xy/, 0",
+    "MARK_NEEDS_ITS_VERSION, x//r r//x, 0",
   })
   void needsEachCure(Cure cure, String works, int plainRequests) {
     assertThat(counterexample(works, plainRequests, cure)).isNotEmpty();
@@ -52,7 +55,7 @@ class CommitModelTest {
     List<Work> parsed =
         Stream.of(works.split(" "))
             .map(work -> work.split("/", -1))
-            .map(keys -> new Work(keys[0], keys[1]))
+            .map(keys -> new Work(keys[0], keys[1], keys.length > 2 ? keys[2] : ""))
             .toList();
     return Search.of(new CommitModel(parsed, plainRequests, without)).counterexample();
   }
