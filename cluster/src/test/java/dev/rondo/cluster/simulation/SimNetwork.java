@@ -108,6 +108,7 @@ public final class SimNetwork {
   private final List<Tap> taps = new ArrayList<>();
   private final List<Filter> filters = new ArrayList<>();
   private LinkQuality quality = LinkQuality.PERFECT;
+  private long lostMessages;
 
   /**
    * @param codec makes of a message that is sent the one that arrives: encodes it and decodes it
@@ -229,6 +230,7 @@ public final class SimNetwork {
           return false;
         }
         if (!link.to.isRunning()) {
+          lostMessages++;
           // as far as the sender knows its connection lasts, if the machine vanished
           return link.isOpen;
         }
@@ -260,9 +262,15 @@ public final class SimNetwork {
     };
   }
 
+  /** How many messages have not arrived, between any nodes. */
+  public long lostMessages() {
+    return lostMessages;
+  }
+
   private void transmit(Stream stream, Message message) {
     LinkQuality of = quality(stream.link);
     if (stream.link.isCut || isDropped(stream.link, message) || random.nextDouble() < of.loss()) {
+      lostMessages++;
       simulation.trace("lost " + stream.label(message), contents(message));
       return;
     }
@@ -296,6 +304,7 @@ public final class SimNetwork {
     SimNode from = link.from;
     SimNode to = link.to;
     if (link.isCut || !to.isRunning() || to.life() != life) {
+      lostMessages++;
       return;
     }
     simulation.trace(label, contents(message));

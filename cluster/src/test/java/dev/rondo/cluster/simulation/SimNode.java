@@ -140,6 +140,11 @@ public final class SimNode {
     return new SimScheduler(simulation, this);
   }
 
+  /** See {@link SimNetwork#lostMessages}. */
+  public long lostMessages() {
+    return network.lostMessages();
+  }
+
   public Transport transport() {
     return network.transportOf(this);
   }

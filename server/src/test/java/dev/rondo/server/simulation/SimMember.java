@@ -375,8 +375,7 @@ final class SimMember implements Inbox {
                 ? relay.message()
                 : message);
         if (message instanceof Message.Timed timed && timed.timeoutMillis() > SILENCE_MILLIS) {
-          var unused =
-              machine.scheduler().schedule(SILENCE_MILLIS, () -> breakIfUnanswered(timed, to));
+          watch(timed, to, machine.lostMessages());
           awaited.put(timed.id(), new OpenParts(timed));
         }
         return network.send(to, connectionClass, message);
@@ -401,9 +400,19 @@ final class SimMember implements Inbox {
 
   /**
    * The simulated network loses single messages, where TCP delivers them or breaks its connection.
+   * While nothing is lost, a request may take as long as it needs.
    */
-  private void breakIfUnanswered(Message.Timed request, NodeAddress to) {
-    if (awaited.remove(request.id()) != null) {
+  private void watch(Message.Timed request, NodeAddress to, long lostBefore) {
+    var unused =
+        machine
+            .scheduler()
+            .schedule(SILENCE_MILLIS, () -> breakIfUnanswered(request, to, lostBefore));
+  }
+
+  private void breakIfUnanswered(Message.Timed request, NodeAddress to, long lostBefore) {
+    if (machine.lostMessages() == lostBefore && awaited.containsKey(request.id())) {
+      watch(request, to, lostBefore);
+    } else if (awaited.remove(request.id()) != null) {
       node().members().members().stream()
           .filter(member -> member.busAddress().equals(to))
           .forEach(member -> disconnected(member.id(), member.busAddress()));
