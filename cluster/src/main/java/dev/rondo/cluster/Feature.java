@@ -39,6 +39,9 @@ public enum Feature {
   /** The message AskOpenWrites, with which a leaseholder finds clean slots. */
   CLEAN_SLOTS(10),
 
+  /** A cross-slot transaction is answered at its commit, and its effects can be awaited. */
+  REPLY_AT_COMMIT(10),
+
   /** Users, functions, settings and events have one file and one pair of messages. */
   ONE_METADATA_STORE(10),
   ;

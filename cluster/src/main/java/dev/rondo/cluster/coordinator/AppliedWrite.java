@@ -66,6 +66,10 @@ record AppliedWrite<T extends @Nullable Object>(
         && request.level() != Level.Named.SERIAL;
   }
 
+  boolean isPrompt() {
+    return request.mode() == WriteAdmission.Mode.LEASED_PROMPTLY;
+  }
+
   private boolean flushes() {
     return !part.record().flushed().isEmpty();
   }

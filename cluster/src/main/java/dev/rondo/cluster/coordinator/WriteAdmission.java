@@ -52,6 +52,8 @@ public final class WriteAdmission {
     STRICT,
     /** As STRICT, and it is refused without the lease. */
     LEASED,
+    /** As LEASED, and deferred for no replica: a client may scan the copies of any. */
+    LEASED_PROMPTLY,
 
     /** It changes nothing, and needs the replicas that a read needs. */
     READ
@@ -268,7 +270,7 @@ public final class WriteAdmission {
           ClusterException.unavailable("the slot's lease was not granted in time"));
     }
 
-    if (request.mode() == Mode.LEASED) {
+    if (request.mode() == Mode.LEASED || request.mode() == Mode.LEASED_PROMPTLY) {
       return new Decision.Refuse(cutOff);
     }
     return level == Level.Named.SERIAL

@@ -119,7 +119,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
    */
   private boolean needsOnlyMajority() {
     for (AppliedWrite<?> write : writes) {
-      if (write.lease() == null || !node.leases.isSettled(write.slot())) {
+      if (write.lease() == null || !node.leases.isSettled(write.slot()) || write.isPrompt()) {
         return false;
       }
     }

@@ -7,12 +7,13 @@ import dev.rondo.storage.key.Key;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Deque;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * The keys of this node that a command or a script has claimed. Other writes to them wait, without
  * blocking a thread. Merges from other nodes and the removal of expired keys do not wait.
  *
- * <p>A key is never taken from its claim; it passes to the claims that wait, in their order, but an
- * older one goes before the first. There is no deadlock, because a claim that has keys waits only
- * for younger claims, and gives way to older ones (<i>wait-die</i>: Rosenkrantz, Stearns and Lewis
+ * <p>A key is never taken from its claim; it passes to the oldest claim that waits, so one that has
+ * given way keeps its place. There is no deadlock, because a claim that has keys waits only for
+ * younger claims, and gives way to older ones (<i>wait-die</i>: Rosenkrantz, Stearns and Lewis
  * 1978). Thread-safe.
  *
  * <p>Without claims, a script on many busy keys would never end. The store's locks cannot serve:
@@ -61,8 +62,30 @@ public final class Claims {
    * @param node the actor of the node that made it
    */
   public record Age(long since, long node) {
+    static final Comparator<Age> OLDEST_FIRST =
+        Comparator.comparingLong(Age::since).thenComparingLong(Age::node);
+
     boolean isOlderThan(Age other) {
-      return since != other.since ? since < other.since : node < other.node;
+      return OLDEST_FIRST.compare(this, other) < 0;
+    }
+  }
+
+  /**
+   * How long a claim waits for a key. All times are in nanoseconds.
+   *
+   * @param deadlineNanos when it gives up if the key has stayed with its owner
+   * @param turnNanos how much longer it waits whenever the key has passed to another owner
+   * @param limitNanos when it gives up even though the queue advances
+   */
+  public record Patience(long deadlineNanos, long turnNanos, long limitNanos) {
+    /** Up to a deadline, whether the queue advances or not. */
+    public static Patience until(long deadlineNanos) {
+      return new Patience(deadlineNanos, 0, deadlineNanos);
+    }
+
+    boolean isOver(long nowNanos, long idleNanos) {
+      return nowNanos - deadlineNanos >= 0
+          && (idleNanos >= turnNanos || nowNanos - limitNanos >= 0);
     }
   }
 
@@ -85,9 +108,13 @@ public final class Claims {
    * @param done receives false if the claim has to give way
    */
   private record Waiter(
-      @Nullable Claim claim, boolean hasOtherKeys, long deadlineNanos, Completion<Boolean> done) {
+      @Nullable Claim claim, boolean hasOtherKeys, Patience patience, Completion<Boolean> done) {
+    Age age() {
+      return Objects.requireNonNull(claim).age;
+    }
+
     boolean givesWayTo(Claim owner) {
-      return hasOtherKeys && owner.age.isOlderThan(Objects.requireNonNull(claim).age);
+      return hasOtherKeys && owner.age.isOlderThan(age());
     }
 
     boolean hasDeadlineBehind(@Nullable Claim owner) {
@@ -99,15 +126,23 @@ public final class Claims {
 
   /** One key with its owner, and those that wait for it. */
   private static final class Line {
+    private static final Comparator<Waiter> BY_AGE =
+        Comparator.comparing(Waiter::age, Age.OLDEST_FIRST);
+
     final Key key;
     final Queue<Waiter> requests = new ArrayDeque<>(0);
-    final Deque<Waiter> claimants = new ArrayDeque<>(0);
+    final Queue<Waiter> claimants = new PriorityQueue<>(1, BY_AGE);
     volatile @Nullable Claim owner;
 
     /** The requests that were let through, and for which the next claim waits some ticks. */
     final Set<Completion<Boolean>> running = new HashSet<>(0);
 
     int ticksLeft;
+
+    /** Whether the key has got an owner since the last tick; and the first tick after that. */
+    boolean hasAdvanced;
+
+    long advancedNanos;
 
     /** False if no claimant has other keys, so that a long line is not searched at each turn. */
     boolean mayGiveWay;
@@ -164,12 +199,13 @@ public final class Claims {
      * @param done receives false if the claim has to give way: it must then release all its keys
      */
     public void acquire(
-        Key key, boolean hasOtherKeys, long deadlineNanos, Completion<Boolean> done) {
-      join(key, new Waiter(this, hasOtherKeys, deadlineNanos, done)).run();
+        Key key, boolean hasOtherKeys, Patience patience, Completion<Boolean> done) {
+      join(key, new Waiter(this, hasOtherKeys, patience, done)).run();
     }
 
     private void take(Line line) {
       line.owner = this;
+      line.hasAdvanced = true;
       keys.add(line.key);
     }
 
@@ -282,7 +318,10 @@ public final class Claims {
             done.failure(cause);
           }
         };
-    join(claimed.key, new Waiter(own, own != null && hasOtherKeys, deadlineNanos, next)).run();
+    join(
+            claimed.key,
+            new Waiter(own, own != null && hasOtherKeys, Patience.until(deadlineNanos), next))
+        .run();
   }
 
   private void hasRun(Key key, Completion<Boolean> request) {
@@ -321,14 +360,7 @@ public final class Claims {
     if (line.requests.size() + line.claimants.size() >= MAX_WAITING) {
       return () -> waiter.done().failure(busy());
     }
-    Waiter head = line.claimants.peek();
-    if (claim != null
-        && head != null
-        && claim.age.isOlderThan(Objects.requireNonNull(head.claim()).age)) {
-      line.claimants.addFirst(waiter); // it may keep other keys while it waits
-    } else {
-      (claim == null ? line.requests : line.claimants).add(waiter);
-    }
+    (claim == null ? line.requests : line.claimants).add(waiter);
     line.mayGiveWay |= waiter.hasOtherKeys();
     awaited.add(line);
     return () -> {};
@@ -391,9 +423,13 @@ public final class Claims {
     List<Runnable> late = new ArrayList<>(0);
     synchronized (this) {
       for (Line line : awaited) {
+        line.advancedNanos = line.hasAdvanced ? nowNanos : line.advancedNanos;
+        line.hasAdvanced = false;
+        long idleNanos = nowNanos - line.advancedNanos;
         Predicate<Waiter> isLate =
             waiter ->
-                waiter.hasDeadlineBehind(line.owner) && nowNanos - waiter.deadlineNanos() >= 0;
+                waiter.hasDeadlineBehind(line.owner)
+                    && waiter.patience().isOver(nowNanos, idleNanos);
         answer(line.requests, isLate, done -> done.failure(busy()), late);
         answer(line.claimants, isLate, done -> done.failure(busy()), late);
         if (!line.running.isEmpty() && !line.isPassing && --line.ticksLeft <= 0) {

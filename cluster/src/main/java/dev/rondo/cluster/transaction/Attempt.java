@@ -28,15 +28,21 @@ final class Attempt implements AutoCloseable {
 
   private final Timers timers;
   private final Holders holders;
+  private final Runnable closed;
 
   // Guarded by this.
   /** The keys that it may have claimed, marked or exported on each node. */
   private final Map<NodeId, Set<Key>> holdings = new TreeMap<>();
 
+  private int users = 1;
   private boolean isClosed;
   private long renewalNanos;
 
-  Attempt(Timers timers, Holders holders, Claimant claimant, Client client) {
+  /**
+   * @param closed runs when it has released its keys
+   */
+  Attempt(Timers timers, Holders holders, Claimant claimant, Client client, Runnable closed) {
+    this.closed = closed;
     this.timers = timers;
     this.holders = holders;
     this.claimant = claimant;
@@ -110,15 +116,24 @@ final class Attempt implements AutoCloseable {
     nodes().forEach(holder -> holders.tell(holder, new HolderRequest.Renew(claimant)));
   }
 
-  /** Releases all keys. */
+  /** Keeps it open for one more {@link #close}. */
+  synchronized void retain() {
+    users++;
+  }
+
+  /** Releases all keys, unless it is retained. */
   @Override
   public void close() {
     List<NodeId> left;
     synchronized (this) {
+      if (--users > 0) {
+        return;
+      }
       isClosed = true;
       left = nodes();
       holdings.clear();
     }
+    closed.run();
     left.forEach(holder -> holders.tell(holder, new HolderRequest.Release(claimant)));
   }
 }

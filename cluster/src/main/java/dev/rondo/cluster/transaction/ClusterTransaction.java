@@ -90,6 +90,7 @@ final class ClusterTransaction implements OpenTransaction {
       endAttempt();
       return;
     }
+    retries.beginReading();
     Completion<Done> read =
         Completions.of(
             rows -> hasRead(next, done), cause -> repeat(cause, () -> begin(done), done));
@@ -99,6 +100,9 @@ final class ClusterTransaction implements OpenTransaction {
   }
 
   private void hasRead(Current attempt, Completion<Done> done) {
+    if (attempt.inputs.areClaimed() && attempt.inputs.areLeased()) {
+      retries.hasQueued();
+    }
     if (plan.asWriter() && !plan.isScript() && !retries.hasTime()) {
       done.failure(new ConflictException(null)); // its client may have got TIMEOUT
       return;
@@ -270,7 +274,7 @@ final class ClusterTransaction implements OpenTransaction {
         attempt.view.close();
       }
       attempt.inputs.close();
-      attempts.end(attempt.attempt);
+      attempt.attempt.close();
     }
   }
 }

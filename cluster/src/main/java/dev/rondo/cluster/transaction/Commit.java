@@ -13,6 +13,10 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.version.Mark;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Steps 3 to 7 of one attempt: it marks, validates, enters the ledger, and applies. */
 final class Commit {
@@ -47,39 +51,52 @@ final class Commit {
     this.inputs = result.inputs();
     this.time = result.time();
     this.claimant = attempt.claimant.at(level);
+    Predicate<UsedKey> getsMark = toMark(used);
     this.entry =
-        new LedgerEntry(
-            result.view().nowMillis(), used.stream().filter(UsedKey::isChanged).toList());
-    this.onlyRead = used.stream().filter(key -> !key.isChanged()).toList();
+        new LedgerEntry(result.view().nowMillis(), used.stream().filter(getsMark).toList());
+    this.onlyRead = used.stream().filter(getsMark.negate()).toList();
     this.mark = Mark.of(local.nextHybridTime(), state.self().actor(), ledgerSlot());
   }
 
   /**
-   * That of a changed key, so that no other slot needs a majority; if possible one of this node.
+   * The changed keys, and the claimed ones that share a slot of another node with them. Their marks
+   * are part of the same write, whereas their validation would take a round trip.
    */
+  private Predicate<UsedKey> toMark(List<UsedKey> used) {
+    if (!inputs.areClaimed() || used.stream().allMatch(UsedKey::isChanged)) {
+      return UsedKey::isChanged;
+    }
+    Set<Integer> slots =
+        used.stream()
+            .filter(UsedKey::isChanged)
+            .map(changed -> changed.key().slot())
+            .filter(slot -> !isOwn(slot))
+            .collect(Collectors.toSet());
+    return key -> key.isChanged() || slots.contains(key.key().slot());
+  }
+
+  /** That of a used key, so that no other slot needs a majority; if possible one of this node. */
   private int ledgerSlot() {
-    return entry.keys().stream()
+    return Stream.concat(entry.keys().stream(), onlyRead.stream())
         .mapToInt(used -> used.key().slot())
-        .filter(slot -> state.self().equals(holders.holderOf(slot, claimant.level())))
+        .filter(this::isOwn)
         .findFirst()
         .orElse(entry.keys().get(0).key().slot());
   }
 
+  private boolean isOwn(int slot) {
+    return state.self().equals(holders.holderOf(slot, claimant.level()));
+  }
+
   /**
-   * Starts.
+   * Steps 3 to 5. If they succeed, no later write can come before this transaction, and {@link
+   * #apply} must follow.
    *
    * @param fence must be open after the last mark. A client that gets TIMEOUT later finds the marks
-   * @param committed runs when no later write can come before this transaction
    * @param done fails with an {@link UnknownOutcomeException} unless nothing was done
    */
-  void start(Fence fence, Runnable committed, Completion<Done> done) {
-    Runnable apply =
-        () -> {
-          committed.run();
-          apply(done);
-        };
-    Completion<Done> awaited =
-        Completions.of(all -> enter(apply, done), cause -> abort(cause, done));
+  void decide(Fence fence, Completion<Done> done) {
+    Completion<Done> awaited = Completions.of(all -> enter(done), cause -> abort(cause, done));
     Completion<Done> valid = Completions.then(awaited, all -> fence.await(awaited));
     // only after all marks: a reader could see a later write of a validated key, and then an
     // unmarked one
@@ -112,14 +129,14 @@ final class Commit {
         HolderReply.required(done));
   }
 
-  private void enter(Runnable apply, Completion<Done> done) {
+  private void enter(Completion<Done> done) {
     holders.atLedger(
         mark,
         new HolderRequest.Enter(claimant, mark, entry.encode()),
         Completions.of(
             reply -> {
               if (reply.isDone()) {
-                apply.run();
+                done.success(Done.DONE);
               } else {
                 local.observe(new FieldReader(reply.bytes()).i64());
                 abort(new ConflictException(null), done);
@@ -129,18 +146,19 @@ final class Commit {
               if (UnknownOutcomeException.didNothing(cause)) {
                 abort(cause, done);
               } else {
-                findOut(cause, apply, done);
+                findOut(cause, done);
               }
             }));
   }
 
   /** If the entry is missing, a resolver may have finished it. So it never runs again. */
-  private void findOut(Throwable cause, Runnable apply, Completion<Done> done) {
+  private void findOut(Throwable cause, Completion<Done> done) {
     Throwable unknown = new UnknownOutcomeException("the transaction may have run", cause);
     resolver.decide(
         mark,
         Completions.of(
-            found -> found.ifPresentOrElse(same -> apply.run(), () -> abort(unknown, done)),
+            found ->
+                found.ifPresentOrElse(same -> done.success(Done.DONE), () -> abort(unknown, done)),
             undecided -> done.failure(unknown)));
   }
 
@@ -152,15 +170,18 @@ final class Commit {
         Completions.always(() -> done.failure(cause)));
   }
 
+  /** Whether the level asks for more copies of the effects than readers at a majority need. */
+  boolean needsMoreThanAMajority() {
+    int replicas = state.replicas(mark.ledgerSlot()).size();
+    return claimant.level() == Level.Named.EACH_QUORUM
+        || claimant.level().required(replicas) > replicas / 2 + 1;
+  }
+
   /**
    * Readers at a majority wait at the marks, so a late end takes nothing from what that level
    * promises.
    */
-  private void apply(Completion<Done> done) {
-    int replicas = state.replicas(mark.ledgerSlot()).size();
-    boolean needsMore =
-        claimant.level() == Level.Named.EACH_QUORUM
-            || claimant.level().required(replicas) > replicas / 2 + 1;
+  void apply(Completion<Done> done) {
     endMarks(
         claimant,
         entry.keys(),
@@ -171,7 +192,7 @@ final class Commit {
             },
             cause -> {
               resolver.finish(mark, entry);
-              if (needsMore) {
+              if (needsMoreThanAMajority()) {
                 done.failure(
                     new UnknownOutcomeException("the transaction has too few copies", cause));
               } else {

@@ -2,6 +2,7 @@ package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.clone.CloneDelivery;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Fence;
@@ -25,6 +26,11 @@ final class Committer {
   private static final long MAX_LEDGER_BYTES =
       Math.min(256L << 20, MapElements.MAX_COPIED_BYTES / 2);
 
+  // Larger work is answered after its effects: its memory stays counted, and the client's next
+  // command does not wait long at its marks.
+  private static final long MAX_PENDING_BYTES = 64 << 10;
+  private static final int MAX_PENDING_KEYS = KeyGroups.KEYS_AT_ONCE;
+
   /**
    * An attempt whose work has run.
    *
@@ -45,6 +51,7 @@ final class Committer {
   private final Resolver resolver;
   private final CloneDelivery clones;
   private final TransactionCounts counts;
+  private final PendingEffects effects;
   private final OpenCommits open = new OpenCommits();
 
   Committer(
@@ -54,7 +61,8 @@ final class Committer {
       Holders holders,
       Resolver resolver,
       CloneDelivery clones,
-      TransactionCounts counts) {
+      TransactionCounts counts,
+      PendingEffects effects) {
     this.state = state;
     this.local = local;
     this.deadlines = deadlines;
@@ -62,6 +70,7 @@ final class Committer {
     this.resolver = resolver;
     this.clones = clones;
     this.counts = counts;
+    this.effects = effects;
   }
 
   OpenCommits open() {
@@ -144,15 +153,51 @@ final class Committer {
 
   private void commitInTwoPhases(
       Result result, List<UsedKey> used, Level level, Fence fence, Completion<Done> done) {
-    Runnable committed =
-        () -> {
-          counts.commits.increment();
-          result.attempt().client.endTurn();
-        };
+    Completion<Done> ended = Completions.after(open::end, done);
     open.begin(
-        () ->
-            new Commit(state, local, holders, resolver, result, level, used)
-                .start(fence, committed, Completions.after(open::end, done)));
+        () -> {
+          Commit commit = new Commit(state, local, holders, resolver, result, level, used);
+          commit.decide(
+              fence,
+              Completions.then(
+                  ended,
+                  committed -> {
+                    counts.commits.increment();
+                    result.attempt().client.endTurn();
+                    if (!commit.needsMoreThanAMajority() && mayReplyAtCommit(result, used)) {
+                      applyInBackground(result.attempt(), commit);
+                      done.success(Done.DONE);
+                    } else {
+                      commit.apply(ended);
+                    }
+                  }));
+        });
+  }
+
+  /**
+   * The client's node expects this only of commands and MULTI that name keys of several slots. The
+   * reply to a client with NOLOOP has to name the new versions.
+   */
+  private boolean mayReplyAtCommit(Result result, List<UsedKey> used) {
+    return state.has(Feature.REPLY_AT_COMMIT)
+        && !result.plan().isScript()
+        && !KeyGroups.haveOneCoordinator(state, result.plan().keys())
+        && result.attempt().client.origin() == 0
+        && used.size() <= MAX_PENDING_KEYS
+        && UsedKey.bytesOf(used) <= MAX_PENDING_BYTES;
+  }
+
+  /** A flush still waits for the commit, and the attempt keeps its claims. */
+  private void applyInBackground(Attempt attempt, Commit commit) {
+    long number = effects.begin();
+    attempt.retain();
+    commit.apply(
+        Completions.always(
+            () -> {
+              attempt.close();
+              open.end();
+              effects.end(number);
+            }));
   }
 
   private void writeOneByOne(

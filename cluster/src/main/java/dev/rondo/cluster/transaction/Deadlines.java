@@ -2,6 +2,7 @@ package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.forward.UnansweredException;
+import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.quorum.WaitPolicy;
 
 /** The deadlines of a transaction's steps, and the pause between their retries. Thread-safe. */
@@ -14,6 +15,9 @@ final class Deadlines {
   /** One second for 8 MB. */
   private static final long NANOS_PER_BYTE = 120;
 
+  /** A command waits in a queue that advances for at most so many request timeouts. */
+  private static final int TIMEOUTS_IN_QUEUE = 10;
+
   private final Timers timers;
   private final WaitPolicy waitPolicy;
 
@@ -25,6 +29,18 @@ final class Deadlines {
   /** The deadline of a step that begins now. */
   long of(int keys, long valueBytes) {
     return waitPolicy.deadline() + keys * NANOS_PER_KEY + valueBytes * NANOS_PER_BYTE;
+  }
+
+  /** For a wait in the queue of a key that begins now. */
+  Claims.Patience inQueue(int keys) {
+    long deadlineNanos = of(keys, 0);
+    long turnNanos = of(0, 0) - nowNanos();
+    return new Claims.Patience(
+        deadlineNanos, turnNanos, deadlineNanos + (TIMEOUTS_IN_QUEUE - 1) * turnNanos);
+  }
+
+  long nowNanos() {
+    return timers.nowNanos();
   }
 
   /** The deadline of a step that does not wait for replicas, because an earlier one has. */

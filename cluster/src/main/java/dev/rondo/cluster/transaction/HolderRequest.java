@@ -1,5 +1,6 @@
 package dev.rondo.cluster.transaction;
 
+import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Level;
@@ -33,6 +34,12 @@ sealed interface HolderRequest {
    * @param level of the request
    */
   record Claimant(Claims.Kind kind, Claims.Age age, long attempt, Level level) {
+    /** That of a request which belongs to no attempt, and claims nothing. */
+    static Claimant of(NodeId sender) {
+      return new Claimant(
+          Claims.Kind.COMMAND, new Claims.Age(0, sender.actor()), 0, Level.Named.QUORUM);
+    }
+
     Claimant at(Level other) {
       return new Claimant(kind, age, attempt, other);
     }
@@ -204,6 +211,12 @@ sealed interface HolderRequest {
     UsedKey used() {
       return new UsedKey(key, version.changes(), Entry.NO_EXPIRY, effects);
     }
+  }
+
+  /** Is answered when the effects of all transactions that the node has answered are applied. */
+  record AwaitEffects(Claimant claimant) implements HolderRequest {
+    static final Kind<AwaitEffects, Reader> KIND =
+        new Kind<>(15, (m, out) -> {}, in -> new AwaitEffects(in.claimant));
   }
 
   /** The attempt is still running. */

@@ -21,7 +21,12 @@ final class HolderService {
   private final Handlers<HolderRequest, Client, Completion<HolderReply>> handlers;
 
   HolderService(
-      Replica local, Holdings holdings, KeyService keys, MarkService marks, LedgerService ledgers) {
+      Replica local,
+      Holdings holdings,
+      KeyService keys,
+      MarkService marks,
+      LedgerService ledgers,
+      PendingEffects effects) {
     this.local = local;
     this.keys = keys;
     this.handlers =
@@ -35,6 +40,9 @@ final class HolderService {
             .on(HolderRequest.EndMarks.class, (client, m, done) -> marks.end(m, client, done))
             .on(HolderRequest.Enter.class, (client, m, done) -> ledgers.enter(m, done))
             .on(HolderRequest.Decide.class, (client, m, done) -> ledgers.decide(m, done))
+            .on(
+                HolderRequest.AwaitEffects.class,
+                (client, m, done) -> effects.await(() -> done.success(HolderReply.DONE)))
             .on(HolderRequest.Forget.class, notice(m -> ledgers.forget(m.mark())))
             .on(HolderRequest.Renew.class, notice(m -> holdings.find(m.claimant())))
             .on(HolderRequest.Release.class, notice(m -> holdings.close(m.claimant())))

@@ -139,11 +139,12 @@ final class Holders {
     }
     byte[] bytes = HolderCodec.encode(request);
     Completion<byte[]> decoding = Completions.attempt(done, HolderCodec::decodeReply);
-    // a script waits for the claim of another for as long as that runs
+    // an attempt without keys waits for a whole queue, and a script for as long as another runs
     boolean mayWait =
         request instanceof HolderRequest.Read read
-            && read.claiming() != Claiming.NO
-            && read.claimant().kind() == Claims.Kind.OPTIMISTIC;
+            && (read.claiming() == Claiming.FIRST
+                || (read.claiming() == Claiming.FURTHER
+                    && read.claimant().kind() == Claims.Kind.OPTIMISTIC));
     if (mayWait || bytes.length > LONG_BYTES) {
       forwarder.forwardLong(holder, bytes, decoding);
     } else {

@@ -358,6 +358,10 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
     return isConfirmed && moments <= 1 && nowMillis <= firstEndMillis;
   }
 
+  synchronized boolean areLeased() {
+    return unleased.isEmpty();
+  }
+
   synchronized boolean isLeased(Key key) {
     return !unleased.contains(key);
   }

@@ -25,7 +25,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -73,13 +72,28 @@ final class KeyService {
 
   private void claim(Claimant claimant, List<Key> keys, Claiming claiming, Completion<Done> done) {
     Claims.Claim claim = holdings.open(claimant, keys).claim;
-    long deadlineNanos = deadlines.of(keys.size(), 0);
-    BiConsumer<Key, Completion<Done>> acquire =
+    // Only an attempt without keys may wait for an older one. It then joins the other queues at
+    // once: one by one, it would wait for the present owner of each key in turn.
+    int alone = Math.min(1, keys.size());
+    acquire(
+        claim,
+        keys.subList(0, alone),
+        claiming == Claiming.FURTHER,
+        Completions.then(
+            done, first -> acquire(claim, keys.subList(alone, keys.size()), true, done)));
+  }
+
+  private void acquire(
+      Claims.Claim claim, List<Key> keys, boolean hasOtherKeys, Completion<Done> done) {
+    Claims.Patience patience = deadlines.inQueue(keys.size());
+    Loop.forEach(
+        keys,
+        KeyGroups.KEYS_AT_ONCE,
         (key, next) ->
             claim.acquire(
                 key,
-                claiming == Claiming.FURTHER || !key.equals(keys.get(0)),
-                deadlineNanos,
+                hasOtherKeys,
+                patience,
                 Completions.then(
                     next,
                     isGranted -> {
@@ -88,19 +102,8 @@ final class KeyService {
                       } else {
                         next.failure(new ConflictException(key));
                       }
-                    }));
-    // Only an attempt without keys may wait for an older one. It then joins the other queues at
-    // once: one by one, it would wait for the present owner of each key in turn.
-    int alone = Math.min(1, keys.size());
-    Loop.forEach(
-        keys.subList(0, alone),
-        1,
-        acquire,
-        Completions.then(
-            done,
-            first ->
-                Loop.forEach(
-                    keys.subList(alone, keys.size()), KeyGroups.KEYS_AT_ONCE, acquire, done)));
+                    })),
+        done);
   }
 
   /** The reads of one request. */

@@ -23,17 +23,22 @@ import org.slf4j.LoggerFactory;
 final class LedgerService {
   private static final Logger LOG = LoggerFactory.getLogger(LedgerService.class);
 
-  /** A finished transaction leaves its ledger with the next commit there, or after this time. */
-  private static final long FORGET_MILLIS = 100;
+  /**
+   * A finished transaction leaves its ledger with the next commit there. The others leave together
+   * after this time, so that their writes share batches.
+   */
+  private static final long FORGET_MILLIS = 1000;
 
-  private record Finished(long dueNanos, List<Mark> marks) {}
+  /** So many ledgers fill their batches, so they need not wait for more. */
+  private static final int ENOUGH_LEDGERS = 32;
 
   private final Timers timers;
   private final Deadlines deadlines;
   private final CoordinatedWrites coordinated;
 
-  /** By their slots, the oldest first. Guarded by this. */
-  private final Map<Integer, Finished> finished = new LinkedHashMap<>();
+  // Guarded by this.
+  private final Map<Integer, List<Mark>> finished = new LinkedHashMap<>();
+  private long dueNanos;
 
   LedgerService(Timers timers, Deadlines deadlines, CoordinatedWrites coordinated) {
     this.timers = timers;
@@ -81,28 +86,23 @@ final class LedgerService {
   }
 
   synchronized void forget(Mark mark) {
-    finished
-        .computeIfAbsent(
-            mark.ledgerSlot(),
-            slot -> new Finished(timers.deadlineIn(FORGET_MILLIS), new ArrayList<>(1)))
-        .marks()
-        .add(mark);
+    if (finished.isEmpty()) {
+      dueNanos = timers.deadlineIn(FORGET_MILLIS);
+    }
+    finished.computeIfAbsent(mark.ledgerSlot(), slot -> new ArrayList<>(1)).add(mark);
   }
 
   private synchronized List<Mark> takeFinished(int slot) {
-    Finished taken = finished.remove(slot);
-    return taken == null ? List.of() : taken.marks();
+    List<Mark> taken = finished.remove(slot);
+    return taken == null ? List.of() : taken;
   }
 
   /** Removes the finished transactions that are due. After a failure the {@link Resolver} does. */
   void tick(long nowNanos) {
     List<Integer> due;
     synchronized (this) {
-      due =
-          finished.entrySet().stream()
-              .takeWhile(each -> nowNanos - each.getValue().dueNanos() >= 0)
-              .map(Map.Entry::getKey)
-              .toList();
+      boolean isDue = nowNanos - dueNanos >= 0 || finished.size() >= ENOUGH_LEDGERS;
+      due = isDue ? List.copyOf(finished.keySet()) : List.of();
     }
     for (int slot : due) {
       List<Mark> leaving = takeFinished(slot);

@@ -148,7 +148,8 @@ final class MarkService {
           return Done.DONE;
         };
     coordinated.transact(
-        requestOf(asked.claimant(), group, asked.keys().size()),
+        requestOf(asked.claimant(), group, asked.keys().size())
+            .in(WriteAdmission.Mode.LEASED_PROMPTLY),
         null,
         hasLease -> new CommitStep(asked.nowMillis(), client.origin(), work),
         wake,

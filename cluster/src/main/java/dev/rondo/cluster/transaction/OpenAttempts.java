@@ -47,18 +47,14 @@ final class OpenAttempts {
   Attempt begin(Plan plan, Claims.Age age, Client client) {
     var claimant =
         new HolderRequest.Claimant(plan.kind(), age, local.nextHybridTime(), plan.level());
-    Attempt attempt = new Attempt(timers, holders, claimant, client);
+    Attempt attempt =
+        new Attempt(timers, holders, claimant, client, () -> attempts.remove(claimant.attempt()));
     attempts.put(claimant.attempt(), attempt);
     return attempt;
   }
 
   Inputs inputsOf(Attempt attempt, Inputs.Way way, OpenTransaction.Host host) {
     return new Inputs(local, leases, holders, attempt, way, host);
-  }
-
-  void end(Attempt attempt) {
-    attempts.remove(attempt.claimant.attempt());
-    attempt.close();
   }
 
   /** Renews their claims. */

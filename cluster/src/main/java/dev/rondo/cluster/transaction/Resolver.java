@@ -2,7 +2,6 @@ package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Timers;
-import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.peer.ClusterState;
@@ -213,10 +212,8 @@ final class Resolver {
     return last != null && timers.nowNanos() - last.forgetNanos() < 0 ? last.what() : null;
   }
 
-  /** One that claims nothing. */
   private Claimant claimant() {
-    return new Claimant(
-        Claims.Kind.COMMAND, new Claims.Age(0, state.self().actor()), 0, Level.Named.QUORUM);
+    return Claimant.of(state.self());
   }
 
   /** Looks for old entries in some of this node's ledgers; called by one thread. */

@@ -1,6 +1,8 @@
 package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.forward.MovedException;
+import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.storage.Completion;
@@ -41,14 +43,44 @@ final class Retries {
   /** Null for a script that has met no failure yet, because it may run for long. */
   private @Nullable Long deadlineNanos;
 
-  Retries(Deadlines deadlines, Outlook outlook, TransactionCounts counts, Plan plan) {
+  /** Time in queues does not count towards the deadline, until this limit. */
+  private final long limitNanos;
+
+  private long readingSinceNanos;
+
+  /** Whether the open attempt follows one that gave way, so that it begins in a queue. */
+  private boolean hasGivenWay;
+
+  /**
+   * @param mayQueue false if the node that has forwarded the work may give up unnoticed
+   */
+  Retries(
+      Deadlines deadlines, Outlook outlook, TransactionCounts counts, Plan plan, boolean mayQueue) {
     this.deadlines = deadlines;
     this.outlook = outlook;
     this.counts = counts;
     this.plan = plan;
     this.known = new LinkedHashSet<>(plan.keys());
     this.claims = plan.asWriter() && !plan.isScript();
-    this.deadlineNanos = plan.isScript() ? null : deadlines.of(known.size(), 0);
+    Claims.Patience patience = deadlines.inQueue(known.size());
+    this.deadlineNanos = plan.isScript() ? null : patience.deadlineNanos();
+    this.limitNanos = mayQueue ? patience.limitNanos() : patience.deadlineNanos();
+  }
+
+  /** An attempt begins to claim and read its keys. */
+  void beginReading() {
+    readingSinceNanos = deadlines.nowNanos();
+  }
+
+  /** The attempt has spent its time in queues that advanced, so the deadline moves by as much. */
+  void hasQueued() {
+    long nowNanos = deadlines.nowNanos();
+    if (!plan.isScript()) {
+      long leftNanos = Math.max(0, limitNanos - deadline());
+      deadlineNanos = deadline() + Math.min(nowNanos - readingSinceNanos, leftNanos);
+    }
+    readingSinceNanos = nowNanos;
+    hasGivenWay = false;
   }
 
   /** Whether the next attempt claims its keys. */
@@ -86,6 +118,11 @@ final class Retries {
   void after(Throwable cause, List<Key> read, Runnable again, Completion<?> done) {
     known.addAll(read);
     claims |= plan.asWriter();
+    boolean givesWay = cause instanceof ConflictException conflict && conflict.awaited() != null;
+    if (givesWay || hasGivenWay || cause instanceof MovedException) {
+      hasQueued();
+    }
+    hasGivenWay = givesWay;
     if (cause instanceof ConflictException conflict) {
       afterConflict(conflict, again, done);
     } else if (!(cause instanceof ClusterException failure)

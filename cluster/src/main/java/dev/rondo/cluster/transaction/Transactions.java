@@ -2,6 +2,7 @@ package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.clone.CloneDelivery;
@@ -50,6 +51,7 @@ public final class Transactions implements OpenTransaction.Factory {
   private final SlotLeases leases;
   private final Reads reads;
   private final Deadlines deadlines;
+  private final Holders holders;
   private final Resolver resolver;
   private final OpenAttempts attempts;
   private final Committer committer;
@@ -81,10 +83,12 @@ public final class Transactions implements OpenTransaction.Factory {
     this.leases = leases;
     this.reads = reads;
     this.deadlines = new Deadlines(timers, waitPolicy);
-    Holders holders = new Holders(state, forwarder, this::service);
+    this.holders = new Holders(state, forwarder, this::service);
+    PendingEffects effects = new PendingEffects();
     this.resolver = new Resolver(state, local, timers, deadlines, leases, holders, counts);
     this.attempts = new OpenAttempts(state, local, timers, leases, holders);
-    this.committer = new Committer(state, local, deadlines, holders, resolver, clones, counts);
+    this.committer =
+        new Committer(state, local, deadlines, holders, resolver, clones, counts, effects);
     this.marks = new OpenMarks(timers, deadlines, resolver::resolve);
     this.holdings = new Holdings(state, local, timers, marks::abandoned);
     this.ledgers = new LedgerService(timers, deadlines, coordinated);
@@ -94,7 +98,8 @@ public final class Transactions implements OpenTransaction.Factory {
             holdings,
             new KeyService(state, local, deadlines, reads, coordinated, holdings),
             new MarkService(state, local, deadlines, writes, coordinated, holdings, marks),
-            ledgers);
+            ledgers,
+            effects);
   }
 
   private HolderService service() {
@@ -175,7 +180,8 @@ public final class Transactions implements OpenTransaction.Factory {
   }
 
   private ClusterTransaction open(Keyspace keyspace, Plan plan, OpenTransaction.Host host) {
-    Retries retries = new Retries(deadlines, this::maySucceed, counts, plan);
+    Retries retries =
+        new Retries(deadlines, this::maySucceed, counts, plan, state.has(Feature.FORWARD_FENCE));
     return new ClusterTransaction(
         local, timers, leases, attempts, committer, retries, keyspace, plan, host);
   }
@@ -187,6 +193,20 @@ public final class Transactions implements OpenTransaction.Factory {
             ? availability.writers(slot, plan.level())
             : availability.readers(plan.level(), state.replicasOfLevel(plan.level(), replicas));
     return refusal == null || waitPolicy.isWorthWaiting(refusal, replicas, deadlineNanos);
+  }
+
+  /**
+   * Waits until the transactions that a node has answered have their effects. A read that does not
+   * wait at marks needs this to see them.
+   */
+  public void awaitEffects(NodeId executor, Completion<Done> done) {
+    if (state.has(Feature.REPLY_AT_COMMIT) && state.isLive(executor)) {
+      HolderRequest request =
+          new HolderRequest.AwaitEffects(HolderRequest.Claimant.of(state.self()));
+      holders.ask(executor, request, Client.NONE, HolderReply.required(done));
+    } else {
+      done.success(Done.DONE);
+    }
   }
 
   // As holder.

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,8 @@ class ClaimsTest {
   private static final Key KEY = new Key(0, new byte[] {'k'});
   private static final Key OTHER = new Key(0, new byte[] {'o'});
   private static final long DEADLINE = 100;
+  private static final Claims.Patience BRIEFLY = Claims.Patience.until(DEADLINE);
+  private static final Claims.Patience IN_TURN = new Claims.Patience(DEADLINE, 100, 1000);
 
   private long time;
   private final Claims claims = new Claims(() -> new Claims.Age(++time, 1));
@@ -56,7 +59,7 @@ class ClaimsTest {
   void writesRunInTheirOrderBeforeTheNextClaim() {
     Claims.Claim first = command();
     first.add(List.of(KEY));
-    command().acquire(KEY, false, DEADLINE, logging("second"));
+    command().acquire(KEY, false, BRIEFLY, logging("second"));
     write("a", KEY, null);
     write("b", KEY, null);
     write("own", KEY, first);
@@ -70,7 +73,7 @@ class ClaimsTest {
   void nextClaimWaitsAMomentForAWriteThatNeedsTheDisk(boolean ends) {
     Claims.Claim first = command();
     first.add(List.of(KEY));
-    command().acquire(KEY, false, DEADLINE, logging("second"));
+    command().acquire(KEY, false, BRIEFLY, logging("second"));
     List<Completion<Boolean>> atDisk = new ArrayList<>();
     claims
         .repeating(logging("write"), DEADLINE, atDisk::add)
@@ -90,8 +93,8 @@ class ClaimsTest {
     Claims.Claim older = command();
     Claims.Claim owner = command();
     owner.add(List.of(KEY));
-    older.acquire(KEY, true, DEADLINE, logging("older"));
-    command().acquire(KEY, true, DEADLINE, logging("younger"));
+    older.acquire(KEY, true, BRIEFLY, logging("older"));
+    command().acquire(KEY, true, BRIEFLY, logging("younger"));
     assertThat(log).containsExactly("younger gives way");
     owner.release(KEY);
     assertThat(log).endsWith("older has it");
@@ -103,10 +106,54 @@ class ClaimsTest {
     Claims.Claim between = command();
     Claims.Claim owner = command();
     owner.add(List.of(KEY));
-    oldest.acquire(KEY, true, DEADLINE, logging("oldest"));
-    between.acquire(KEY, true, DEADLINE, logging("between"));
+    oldest.acquire(KEY, true, BRIEFLY, logging("oldest"));
+    between.acquire(KEY, true, BRIEFLY, logging("between"));
     owner.close();
     assertThat(log).containsExactly("oldest has it", "between gives way");
+  }
+
+  @Test
+  void keyPassesToTheOldestClaimWhicheverCameFirst() {
+    List<Claims.Claim> byAge = List.of(command(), command(), command());
+    Claims.Claim owner = command();
+    owner.add(List.of(KEY));
+    for (int age : List.of(0, 2, 1)) {
+      Claims.Claim claim = byAge.get(age);
+      claim.acquire(KEY, false, BRIEFLY, Completions.after(claim::close, logging("" + age)));
+    }
+    owner.close();
+    assertThat(log).containsExactly("0 has it", "1 has it", "2 has it");
+  }
+
+  /** Queues 20 claims for the key. Returns them after the owner. */
+  private List<Claims.Claim> queue() {
+    List<Claims.Claim> all = Stream.generate(this::command).limit(21).toList();
+    all.forEach(claim -> claim.acquire(KEY, false, IN_TURN, logging("one")));
+    claims.tick(0);
+    return all;
+  }
+
+  @Test
+  void claimsWaitWhileTheQueueAdvancesButNotBeyondTheirLimit() {
+    List<Claims.Claim> queue = queue();
+    for (int turn = 1; turn <= 11; turn++) {
+      claims.tick(turn * 90L);
+      queue.get(turn - 1).close();
+      claims.tick(turn * 90L);
+    }
+    assertThat(log).hasSize(12).containsOnly("one has it");
+    claims.tick(1000);
+    assertThat(log).hasSize(21).endsWith("one fails");
+  }
+
+  @Test
+  void claimsFailWhenOneOwnerKeepsTheKeyForAWholeTurn() {
+    queue().get(0).close();
+    claims.tick(90);
+    claims.tick(189);
+    assertThat(log).hasSize(2);
+    claims.tick(190);
+    assertThat(log).hasSize(21).endsWith("one fails");
   }
 
   @Test
@@ -115,7 +162,7 @@ class ClaimsTest {
     Claims.Claim script = claims.open();
     command.add(List.of(KEY));
     script.add(List.of(KEY, OTHER));
-    command.acquire(OTHER, true, DEADLINE, logging("command"));
+    command.acquire(OTHER, true, BRIEFLY, logging("command"));
     write("script", KEY, script);
     assertThat(log).containsExactly("command has it");
     command.close();
@@ -150,7 +197,7 @@ class ClaimsTest {
     first.add(List.of(KEY));
     for (int i = 0; i < 50_000; i++) {
       Claims.Claim next = command();
-      next.acquire(KEY, false, DEADLINE, Completions.after(next::close, logging("one")));
+      next.acquire(KEY, false, BRIEFLY, Completions.after(next::close, logging("one")));
     }
     first.close();
     assertThat(log).hasSize(50_000);

@@ -46,6 +46,7 @@ class HolderCodecTest {
 
     assertBytes(new HolderRequest.Renew(CLAIMANT), "04");
     assertBytes(new HolderRequest.Release(CLAIMANT), "05");
+    assertBytes(new HolderRequest.AwaitEffects(CLAIMANT), "0f");
   }
 
   @Test

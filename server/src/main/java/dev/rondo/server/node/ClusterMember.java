@@ -147,7 +147,9 @@ final class ClusterMember implements OtherNodes {
     ClusterState state = node.state();
     Forwarder forwarder = node.forwarder();
     this.peers = new Peers(state, forwarder, scheduler, System::nanoTime, routing);
-    this.commands = new ClusterRouting(peers, replica, this::needsOneSlot);
+    this.commands =
+        new ClusterRouting(
+            peers, replica, this::needsOneSlot, node.keyspace().transactions()::awaitEffects);
     this.keyspace = new FanOutKeyspace(peers, node.keyspace(), replica, node.flushes()::flush);
     Metadata metadata = base.data().metadata();
     base.data().metadataFiles().supportRollbackWhile(() -> !state.has(Feature.ONE_METADATA_STORE));

@@ -17,6 +17,8 @@ import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.replies.StreamTarget;
 import dev.rondo.server.edge.session.ClientConnection;
 import dev.rondo.storage.Completion;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,11 +30,14 @@ import org.jspecify.annotations.Nullable;
  * <p>One attempt is open at a time. Each begins on the client's event loop, and ends on any thread.
  */
 final class Attempts implements ReplyTarget {
+  /** How often a write gets its time limit anew, because it has spent it in a queue. */
+  private static final int MAX_REQUEUES = 2;
 
   private final Peers peers;
   private final Router router;
   private final Replica local;
   private final TimedOutSlots timedOut;
+  private final EffectBarrier barrier;
   private final RoutedCall call;
   private final ReplyTarget client;
 
@@ -54,17 +59,27 @@ final class Attempts implements ReplyTarget {
   /** Whether the last attempt went to the node that another one had named. */
   private boolean wasRedirected;
 
+  /** The node of the last attempt, if that may reply before it has applied the effects. */
+  private @Nullable NodeId executor;
+
+  /** When the last attempt of a multi-key write began. */
+  private long beganNanos;
+
+  private int requeues;
+
   Attempts(
       Peers peers,
       Router router,
       Replica local,
       TimedOutSlots timedOut,
+      EffectBarrier barrier,
       RoutedCall call,
       ReplyTarget client) {
     this.peers = peers;
     this.router = router;
     this.local = local;
     this.timedOut = timedOut;
+    this.barrier = barrier;
     this.call = call;
     this.client = client;
   }
@@ -82,14 +97,32 @@ final class Attempts implements ReplyTarget {
       call.runEverywhere(peers, local.keyspace(), this);
     } else if (route instanceof Route.Refuse refuse) {
       call.refuse(new CommandException(refuse.error()), this);
-    } else if (!mayHaveRun) {
+    } else {
+      runHere();
+    }
+  }
+
+  private void runHere() {
+    runsOn(peers.state().self());
+    if (!mayHaveRun) {
       call.runHere(this);
     } else {
       call.session.with(new RetryGuard(beforeFirstAttempt(), false), () -> call.runHere(this));
     }
   }
 
+  private void runsOn(NodeId node) {
+    if (call.isMultiKeyWrite()) {
+      beganNanos = peers.nanoTime();
+    }
+    if (call.mayReplyAtCommit()) {
+      executor = node;
+      call.session.ownCommits().add(node);
+    }
+  }
+
   private void forward(NodeId to) {
+    runsOn(to);
     repetition();
     if (!mayHaveRun && call.writes()) {
       forwardedAt = local.nextHybridTime();
@@ -129,9 +162,27 @@ final class Attempts implements ReplyTarget {
     if (cause instanceof MovedException moved && mayFollow(moved)) {
       wasRedirected = true;
       loop.executeLater(() -> forward(moved.coordinator()));
-    } else if (!rule.schedule(cause, call.isRepeatable(), () -> loop.execute(this::next))) {
+    } else if (!retry(cause) && !requeue(cause)) {
       call.refuse(new CommandException(ErrorReplies.textOf(cause)), this);
     }
+  }
+
+  private boolean retry(Throwable cause) {
+    return repetition()
+        .schedule(cause, call.isRepeatable(), () -> call.session.connection().execute(this::next));
+  }
+
+  /** A lease may move while a write waits for a busy key. Its executor then refuses it. */
+  private boolean requeue(Throwable cause) {
+    long tookMillis = TimeUnit.NANOSECONDS.toMillis(peers.nanoTime() - beganNanos);
+    if (!call.isMultiKeyWrite()
+        || mayHaveRun
+        || tookMillis < peers.settings().requestTimeoutMillis() / 2
+        || requeues++ >= MAX_REQUEUES) {
+      return false;
+    }
+    repetition = null;
+    return retry(cause);
   }
 
   /** A replica may know the holder of the lease before this node. One step, so there is no loop. */
@@ -183,12 +234,20 @@ final class Attempts implements ReplyTarget {
 
   @Override
   public void deliver(Reply reply) {
-    client.deliver(reply);
+    if (executor == null) {
+      client.deliver(reply);
+    } else if (call.session.caching().tracking() != null) {
+      // the client reads from its cache next, so the invalidations must not lag behind
+      barrier.await(List.of(executor), () -> client.deliver(reply));
+    } else {
+      barrier.answeredBy(executor);
+      client.deliver(reply);
+    }
   }
 
   @Override
   public boolean writesAtOnce() {
-    return client.writesAtOnce();
+    return executor == null && client.writesAtOnce();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.ClusterState;
@@ -12,9 +13,12 @@ import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.edge.session.LastWrite;
 import dev.rondo.server.edge.session.Session;
 import dev.rondo.server.edge.session.TransactionState;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
@@ -27,12 +31,19 @@ public final class ClusterRouting implements CommandRouting {
   private final Replica local;
   private final ScriptLines scripts;
   private final TimedOutSlots timedOut;
+  private final EffectBarrier barrier;
 
   /**
    * @param local this node's own copies of the keys
    * @param needsOneSlot whether transactions over several slots are refused
+   * @param awaitEffects waits until a node has applied the transactions that it has answered
    */
-  public ClusterRouting(Peers peers, Replica local, BooleanSupplier needsOneSlot) {
+  public ClusterRouting(
+      Peers peers,
+      Replica local,
+      BooleanSupplier needsOneSlot,
+      BiConsumer<NodeId, Completion<Done>> awaitEffects) {
+    this.barrier = new EffectBarrier(peers.state(), awaitEffects);
     this.peers = peers;
     this.uses = new UseReports(peers);
     this.router = new Router(peers.state(), needsOneSlot, uses);
@@ -62,14 +73,29 @@ public final class ClusterRouting implements CommandRouting {
             ? chosen
             : timedOut.levelsOf(command, session.database(), chosen);
     RoutedCall call = new RoutedCall(dispatcher, command, session, consistency);
+    if (barrier.stops(call)) {
+      barrier.hold(call, () -> route(call, target));
+    } else {
+      route(call, target);
+    }
+  }
+
+  private void route(RoutedCall call, ReplyTarget target) {
+    Session session = call.session;
     TransactionState queue = session.multi().transaction();
-    if (command.is(CommandFlag.ENDS_TRANSACTION) && queue != null && !queue.isAborted()) {
+    if (call.command.is(CommandFlag.ENDS_TRANSACTION) && queue != null && !queue.isAborted()) {
       RoutedTransaction exec = new RoutedTransaction(call, queue, router.forwardedCommands());
-      noteWrite(session, exec.writtenKeys(), consistency.write());
-      call = exec;
-    } else if (call.writes()) {
-      List<Key> keys = command.usedKeys(session.database());
-      noteWrite(session, keys, writeLevel(keys, consistency));
+      noteWrite(session, exec.writtenKeys(), call.consistency.write());
+      if (exec.writes()) {
+        exec.uses(exec.keys());
+      }
+      start(exec, target);
+      return;
+    }
+    if (call.writes()) {
+      List<Key> keys = call.command.usedKeys(session.database());
+      noteWrite(session, keys, writeLevel(keys, call.consistency));
+      call.uses(keys);
       if (call.runsScripts() && !keys.isEmpty()) {
         scripts.run(call, target);
         return;
@@ -88,7 +114,7 @@ public final class ClusterRouting implements CommandRouting {
   }
 
   private void start(RoutedCall call, ReplyTarget target) {
-    new Attempts(peers, router, local, timedOut, call, target).next();
+    new Attempts(peers, router, local, timedOut, barrier, call, target).next();
   }
 
   @Override

@@ -29,12 +29,33 @@ sealed class RoutedCall permits RoutedScripts, RoutedTransaction {
   final Consistency consistency;
 
   private @Nullable ForwardRequest request;
+  private boolean isMultiKeyWrite;
+  private boolean mayReplyAtCommit;
 
   RoutedCall(Dispatcher dispatcher, Command command, Session session, Consistency consistency) {
     this.dispatcher = dispatcher;
     this.command = command;
     this.session = session;
     this.consistency = consistency;
+  }
+
+  /** Notes the keys of a write. */
+  final void uses(List<Key> keys) {
+    isMultiKeyWrite = keys.size() > 1;
+    mayReplyAtCommit =
+        isMultiKeyWrite
+            && !runsScripts()
+            && keys.stream().anyMatch(key -> key.slot() != keys.get(0).slot());
+  }
+
+  /** Whether it may wait in the queue of a busy key. */
+  final boolean isMultiKeyWrite() {
+    return isMultiKeyWrite;
+  }
+
+  /** Whether its reply may come before its effects; see {@link EffectBarrier}. */
+  final boolean mayReplyAtCommit() {
+    return mayReplyAtCommit;
   }
 
   /** Where it has to run now. */
@@ -66,9 +87,10 @@ sealed class RoutedCall permits RoutedScripts, RoutedTransaction {
     return command.isRepeatable();
   }
 
-  /** Whether it may take longer than the timeout of requests. */
+  /** Whether it may take longer than the timeout of requests, as in the queue of a busy key. */
   boolean isLong() {
-    return runsScripts()
+    return isMultiKeyWrite
+        || runsScripts()
         || command.is(CommandFlag.MAY_TAKE_LONG)
         || command.is(CommandFlag.NEVER_FORWARDED);
   }

@@ -78,7 +78,7 @@ final class Router {
     List<Key> keys = call.keys();
     int slot = call.runsScripts() ? firstSlot(keys, true) : slotOf(keys);
     if (call.writes() && !call.runsScripts() && (slot == SEVERAL_SLOTS || staysHere(call))) {
-      return toClaimant(spec, keys, consistency.write());
+      return toExecutor(call, keys, consistency.write());
     }
     if (slot < 0) {
       if (slot == SEVERAL_SLOTS
@@ -103,9 +103,21 @@ final class Router {
                 call.command.arguments(), call.dispatcher.keyspace().largeValues(call.consistency));
   }
 
-  /** Where a write of several slots runs: a move on the coordinator of its source, others here. */
-  private Route toClaimant(CommandSpec spec, List<Key> keys, Level level) {
-    return spec.is(CommandFlag.MOVES) ? toCoordinator(keys.get(0).slot(), level) : Route.HERE;
+  /** Where a write of several slots runs: here, or on the coordinator of its first key. */
+  private Route toExecutor(RoutedCall call, List<Key> keys, Level level) {
+    return call.command.spec().is(CommandFlag.MOVES) || isCheaperElsewhere(call, keys, level)
+        ? toCoordinator(keys.get(0).slot(), level)
+        : Route.HERE;
+  }
+
+  /** A node that coordinates none of the keys needs a request for each step of the commit. */
+  private boolean isCheaperElsewhere(RoutedCall call, List<Key> keys, Level level) {
+    return state.has(Feature.REPLY_AT_COMMIT)
+        && !staysHere(call)
+        && call.command.spec().waiting() == null
+        && state.isLeased(level, state.replicas(keys.get(0).slot()))
+        && keys.stream()
+            .noneMatch(key -> state.self().equals(state.writeCoordinator(key.slot(), level)));
   }
 
   /**

@@ -116,7 +116,8 @@ final class FrontEnd implements AutoCloseable {
             SlotLeases.NONE);
 
     keyspace = new FanOutKeyspace(peers, coordinator, replica, coordinator::flush);
-    routing = new ClusterRouting(peers, replica, () -> true);
+    routing =
+        new ClusterRouting(peers, replica, () -> true, coordinator.transactions()::awaitEffects);
     dispatcher = routingDispatcher(FrontEndCommands.rows(cluster, this));
     forwardService = newForwardService(number);
   }

@@ -152,7 +152,9 @@ final class ClaimSimulationTest {
           String others = String.join(" ", SimClient.keys(fresh, 127));
           s.afterNext(s.c, ForwardMessages.ForwardBatch.class, s.c::pause);
           CompletableFuture<Answer> logout =
-              s.begin(s.c, "DEL %s %s %s".formatted(fresh, others, old));
+              s.begin(
+                  s.c,
+                  "DEL %s %s %s %s".formatted(fresh, others, old, s.cluster.keyOf(s.c, "own")));
           s.pass(1200);
           assertThat(s.done(s.a, "RENAME " + old + " " + fresh)).isEqualTo("OK");
 
@@ -169,7 +171,7 @@ final class ClaimSimulationTest {
     scenes(
         s -> {
           String key = s.cluster.keyOf(s.b, "k");
-          String line = "MSET " + key + " 1 " + s.cluster.keyOf(s.c, "other") + " 1";
+          String line = "MSET " + key + " 1 " + s.cluster.keyOf(s.a, "other") + " 1";
           for (int millis = 500; millis <= 600; millis += 50) {
             s.afterNext(s.b, ForwardMessages.ForwardBatchReply.class, s.a::pause);
             CompletableFuture<Answer> first = s.begin(s.a, line);

@@ -55,7 +55,7 @@ final class CommitScene {
         (node, key, row) -> {
           if (key.isHidden()) {
             ledgers.add(key);
-            ledgerRows++;
+            ledgerRows += hasEntry(row) ? 1 : 0;
           } else if (row.isMarked()) {
             marked.add(key);
           }
@@ -134,7 +134,7 @@ final class CommitScene {
     return Set.copyOf(ledgers);
   }
 
-  /** How many rows of ledgers all nodes have stored. */
+  /** How many rows of ledgers with an entry all nodes have stored. */
   int ledgerRows() {
     return ledgerRows;
   }
@@ -149,7 +149,7 @@ final class CommitScene {
    * these replicas are on their way, so no key has its effects.
    */
   List<CompletableFuture<Answer>> untilCommitted(SimMember at, String... lines) {
-    pass(200); // earlier entries leave their ledgers
+    pass(200); // earlier transactions end
     int rows = ledgerRows + lines.length * cluster.replicas;
     List<CompletableFuture<Answer>> answers =
         Stream.of(lines).map(line -> begin(at, line)).toList();

@@ -130,7 +130,8 @@ final class CommitSimulationTest {
         s -> {
           String x = s.keyOf(s.b);
           String y = s.keyOf(s.c);
-          CompletableFuture<Answer> late = s.begin(s.a, "MSET %s 1 %s 1".formatted(x, y));
+          CompletableFuture<Answer> late =
+              s.begin(s.a, "MSET %s 1 %s 1 %s 1".formatted(x, y, s.keyOf(s.a)));
           s.untilMarked(x);
           s.a.pause();
           s.pass(10);
@@ -497,6 +498,7 @@ final class CommitSimulationTest {
           String present = s.keyOf(s.b);
           String absent = s.keyOf(s.c);
           String changed = s.keyOf(s.b);
+          String own = s.keyOf(s.a);
           s.reply(s.b, "MSET %s 1 %s 1", present, changed);
           SimConnection first = s.c.connect(Witness.NONE, Level.Named.QUORUM);
           SimConnection second = s.c.connect(Witness.NONE, Level.Named.QUORUM);
@@ -508,7 +510,8 @@ final class CommitSimulationTest {
               .isEqualTo(Answer.NIL);
 
           s.endFaults();
-          var unused = s.begin(s.a, "MSET %s 2 %s 2".formatted(present, absent));
+          s.until("A holds its key", () -> s.a.node().state().leads(CommitScene.key(own).slot()));
+          var unused = s.begin(s.a, "MSET %s 2 %s 2 %s 2".formatted(present, absent, own));
           s.untilMarked(absent);
           s.a.crash();
           assertThat(

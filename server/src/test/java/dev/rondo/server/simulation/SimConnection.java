@@ -12,6 +12,7 @@ import dev.rondo.server.edge.consistency.ConsistencyChoice;
 import dev.rondo.server.edge.net.PipelineOrder;
 import dev.rondo.server.edge.session.ClientConnection;
 import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.edge.session.TrackingOptions;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -107,6 +108,13 @@ final class SimConnection implements ClientConnection {
             dispatcher.dispatch(session, next.command, levels, next);
           }
         });
+  }
+
+  /** As CLIENT TRACKING ON BCAST, without the invalidations. Such a client needs no tracker. */
+  void track() {
+    session
+        .caching()
+        .tracking(new TrackingOptions(0, true, false, false, false, List.of("")), null);
   }
 
   /** The process has ended. */

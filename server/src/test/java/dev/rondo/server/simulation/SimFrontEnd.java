@@ -107,7 +107,8 @@ final class SimFrontEnd implements ForwardHandler {
             CommandChecks.withoutLimits(pause, clock),
             CommandReports.none(clock, nanoClock),
             () -> policy,
-            new ClusterRouting(peers, replica, () -> false),
+            new ClusterRouting(
+                peers, replica, () -> false, node.keyspace().transactions()::awaitEffects),
             blocked);
     this.forwards = forwardService(pause, awaited);
   }

@@ -37,6 +37,7 @@ public final class Session {
   private final Multi multi;
   private final ChosenLevels levels = new ChosenLevels();
   private final Caching caching = new Caching(this);
+  private final OwnCommits ownCommits = new OwnCommits();
 
   private volatile int database;
   private volatile RespVersion respVersion = RespVersion.RESP2;
@@ -108,6 +109,10 @@ public final class Session {
 
   public Caching caching() {
     return caching;
+  }
+
+  public OwnCommits ownCommits() {
+    return ownCommits;
   }
 
   /** The selected database. */

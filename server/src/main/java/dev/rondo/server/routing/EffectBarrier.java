@@ -1,0 +1,123 @@
+package dev.rondo.server.routing;
+
+import dev.rondo.cluster.AllOf;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.server.command.table.Command;
+import dev.rondo.server.command.table.CommandFlag;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.edge.session.OwnCommits;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/**
+ * Lets clients read their own cross-slot transactions, which are answered before their effects are
+ * applied. A command on named keys at a majority level waits at the marks by itself. Other commands
+ * that may look at data wait here for the transactions of their connection. Scans and counts also
+ * wait for those of this node's other connections, because clients use pools. Thread-safe.
+ */
+final class EffectBarrier {
+  private final ClusterState state;
+  private final BiConsumer<NodeId, Completion<Done>> awaitEffects;
+
+  /** The executors of this node's clients, each with the number of its last reply. */
+  private final Map<NodeId, Long> executors = new TreeMap<>();
+
+  private long replies;
+
+  EffectBarrier(ClusterState state, BiConsumer<NodeId, Completion<Done>> awaitEffects) {
+    this.state = state;
+    this.awaitEffects = awaitEffects;
+  }
+
+  /** A node has answered a cross-slot write of any client. */
+  synchronized void answeredBy(NodeId executor) {
+    executors.put(executor, ++replies);
+  }
+
+  private synchronized Map<NodeId, Long> executors() {
+    return executors.isEmpty() ? Map.of() : new TreeMap<>(executors);
+  }
+
+  private synchronized void forget(Map<NodeId, Long> awaited) {
+    awaited.forEach(executors::remove);
+  }
+
+  /** Whether a command must go through {@link #hold}; called on its client's event loop. */
+  boolean stops(RoutedCall call) {
+    OwnCommits own = call.session.ownCommits();
+    return own.holdsCommands()
+        || (!own.isEmpty() && !running(call).allMatch(each -> needsNoEffects(each, call)))
+        || (scans(call) && !executors().isEmpty());
+  }
+
+  /** Starts a command once the effects are applied, and after those that were held before it. */
+  void hold(RoutedCall call, Runnable start) {
+    OwnCommits own = call.session.ownCommits();
+    boolean isFirst = !own.holdsCommands();
+    own.hold(start);
+    if (isFirst) {
+      Map<NodeId, Long> ofAll = scans(call) ? executors() : Map.of();
+      Set<NodeId> nodes = new TreeSet<>(own.take());
+      nodes.addAll(ofAll.keySet());
+      await(
+          nodes,
+          () -> {
+            forget(ofAll);
+            call.session.connection().execute(own::release);
+          });
+    }
+  }
+
+  /** A failure ends the wait: resolvers apply the effects of an executor that has failed. */
+  void await(Collection<NodeId> nodes, Runnable task) {
+    AllOf.each(
+        List.copyOf(nodes),
+        (node, done) ->
+            awaitEffects.accept(node, Completions.always(() -> done.success(Done.DONE))),
+        Completions.always(task));
+  }
+
+  private static Stream<Command> running(RoutedCall call) {
+    return call.dispatcher.table().running(call.session, call.command);
+  }
+
+  private static boolean scans(RoutedCall call) {
+    return call.command.is(CommandFlag.ENDS_TRANSACTION)
+        ? running(call).anyMatch(EffectBarrier::scans)
+        : scans(call.command);
+  }
+
+  private static boolean scans(Command command) {
+    return !command.spec().hasKeys() && command.is(CommandFlag.READONLY);
+  }
+
+  private boolean needsNoEffects(Command command, RoutedCall call) {
+    CommandSpec spec = command.spec();
+    if (!spec.hasKeys()) {
+      return switch (spec.group()) {
+        case CONNECTION, PUBSUB, TRANSACTIONS -> true;
+        default -> false;
+      };
+    }
+    return spec.transactionRunner() == null
+        && !spec.is(CommandFlag.NEVER_FORWARDED)
+        && waitsAtMarks(call.consistency);
+  }
+
+  /** All slots have as many replicas in each data centre. */
+  private boolean waitsAtMarks(Consistency levels) {
+    List<NodeId> replicas = state.replicas(0);
+    return state.isLeased(levels.read(), replicas) && state.isLeased(levels.write(), replicas);
+  }
+}
