@@ -155,7 +155,9 @@ final class ClusterMember implements OtherNodes {
     ClusterState state = node.state();
     Forwarder forwarder = node.forwarder();
     this.peers = new Peers(state, forwarder, scheduler, System::nanoTime, routing);
-    this.commands = new ClusterRouting(peers, replica, this::needsOneSlot);
+    this.commands =
+        new ClusterRouting(
+            peers, replica, this::needsOneSlot, node.keyspace().transactions()::awaitEffects);
     this.forwardedShare = new ForwardedShare(commands::localCommands, commands::forwardedCommands);
     this.masters = config.get(ClusterSettings.DIRECT_PORT) == 0 ? null : new SlotMasters(state);
     if (masters != null) {

@@ -123,7 +123,8 @@ final class FrontEnd implements AutoCloseable {
             SlotLeases.NONE);
 
     keyspace = new FanOutKeyspace(peers, coordinator, replica, coordinator::flush);
-    routing = new ClusterRouting(peers, replica, () -> true);
+    routing =
+        new ClusterRouting(peers, replica, () -> true, coordinator.transactions()::awaitEffects);
     masters = new SlotMasters(state);
     subscriptions.ownSlots(masters::isOrWasOwn);
     dispatcher = routingDispatcher(FrontEndCommands.rows(cluster, this));
