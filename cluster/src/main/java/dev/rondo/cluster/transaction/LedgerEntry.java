@@ -9,7 +9,7 @@ import java.util.List;
  * A committed transaction as its ledger has it: {@code cluster/TRANSACTIONS.md}, "The ledger".
  *
  * @param nowMillis the time at which its work ran
- * @param keys those that it changes
+ * @param keys those that it has marked
  */
 record LedgerEntry(long nowMillis, List<UsedKey> keys) {
   private static final int VERSION = 1;

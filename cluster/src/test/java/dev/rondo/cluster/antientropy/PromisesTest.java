@@ -56,14 +56,18 @@ final class PromisesTest {
     peers.close();
   }
 
-  /** Otherwise the replicas would refuse it as purged, and a RENAME would still delete its source. */
+  /**
+   * Otherwise the replicas would refuse it as purged, and a RENAME would still delete its source.
+   */
   @Test
   void noPromiseCoversACloneThatIsBeingFetched() {
     long event = HybridClock.ofMillis(peers.replica.nowMillis() - 2 * SETTLE_AGE_MILLIS);
     long actor = peers.replica.writes().actors().cloning();
-    var members = MapElements.of(new ElementEdits().add(new byte[] {'m'}), new Dot(actor, event, event));
+    var members =
+        MapElements.of(new ElementEdits().add(new byte[] {'m'}), new Dot(actor, event, event));
     Entry set =
-        new Entry(DataType.SET, VectorClock.EMPTY.advance(actor, event), Entry.NO_EXPIRY, 0, members)
+        new Entry(
+                DataType.SET, VectorClock.EMPTY.advance(actor, event), Entry.NO_EXPIRY, 0, members)
             .fitting(1);
     CompletableFuture<Done> delivered = new CompletableFuture<>();
 

@@ -1,6 +1,7 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.forward.MovedException;
@@ -50,10 +51,7 @@ final class Attempts implements ReplyTarget {
    */
   private long forwardedAt;
 
-  /** Whether an attempt of a write has ended without showing if it ran. */
-  private boolean mayHaveRun;
-
-  /** When the fences of those attempts are closed, as in {@link Repetition#elapsedMillis}. */
+  /** When the fences of unanswered attempts are closed, as in {@link Repetition#elapsedMillis}. */
   private long fencedMillis;
 
   /** Whether the last attempt went to the node that another one had named. */
@@ -113,7 +111,7 @@ final class Attempts implements ReplyTarget {
 
   private void runHere() {
     runsOn(peers.state().self());
-    if (!mayHaveRun) {
+    if (!call.mayHaveRun) {
       call.runHere(this);
     } else {
       call.session.with(new RetryGuard(beforeFirstAttempt(), false), () -> call.runHere(this));
@@ -133,13 +131,14 @@ final class Attempts implements ReplyTarget {
   private void forward(NodeId to) {
     runsOn(to);
     repetition();
-    if (!mayHaveRun && call.writes()) {
+    if (!call.mayHaveRun && call.writes()) {
       forwardedAt = local.nextHybridTime();
     }
     byte[] request = nextRequest();
     Forwarder forwarder = call.writes() ? NoLoopForwarder.of(call, peers) : peers.forwarder();
     Completion<byte[]> done = Completions.of(reply -> call.answer(reply, this), this::failed);
-    if (call.isLong()) {
+    // without fences, only the timeout keeps a receiver from running an abandoned write
+    if (call.isLong() || (call.isMultiKeyWrite() && peers.state().has(Feature.FORWARD_FENCE))) {
       forwarder.forwardLong(to, request, done);
     } else {
       forwarder.forward(to, request, done);
@@ -147,7 +146,7 @@ final class Attempts implements ReplyTarget {
   }
 
   private byte[] nextRequest() {
-    if (mayHaveRun) {
+    if (call.mayHaveRun) {
       return ForwardCodec.repeated(call.request(), beforeFirstAttempt());
     }
     return call.writes() && call.isRepeatable()
@@ -162,7 +161,7 @@ final class Attempts implements ReplyTarget {
   /** An attempt has ended without a reply. */
   private void failed(Throwable cause) {
     Repetition rule = repetition();
-    mayHaveRun |= call.writes() && FailureKind.of(cause) != FailureKind.NOT_RUN;
+    call.mayHaveRun |= call.writes() && FailureKind.of(cause) != FailureKind.NOT_RUN;
     long openMillis = call.writes() ? UnansweredException.openMillisAfter(cause) : 0;
     if (openMillis > 0) {
       fencedMillis = Math.max(fencedMillis, rule.elapsedMillis() + openMillis + 1);
@@ -185,7 +184,7 @@ final class Attempts implements ReplyTarget {
   private boolean requeue(Throwable cause) {
     long tookMillis = TimeUnit.NANOSECONDS.toMillis(peers.nanoTime() - beganNanos);
     if (!call.isMultiKeyWrite()
-        || mayHaveRun
+        || call.mayHaveRun
         || tookMillis < peers.settings().requestTimeoutMillis() / 2
         || requeues++ >= MAX_REQUEUES) {
       return false;
@@ -216,7 +215,7 @@ final class Attempts implements ReplyTarget {
   public void deliverFailure(Throwable cause, Reply reply) {
     if (cause instanceof MovedException && call.mayMove()) {
       failed(cause);
-    } else if (mayHaveRun && FailureKind.of(cause) != FailureKind.MAY_HAVE_RUN) {
+    } else if (call.mayHaveRun && FailureKind.of(cause) != FailureKind.MAY_HAVE_RUN) {
       // the error is that of one attempt: the client must not believe that nothing was done
       CommandException uncertain =
           new CommandException("TIMEOUT the command may have run, and could not be repeated");

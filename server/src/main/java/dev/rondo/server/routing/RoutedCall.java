@@ -32,6 +32,9 @@ sealed class RoutedCall permits RoutedScripts, RoutedTransaction {
   private boolean isMultiKeyWrite;
   private boolean mayReplyAtCommit;
 
+  /** Whether an attempt of a write has ended without showing if it ran. */
+  boolean mayHaveRun;
+
   RoutedCall(Dispatcher dispatcher, Command command, Session session, Consistency consistency) {
     this.dispatcher = dispatcher;
     this.command = command;
@@ -87,10 +90,9 @@ sealed class RoutedCall permits RoutedScripts, RoutedTransaction {
     return command.isRepeatable();
   }
 
-  /** Whether it may take longer than the timeout of requests, as in the queue of a busy key. */
+  /** Whether it may take longer than the timeout of requests, even without a queue. */
   boolean isLong() {
-    return isMultiKeyWrite
-        || runsScripts()
+    return runsScripts()
         || command.is(CommandFlag.MAY_TAKE_LONG)
         || command.is(CommandFlag.NEVER_FORWARDED);
   }

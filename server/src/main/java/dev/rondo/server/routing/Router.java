@@ -103,21 +103,32 @@ final class Router {
                 call.command.arguments(), call.dispatcher.keyspace().largeValues(call.consistency));
   }
 
-  /** Where a write of several slots runs: here, or on the coordinator of its first key. */
+  /**
+   * Where a write of several slots runs: here, or on the coordinator of its first key. Only there
+   * can a delayed attempt notice a later one.
+   */
   private Route toExecutor(RoutedCall call, List<Key> keys, Level level) {
-    return call.command.spec().is(CommandFlag.MOVES) || isCheaperElsewhere(call, keys, level)
+    return call.command.spec().is(CommandFlag.MOVES)
+            || call.mayHaveRun
+            || isCheaperElsewhere(call, keys, level)
         ? toCoordinator(keys.get(0).slot(), level)
         : Route.HERE;
   }
 
-  /** A node that coordinates none of the keys needs a request for each step of the commit. */
+  /**
+   * A node that coordinates none of the keys needs a request for each step of the commit. Work that
+   * may be written key by key stays here, because no fence covers those writes.
+   */
   private boolean isCheaperElsewhere(RoutedCall call, List<Key> keys, Level level) {
     return state.has(Feature.REPLY_AT_COMMIT)
+        && call.isRepeatable()
         && !staysHere(call)
-        && call.command.spec().waiting() == null
         && state.isLeased(level, state.replicas(keys.get(0).slot()))
         && keys.stream()
-            .noneMatch(key -> state.self().equals(state.writeCoordinator(key.slot(), level)));
+            .allMatch(
+                key ->
+                    state.hasMajority(state.replicas(key.slot()))
+                        && !state.self().equals(state.writeCoordinator(key.slot(), level)));
   }
 
   /**

@@ -1,9 +1,9 @@
 package dev.rondo.server.edge.session;
 
 import dev.rondo.cluster.NodeId;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
-import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 
 /**
@@ -12,7 +12,7 @@ import java.util.Set;
  */
 public final class OwnCommits {
   private Set<NodeId> executors = Set.of();
-  private List<Runnable> held = List.of();
+  private final Queue<Runnable> held = new ArrayDeque<>(0);
 
   public void add(NodeId executor) {
     if (executors.isEmpty()) {
@@ -37,16 +37,18 @@ public final class OwnCommits {
   }
 
   public void hold(Runnable command) {
-    if (held.isEmpty()) {
-      held = new ArrayList<>(1);
-    }
     held.add(command);
   }
 
-  /** Starts the held commands in their order. */
+  /**
+   * Starts the held commands in their order. A reply may start further commands at once: they queue
+   * behind these, or begin a wait of their own once the last of these has started.
+   */
   public void release() {
-    List<Runnable> due = held;
-    held = List.of();
-    due.forEach(Runnable::run);
+    for (boolean isLast = held.isEmpty(); !isLast; ) {
+      Runnable next = held.remove();
+      isLast = held.isEmpty();
+      next.run();
+    }
   }
 }

@@ -230,7 +230,10 @@ final class NetFixture implements AutoCloseable {
       Lookahead lookahead = new Lookahead(context.dispatcher().keyspace(), channel.eventLoop());
       this.connection =
           new Connection(
-              context, channel, new ClientLoop(0, lookahead, gate, new Coalescing(() -> 0, 0)), false);
+              context,
+              channel,
+              new ClientLoop(0, lookahead, gate, new Coalescing(() -> 0, 0)),
+              false);
       channel.pipeline().addLast(connection);
       channels.add(channel);
     }
