@@ -99,8 +99,8 @@ final class CommitCostSimulationTest {
       for (int digit = 1; digit <= 4; digit++) {
         lines = lines.replace("<" + digit, keyOf(s, (i + digit) % 3));
       }
-      run(s, lines.split("/")[0]);
-      series.add(lines.split("/")[1]);
+      run(s, lines.split("/", 2)[0]);
+      series.add(lines.split("/", 2)[1]);
     }
     s.pass(IDLE_MILLIS);
     messages = 0;

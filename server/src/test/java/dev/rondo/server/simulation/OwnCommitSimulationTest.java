@@ -56,7 +56,7 @@ final class OwnCommitSimulationTest {
             "SCAN 0 MATCH <y COUNT 100000=0, <y")) {
       afterEachWrite(
           (s, write) -> {
-            String[] parts = check.replace("<y", write.y).split("=");
+            String[] parts = check.replace("<y", write.y).split("=", 2);
             Answer answer = s.await(s.begin(write.connect(), write.line + "; " + parts[0]));
             assertThat(answer.text()).as("%s after %s", parts[0], write).isEqualTo(parts[1]);
           });
