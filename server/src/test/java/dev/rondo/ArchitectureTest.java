@@ -8,7 +8,6 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.conditions.ArchConditions.be;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.GeneralCodingRules.ACCESS_STANDARD_STREAMS;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,10 +22,12 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.rondo.server.command.dispatch.Dispatcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,6 +45,7 @@ final class ArchitectureTest {
   private static final String CLUSTER = "dev.rondo.cluster..";
   private static final String TLS = "dev.rondo.server.edge.tls..";
   private static final String CLUSTER_NETTY = "dev.rondo.cluster.netty..";
+  private static final String MAIN = "dev.rondo.server";
   private static final String SERVER = "dev.rondo.server..";
   private static final String SERVER_NET = "dev.rondo.server.edge.net..";
   private static final String CLIENT = "dev.rondo.server.redis.client..";
@@ -54,6 +56,18 @@ final class ArchitectureTest {
   /** Packages of the server that only hold other packages. */
   private static final Set<String> GROUPS =
       Set.of("redis", "support", "edge", "feature", "admin", "tools");
+
+  /** The server's layers, the highest first. Packages in the same layer do not use each other. */
+  private static final List<List<String>> SERVER_LAYERS =
+      List.of(
+          List.of("tools", "node"),
+          List.of("admin"),
+          List.of("edge", "routing"),
+          List.of("feature"),
+          List.of("command"),
+          List.of("session"),
+          List.of("acl", "config"),
+          List.of("redis", "support"));
 
   @ArchTest
   static final ArchRule everyClassIsInAModule =
@@ -73,46 +87,43 @@ final class ArchitectureTest {
   @ArchTest static final ArchRule clusterKnowsOnlyStorage = mayNotKnow(CLUSTER, RESP, SERVER);
 
   @ArchTest
-  static final ArchRule serverHasLayers =
-      layeredArchitecture()
-          .consideringOnlyDependenciesInLayers()
-          .layer("main")
-          .definedBy("dev.rondo.server")
-          .layer("tools")
-          .definedBy(TOOLS)
-          .layer("node")
-          .definedBy("dev.rondo.server.node")
-          .layer("routing")
-          .definedBy("dev.rondo.server.routing")
-          .layer("admin")
-          .definedBy("dev.rondo.server.admin..")
-          .layer("command")
-          .definedBy("dev.rondo.server.command..")
-          .layer("feature")
-          .definedBy("dev.rondo.server.feature..")
-          .layer("edge")
-          .definedBy("dev.rondo.server.edge..")
-          .layer("config")
-          .definedBy("dev.rondo.server.config")
-          .layer("redis")
-          .definedBy("dev.rondo.server.redis..")
-          .layer("support")
-          .definedBy("dev.rondo.server.support..")
-          .whereLayer("main")
-          .mayNotBeAccessedByAnyLayer()
-          .whereLayer("tools")
-          .mayOnlyBeAccessedByLayers("main")
-          .whereLayer("node")
-          .mayOnlyBeAccessedByLayers("main")
-          .whereLayer("routing")
-          .mayOnlyBeAccessedByLayers("node", "admin")
-          .whereLayer("admin")
-          .mayOnlyBeAccessedByLayers("main", "tools", "node", "command")
-          .whereLayer("redis")
-          .mayNotAccessAnyLayer()
-          .whereLayer("support")
-          .mayNotAccessAnyLayer()
-          .ensureAllClassesAreContainedInArchitectureIgnoring(RESP, STORAGE, CLUSTER);
+  static void serverUsesOnlyLowerLayers(JavaClasses classes) {
+    Set<String> notBelow = new HashSet<>();
+    for (List<String> layer : SERVER_LAYERS) {
+      notBelow.addAll(layer);
+      for (String user : layer) {
+        Stream<String> others =
+            notBelow.stream().filter(other -> !other.equals(user)).map(ArchitectureTest::inServer);
+        // Main is above all layers.
+        String[] forbidden = Stream.concat(Stream.of(MAIN), others).toArray(String[]::new);
+        mayNotKnow(inServer(user), forbidden).check(classes);
+      }
+    }
+    assertThat(classes.getPackage(MAIN).getSubpackages())
+        .extracting(JavaPackage::getRelativeName)
+        .as("every package has a layer")
+        .containsExactlyInAnyOrderElementsOf(notBelow);
+  }
+
+  /** The layers leave the packages within one group, such as {@code admin}, to this rule. */
+  @ArchTest
+  static void serverGroupsHaveNoCycles(JavaClasses classes) {
+    for (String group : GROUPS) {
+      slices().matching(inServer(group + ".(*)")).should().beFreeOfCycles().check(classes);
+    }
+  }
+
+  @ArchTest
+  static final ArchRule handlersDoNotKnowTheDispatcher =
+      noClasses()
+          .that()
+          .resideInAPackage(inServer("command"))
+          .and()
+          .resideOutsideOfPackage(Dispatcher.class.getPackageName())
+          .should()
+          .dependOnClassesThat()
+          .belongToAnyOf(Dispatcher.class)
+          .because("the dispatcher calls them, and they see it only as a CommandContext");
 
   @ArchTest
   static final ArchRule onlyToolsUseTheirLibraries =
@@ -215,6 +226,10 @@ final class ArchitectureTest {
                     ? part.getSubpackages().stream()
                     : Stream.of(part))
         .toList();
+  }
+
+  private static String inServer(String name) {
+    return MAIN + "." + name + "..";
   }
 
   private static ArchRule mayNotKnow(String module, String... others) {

@@ -11,7 +11,8 @@ import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.keyspace.WriteOrder;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.command.dispatch.Dispatcher;
+import dev.rondo.server.command.dispatch.CommandContext;
+import dev.rondo.server.command.dispatch.Verdict;
 import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.replies.LongReply;
 import dev.rondo.server.command.replies.Reply;
@@ -20,9 +21,9 @@ import dev.rondo.server.command.replies.StreamTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.waiting.AttemptResult;
-import dev.rondo.server.edge.consistency.ConsistencyChoice;
-import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.config.consistency.ConsistencyChoice;
 import dev.rondo.server.redis.syntax.Arguments;
+import dev.rondo.server.session.Session;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -43,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * how its result is written; failures become error replies by themselves.
  */
 public final class Invocation {
-  private final Dispatcher dispatcher;
+  private final CommandContext context;
   private final Command command;
   private final Session session;
   private final Keyspace keyspace;
@@ -59,26 +60,26 @@ public final class Invocation {
   private boolean repliesError;
 
   public Invocation(
-      Dispatcher dispatcher,
+      CommandContext context,
       Command command,
       Session session,
       Keyspace keyspace,
       Consistency consistency,
       ReplyTarget target) {
-    this.dispatcher = dispatcher;
+    this.context = context;
     this.command = command;
     this.session = session;
     this.keyspace = keyspace;
     this.consistency = consistency;
     this.target = target;
-    this.startedNanos = session.stopwatch().start(dispatcher.reports().nanoClock());
+    this.startedNanos = session.stopwatch().start(context.reports().nanoClock());
     this.retryGuard = session.retryGuard();
     this.turn = mayWait() && spec().takesTurn() ? session.nextTurn() : null;
   }
 
-  /** The dispatcher of this call; for commands that run or describe other commands. */
-  public Dispatcher dispatcher() {
-    return dispatcher;
+  /** For commands that run or describe other commands. */
+  public CommandContext context() {
+    return context;
   }
 
   public CommandSpec spec() {
@@ -104,7 +105,7 @@ public final class Invocation {
 
   /** Whether the reply may be deferred. False inside EXEC, which needs all replies when it ends. */
   public boolean mayWait() {
-    return keyspace == dispatcher.keyspace();
+    return keyspace == context.keyspace();
   }
 
   /**
@@ -112,7 +113,7 @@ public final class Invocation {
    * combine the replies. Transactions and scripts may run on any node, so they see all slots.
    */
   public @Nullable BitSet coveredSlots() {
-    return session.connection().isDirect() && mayWait() ? dispatcher.ownSlots() : null;
+    return session.connection().isDirect() && mayWait() ? context.ownSlots() : null;
   }
 
   /** How many arguments there are, the command's name included. */
@@ -173,7 +174,7 @@ public final class Invocation {
   public void errorInReply(String error, boolean isNew) {
     repliesError = true;
     if (isNew) {
-      dispatcher.reports().observer().errorReplied(error);
+      context.reports().observer().errorReplied(error);
     }
   }
 
@@ -198,9 +199,9 @@ public final class Invocation {
    *
    * @param asked the consistency that the request specifies
    */
-  public Dispatcher.Verdict dispatchAs(byte[][] other, ConsistencyChoice asked) {
+  public Verdict dispatchAs(byte[][] other, ConsistencyChoice asked) {
     endTurn();
-    return dispatcher.dispatch(session, dispatcher.table().command(other), asked, target);
+    return context.dispatch(session, context.table().command(other), asked, target);
   }
 
   /** Replies with the error for a failure. */
@@ -226,7 +227,7 @@ public final class Invocation {
       return;
     }
     replyBytes += out.buffer().readableBytes() - before;
-    dispatcher.reports().completed(this, elapsedNanos(), null);
+    context.reports().completed(this, elapsedNanos(), null);
   }
 
   /** Writes an encoded part of a long reply. */
@@ -243,11 +244,11 @@ public final class Invocation {
     }
     String error = ErrorReplies.textOf(cause);
     out.error(Bytes.of(error));
-    dispatcher.reports().completed(this, elapsedNanos(), error);
+    context.reports().completed(this, elapsedNanos(), error);
   }
 
   private long elapsedNanos() {
-    return session.stopwatch().end(dispatcher.reports().nanoClock()) - startedNanos;
+    return session.stopwatch().end(context.reports().nanoClock()) - startedNanos;
   }
 
   /** Reads a key with its contents and replies; the entry is null if the key is missing. */
@@ -363,14 +364,14 @@ public final class Invocation {
 
   /** Records an access to a key, if the eviction policy needs it. */
   private void noteUse(Key key) {
-    if (dispatcher.checks().dataLimit().countsUses() && !session.noTouch()) {
-      dispatcher.checks().dataLimit().used(key);
+    if (context.checks().dataLimit().countsUses() && !session.noTouch()) {
+      context.checks().dataLimit().used(key);
     }
   }
 
   /** Counts a look-up of a key for the statistics; {@link #read} does it by itself. */
   public void noteLookup(boolean found) {
-    dispatcher.reports().observer().lookedUp(found);
+    context.reports().observer().lookedUp(found);
   }
 
   /** Changes a key and answers with the result. */

@@ -11,16 +11,15 @@
  * <p>A handler gets an {@link dev.rondo.server.command.Invocation}. It parses the arguments, passes
  * a pure function to the keyspace, and says how the result is written as a reply. It uses neither
  * Netty nor RocksDB, and runs unchanged on a single node, inside MULTI and in a cluster. The
- * handlers are in the packages below, one for each family of commands.
+ * handlers are in the packages below, one for each family of commands. Those of the administrative
+ * commands are in {@code admin.commands}.
  *
  * <p>This package has what handlers use. Five packages below it serve all families: {@code table}
  * (declarations), {@code dispatch} (checks), {@code access} (permissions), {@code replies} and
  * {@code waiting} (blocking commands).
  *
- * <p>In this module it may use {@code acl}, {@code backup}, {@code capacity}, {@code metadata},
- * {@code config}, {@code consistency}, {@code doctor}, {@code functions}, {@code json}, {@code
- * lua}, {@code metrics}, {@code rdb}, {@code script}, {@code session}, {@code syntax} and {@code
- * tracking}.
+ * <p>In this module it may use {@code acl}, {@code config}, {@code lua}, {@code metadata}, {@code
+ * rdb}, {@code session} and {@code syntax}.
  */
 @NullMarked
 package dev.rondo.server.command;

@@ -1,8 +1,8 @@
 package dev.rondo.server.config;
 
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.server.edge.consistency.ConsistencyChoice;
-import dev.rondo.server.edge.consistency.ConsistencyRule;
+import dev.rondo.server.config.consistency.ConsistencyChoice;
+import dev.rondo.server.config.consistency.ConsistencyRule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,5 @@
 package dev.rondo.server.config;
 
-import dev.rondo.server.feature.eviction.EvictionPolicy;
-import dev.rondo.server.feature.eviction.EvictionRule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

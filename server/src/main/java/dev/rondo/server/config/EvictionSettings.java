@@ -6,8 +6,6 @@ import static dev.rondo.server.config.ValueTypes.integer;
 import static dev.rondo.server.config.ValueTypes.memory;
 import static dev.rondo.server.config.ValueTypes.number;
 
-import dev.rondo.server.feature.eviction.EvictionPolicy;
-import dev.rondo.server.feature.eviction.EvictionRule;
 import java.util.List;
 
 /** The limits of the stored data, and the policies of eviction. */

@@ -1,7 +1,6 @@
 /**
- * Where clients meet a node: connections ({@code net}, {@code tls}), each client's {@code session},
- * rights ({@code acl}) and {@code consistency} levels, and the ways to another node ({@code
- * sentinel}, {@code drain}).
+ * Where clients meet a node: connections ({@code net}, {@code tls}), and failover to another node
+ * ({@code sentinel}, {@code drain}). The state of a client is in {@code session}.
  */
 @NullMarked
 package dev.rondo.server.edge;

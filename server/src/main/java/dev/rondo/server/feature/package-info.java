@@ -1,7 +1,7 @@
 /**
- * Features of Redis whose state outlives a command: {@code blocking} clients, keyspace {@code
- * events}, client {@code tracking}, the {@code script} threads, {@code functions}, {@code eviction}
- * and {@code expiry}. Their commands are in {@code command}.
+ * Features of Redis that work between commands: {@code blocking} clients, keyspace {@code events},
+ * {@code eviction} and {@code expiry}. Commands reach them only through interfaces, such as {@code
+ * Blocking} and {@code DataLimit}.
  */
 @NullMarked
 package dev.rondo.server.feature;

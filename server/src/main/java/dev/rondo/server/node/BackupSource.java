@@ -1,14 +1,14 @@
 package dev.rondo.server.node;
 
+import dev.rondo.server.acl.User;
+import dev.rondo.server.acl.Users;
 import dev.rondo.server.admin.backup.BackupWriter;
 import dev.rondo.server.admin.backup.Manifest;
 import dev.rondo.server.admin.backup.OwnedSlots;
 import dev.rondo.server.admin.backup.SavedSettings;
 import dev.rondo.server.admin.logbook.NodeLogbook;
+import dev.rondo.server.command.scripting.functions.Library;
 import dev.rondo.server.config.ClusterSettings;
-import dev.rondo.server.edge.acl.User;
-import dev.rondo.server.edge.acl.Users;
-import dev.rondo.server.feature.functions.Library;
 import dev.rondo.server.redis.rdb.FunctionPayload;
 import dev.rondo.storage.engine.CheckpointMoment;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package dev.rondo.server.node;
 
+import dev.rondo.server.acl.Users;
 import dev.rondo.server.admin.metrics.ServerStatistics;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.config.ClusterSettings;
@@ -8,7 +9,6 @@ import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.ProcessSettings;
 import dev.rondo.server.config.TlsSettings;
-import dev.rondo.server.edge.acl.Users;
 import dev.rondo.server.edge.net.BindAddress;
 import dev.rondo.server.edge.net.Listener;
 import dev.rondo.server.edge.net.NetworkContext;

@@ -4,8 +4,8 @@ import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.Setting;
 import dev.rondo.server.config.StorageSettings;
-import dev.rondo.server.edge.consistency.ConsistencyChoice;
-import dev.rondo.server.edge.consistency.ConsistencyPolicy;
+import dev.rondo.server.config.consistency.ConsistencyChoice;
+import dev.rondo.server.config.consistency.ConsistencyPolicy;
 import java.util.List;
 
 /** Keeps the consistency policy up to date with the settings. Thread-safe. */

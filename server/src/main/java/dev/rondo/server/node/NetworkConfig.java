@@ -7,7 +7,7 @@ import dev.rondo.server.config.OutputBufferLimits;
 import dev.rondo.server.config.OutputBufferLimits.ClientClass;
 import dev.rondo.server.config.ThreadPlan;
 import dev.rondo.server.edge.net.PushLimit;
-import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.session.Session;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 

@@ -1,12 +1,12 @@
 package dev.rondo.server.node;
 
 import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.server.admin.commands.Checkpoints;
 import dev.rondo.server.admin.metrics.KeySampler;
 import dev.rondo.server.admin.metrics.NodeFigures;
 import dev.rondo.server.admin.metrics.NodeIdentity;
 import dev.rondo.server.admin.metrics.ProcessProbe;
 import dev.rondo.server.admin.metrics.ServerStatistics;
-import dev.rondo.server.command.admin.Checkpoints;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.config.NetworkSettings;

@@ -6,7 +6,7 @@ import dev.rondo.server.admin.backup.BackupWriter;
 import dev.rondo.server.admin.backup.LastBackup;
 import dev.rondo.server.admin.backup.NodeBackups;
 import dev.rondo.server.admin.backup.S3Endpoint;
-import dev.rondo.server.command.admin.Checkpoints;
+import dev.rondo.server.admin.commands.Checkpoints;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.StorageSettings;

@@ -16,7 +16,7 @@ import dev.rondo.server.command.replies.FailureKind;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.replies.StreamTarget;
-import dev.rondo.server.edge.session.ClientConnection;
+import dev.rondo.server.session.ClientConnection;
 import dev.rondo.storage.Completion;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -5,7 +5,7 @@ import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.server.command.pubsub.Broadcast;
-import dev.rondo.server.edge.session.SubscriptionKind;
+import dev.rondo.server.session.SubscriptionKind;
 import dev.rondo.storage.Completion;
 import java.util.HashMap;
 import java.util.List;

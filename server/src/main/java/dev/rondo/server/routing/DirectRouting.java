@@ -10,7 +10,7 @@ import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
-import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.session.Session;
 import dev.rondo.storage.key.Key;
 import java.util.BitSet;
 import java.util.List;

@@ -8,7 +8,7 @@ import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandSpec;
-import dev.rondo.server.edge.session.OwnCommits;
+import dev.rondo.server.session.OwnCommits;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import java.util.Collection;

@@ -15,8 +15,11 @@ import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.resp.RespVersion;
+import dev.rondo.server.acl.Account;
+import dev.rondo.server.acl.ForeignAccounts;
 import dev.rondo.server.command.dispatch.DataLimit;
 import dev.rondo.server.command.dispatch.Dispatcher;
+import dev.rondo.server.command.dispatch.Verdict;
 import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
@@ -26,16 +29,14 @@ import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.transactions.QueuedTransaction;
 import dev.rondo.server.command.transactions.QueuedTransaction.Queued;
 import dev.rondo.server.command.transactions.QueuedTransaction.Replies;
-import dev.rondo.server.edge.acl.Account;
-import dev.rondo.server.edge.acl.ForeignAccounts;
-import dev.rondo.server.edge.consistency.ConsistencyChoice;
-import dev.rondo.server.edge.session.ClientPause;
-import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.config.consistency.ConsistencyChoice;
 import dev.rondo.server.routing.ForwardRequest.Caller;
 import dev.rondo.server.routing.ForwardRequest.LongRead;
 import dev.rondo.server.routing.ForwardRequest.NextPart;
 import dev.rondo.server.routing.ForwardRequest.NoLoop;
 import dev.rondo.server.routing.ForwardRequest.Transaction;
+import dev.rondo.server.session.ClientPause;
+import dev.rondo.server.session.Session;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import java.time.InstantSource;
@@ -270,9 +271,9 @@ public final class ForwardService implements ForwardHandler {
       long deadlineMillis,
       ReplyTarget target,
       Completion<byte[]> done) {
-    Dispatcher.Verdict verdict =
+    Verdict verdict =
         dispatcher.dispatch(session, command, ConsistencyChoice.of(caller.consistency()), target);
-    if (verdict == Dispatcher.Verdict.HELD_BACK) {
+    if (verdict == Verdict.HELD_BACK) {
       if (command.spec().takesTurn()) {
         session.reserveTurn(); // the client's next write may not be held back
       }

@@ -1,7 +1,7 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.edge.session.ClientConnection;
+import dev.rondo.server.session.ClientConnection;
 import java.util.function.Consumer;
 
 /**

@@ -2,7 +2,6 @@ package dev.rondo.server.routing;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.server.edge.session.ClientPause;
 import dev.rondo.server.feature.blocking.AwaitedKeys;
 import dev.rondo.server.routing.ForwardRequest.Await;
 import dev.rondo.server.routing.ForwardRequest.AwaitUnpaused;
@@ -10,6 +9,7 @@ import dev.rondo.server.routing.ForwardRequest.Count;
 import dev.rondo.server.routing.ForwardRequest.Flush;
 import dev.rondo.server.routing.ForwardRequest.Page;
 import dev.rondo.server.routing.ForwardRequest.Time;
+import dev.rondo.server.session.ClientPause;
 import dev.rondo.storage.Completion;
 import java.time.InstantSource;
 

@@ -5,7 +5,7 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.PutListener;
-import dev.rondo.server.edge.session.OwnChange;
+import dev.rondo.server.session.OwnChange;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.util.HashSet;

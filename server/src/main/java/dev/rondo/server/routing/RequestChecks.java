@@ -2,7 +2,7 @@ package dev.rondo.server.routing;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.transport.MalformedMessageException;
-import dev.rondo.server.edge.session.ClientPause;
+import dev.rondo.server.session.ClientPause;
 import dev.rondo.storage.Completion;
 import java.time.InstantSource;
 

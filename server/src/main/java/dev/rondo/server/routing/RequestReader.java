@@ -4,7 +4,7 @@ import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.command.Bytes;
-import dev.rondo.server.edge.session.WatchedKeys;
+import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import java.util.LinkedHashMap;

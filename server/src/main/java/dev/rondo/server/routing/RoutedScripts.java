@@ -7,7 +7,7 @@ import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.transactions.QueuedTransaction;
-import dev.rondo.server.edge.session.WatchedKeys;
+import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.key.Key;
 import java.util.List;
 

@@ -12,7 +12,7 @@ import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.transactions.QueuedTransaction;
 import dev.rondo.server.command.transactions.QueuedTransaction.Queued;
 import dev.rondo.server.command.transactions.QueuedTransaction.Replies;
-import dev.rondo.server.edge.session.TransactionState;
+import dev.rondo.server.session.TransactionState;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;

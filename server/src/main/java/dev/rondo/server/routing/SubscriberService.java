@@ -1,9 +1,9 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.server.edge.session.Subscriptions;
 import dev.rondo.server.routing.ForwardRequest.Events;
 import dev.rondo.server.routing.ForwardRequest.Publish;
 import dev.rondo.server.routing.ForwardRequest.Subscribers;
+import dev.rondo.server.session.Subscriptions;
 import dev.rondo.storage.Completion;
 
 /** Delivers the messages of other nodes to this node's subscribers, and counts the subscribers. */

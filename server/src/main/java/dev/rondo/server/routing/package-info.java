@@ -11,8 +11,8 @@
  *
  * <p>The package has no sockets, threads or clocks of its own.
  *
- * <p>In this module it may use {@code acl}, {@code blocking}, {@code metadata}, {@code command},
- * {@code config}, {@code consistency}, {@code events} and {@code session}.
+ * <p>In this module it may use {@code acl}, {@code blocking}, {@code command}, {@code config},
+ * {@code events}, {@code metadata} and {@code session}.
  */
 @NullMarked
 package dev.rondo.server.routing;

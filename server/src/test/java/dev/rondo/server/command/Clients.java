@@ -7,6 +7,8 @@ import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.resp.InlineArguments;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.acl.AccessLog;
+import dev.rondo.server.acl.Users;
 import dev.rondo.server.command.CommandHarness.SettableClock;
 import dev.rondo.server.command.access.AccessControl;
 import dev.rondo.server.command.access.LostAccess;
@@ -18,19 +20,18 @@ import dev.rondo.server.command.dispatch.CommandReports;
 import dev.rondo.server.command.dispatch.DataLimit;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.dispatch.MinReplicas;
+import dev.rondo.server.command.dispatch.Verdict;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.CommandTable;
-import dev.rondo.server.edge.acl.AccessLog;
-import dev.rondo.server.edge.acl.Users;
-import dev.rondo.server.edge.consistency.ConsistencyPolicy;
-import dev.rondo.server.edge.session.ClientConnection;
-import dev.rondo.server.edge.session.ClientPause;
-import dev.rondo.server.edge.session.Monitors;
-import dev.rondo.server.edge.session.Session;
-import dev.rondo.server.edge.session.Session.ReplyMode;
-import dev.rondo.server.edge.session.Sessions;
-import dev.rondo.server.edge.session.Subscriptions;
+import dev.rondo.server.config.consistency.ConsistencyPolicy;
+import dev.rondo.server.session.ClientConnection;
+import dev.rondo.server.session.ClientPause;
+import dev.rondo.server.session.Monitors;
+import dev.rondo.server.session.Session;
+import dev.rondo.server.session.Session.ReplyMode;
+import dev.rondo.server.session.Sessions;
+import dev.rondo.server.session.Subscriptions;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -130,7 +131,7 @@ public final class Clients {
       session.activity().active(clock.millis()); // as a connection does
       session.nextReply();
       StringBuilder answer = new StringBuilder();
-      Dispatcher.Verdict verdict =
+      Verdict verdict =
           dispatcher.dispatch(
               session,
               dispatcher.table().command(InlineArguments.split(Bytes.of(line))),
@@ -140,7 +141,7 @@ public final class Clients {
                   answer.append(text);
                 }
               });
-      return verdict == Dispatcher.Verdict.HELD_BACK
+      return verdict == Verdict.HELD_BACK
           ? "held back"
           : answer.toString().replace("\r\n", " ").strip();
     }

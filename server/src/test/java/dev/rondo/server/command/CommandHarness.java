@@ -10,17 +10,18 @@ import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.resp.InlineArguments;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.acl.Account;
 import dev.rondo.server.command.dispatch.CommandChecks;
 import dev.rondo.server.command.dispatch.CommandReports;
 import dev.rondo.server.command.dispatch.Dispatcher;
+import dev.rondo.server.command.dispatch.Verdict;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.CommandTable;
-import dev.rondo.server.edge.acl.Account;
-import dev.rondo.server.edge.consistency.ConsistencyPolicy;
-import dev.rondo.server.edge.session.ClientConnection;
-import dev.rondo.server.edge.session.ClientPause;
-import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.config.consistency.ConsistencyPolicy;
+import dev.rondo.server.session.ClientConnection;
+import dev.rondo.server.session.ClientPause;
+import dev.rondo.server.session.Session;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.DataType;
@@ -174,12 +175,12 @@ public final class CommandHarness implements AutoCloseable {
   /** As {@link #runRaw}, for another client. */
   public byte[] runAs(Session client, byte[]... arguments) {
     CompletableFuture<Reply> answer = new CompletableFuture<>();
-    Dispatcher.Verdict verdict =
+    Verdict verdict =
         dispatcher.dispatch(
             client,
             dispatcher.table().command(arguments),
             reply -> assertThat(answer.complete(reply)).as("first reply").isTrue());
-    assertThat(verdict).isEqualTo(Dispatcher.Verdict.ACCEPTED);
+    assertThat(verdict).isEqualTo(Verdict.ACCEPTED);
     return encode(await(answer), client);
   }
 

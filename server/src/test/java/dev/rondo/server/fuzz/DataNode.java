@@ -2,9 +2,9 @@ package dev.rondo.server.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.server.admin.commands.CommandCommands;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandHarness;
-import dev.rondo.server.command.admin.CommandCommands;
 import dev.rondo.server.command.bitmaps.BitmapCommands;
 import dev.rondo.server.command.durability.LogSync;
 import dev.rondo.server.command.geo.GeoCommands;
@@ -19,7 +19,7 @@ import dev.rondo.server.command.streams.StreamCommands;
 import dev.rondo.server.command.strings.StringCommands;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.transactions.TransactionCommands;
-import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.session.Session;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Arrays;

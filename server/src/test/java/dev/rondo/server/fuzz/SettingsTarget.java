@@ -2,13 +2,13 @@ package dev.rondo.server.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.server.acl.CommandNames;
+import dev.rondo.server.acl.UserFile;
+import dev.rondo.server.acl.Users;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.ConfigSources;
-import dev.rondo.server.edge.acl.CommandNames;
-import dev.rondo.server.edge.acl.UserFile;
-import dev.rondo.server.edge.acl.Users;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level.Named;
-import dev.rondo.server.edge.consistency.ConsistencyChoice;
-import dev.rondo.server.edge.consistency.ConsistencyPolicy;
-import dev.rondo.server.edge.consistency.ConsistencyRule;
-import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.config.consistency.ConsistencyChoice;
+import dev.rondo.server.config.consistency.ConsistencyPolicy;
+import dev.rondo.server.config.consistency.ConsistencyRule;
+import dev.rondo.server.session.Session;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;

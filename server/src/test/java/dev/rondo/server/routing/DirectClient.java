@@ -6,7 +6,7 @@ import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.replies.Reply;
-import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.session.Session;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 

@@ -2,10 +2,10 @@ package dev.rondo.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.server.acl.Account;
 import dev.rondo.server.command.Bytes;
-import dev.rondo.server.edge.acl.Account;
-import dev.rondo.server.edge.session.Session;
 import dev.rondo.server.feature.events.KeyNotification;
+import dev.rondo.server.session.Session;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;

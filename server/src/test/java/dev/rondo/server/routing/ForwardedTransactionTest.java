@@ -3,10 +3,10 @@ package dev.rondo.server.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.Feature;
+import dev.rondo.server.acl.Account;
 import dev.rondo.server.command.replies.ErrorReplies;
-import dev.rondo.server.edge.acl.Account;
-import dev.rondo.server.edge.session.Session;
 import dev.rondo.server.routing.DirectNetwork.Fault;
+import dev.rondo.server.session.Session;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

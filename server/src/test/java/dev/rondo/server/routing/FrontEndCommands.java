@@ -1,5 +1,6 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.server.acl.Users;
 import dev.rondo.server.command.connection.ConnectionCommands;
 import dev.rondo.server.command.connection.Unblocking;
 import dev.rondo.server.command.consistency.ConsistencyCommands;
@@ -10,10 +11,9 @@ import dev.rondo.server.command.pubsub.PubSubCommands;
 import dev.rondo.server.command.strings.StringCommands;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.transactions.TransactionCommands;
-import dev.rondo.server.edge.acl.Users;
-import dev.rondo.server.edge.session.Sessions;
-import dev.rondo.server.edge.session.Subscriptions;
-import dev.rondo.server.feature.tracking.TrackedKeys;
+import dev.rondo.server.session.Sessions;
+import dev.rondo.server.session.Subscriptions;
+import dev.rondo.server.session.tracking.TrackedKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

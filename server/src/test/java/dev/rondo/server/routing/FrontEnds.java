@@ -7,7 +7,7 @@ import dev.rondo.cluster.simulation.ImmediateIterations;
 import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandHarness.SettableClock;
-import dev.rondo.server.edge.consistency.ConsistencyPolicy;
+import dev.rondo.server.config.consistency.ConsistencyPolicy;
 import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
 import java.util.List;

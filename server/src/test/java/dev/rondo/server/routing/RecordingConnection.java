@@ -4,7 +4,7 @@ import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.command.Bytes;
-import dev.rondo.server.edge.session.ClientConnection;
+import dev.rondo.server.session.ClientConnection;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -3,7 +3,7 @@ package dev.rondo.server.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.simulation.Seeds;
-import dev.rondo.server.feature.eviction.EvictionPolicy;
+import dev.rondo.server.config.EvictionPolicy;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

@@ -4,7 +4,7 @@ import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ringchange.PlanRefusedException;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.server.feature.eviction.EvictionPolicy;
+import dev.rondo.server.config.EvictionPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.node.Node;
-import dev.rondo.server.feature.eviction.EvictionPolicy;
+import dev.rondo.server.config.EvictionPolicy;
 import dev.rondo.server.feature.eviction.Limits;
 import dev.rondo.server.feature.eviction.MaxMemory;
 import dev.rondo.storage.store.Store;

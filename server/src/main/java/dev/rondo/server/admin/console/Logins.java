@@ -1,7 +1,7 @@
 package dev.rondo.server.admin.console;
 
-import dev.rondo.server.edge.acl.Account;
-import dev.rondo.server.edge.acl.User;
+import dev.rondo.server.acl.Account;
+import dev.rondo.server.acl.User;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -4,7 +4,7 @@
  * later.
  *
  * <p>In this module it may use {@code acl}, {@code bulk}, {@code client}, {@code command}, {@code
- * config}, {@code consistency}, {@code rdb} and {@code session}.
+ * config}, {@code rdb} and {@code session}.
  */
 @NullMarked
 package dev.rondo.server.admin.dumpfile;

@@ -1,16 +1,16 @@
 package dev.rondo.server.admin.limits;
 
 import dev.rondo.cluster.StateFile;
+import dev.rondo.server.admin.commands.SharedSettings;
 import dev.rondo.server.admin.doctor.Facts;
 import dev.rondo.server.admin.metrics.NodeFigures;
-import dev.rondo.server.command.admin.SharedSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
+import dev.rondo.server.config.EvictionRule;
 import dev.rondo.server.config.EvictionSettings;
 import dev.rondo.server.config.MemorySize;
 import dev.rondo.server.config.Setting;
 import dev.rondo.server.config.StorageSettings;
-import dev.rondo.server.feature.eviction.EvictionRule;
 import dev.rondo.server.feature.eviction.Limits;
 import dev.rondo.server.feature.eviction.MaxMemory;
 import dev.rondo.storage.store.Store;

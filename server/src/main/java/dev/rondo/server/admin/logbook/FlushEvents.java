@@ -1,8 +1,8 @@
 package dev.rondo.server.admin.logbook;
 
 import dev.rondo.cluster.undo.RetainedFlush;
+import dev.rondo.server.admin.commands.UndoCommands;
 import dev.rondo.server.admin.doctor.FlushReport;
-import dev.rondo.server.command.admin.UndoCommands;
 import dev.rondo.server.support.metadata.Item;
 import dev.rondo.server.support.metadata.Metadata;
 import dev.rondo.server.support.metadata.Namespace;

@@ -1,8 +1,8 @@
 package dev.rondo.server.admin.metrics;
 
+import dev.rondo.server.acl.AccessLog.Reason;
 import dev.rondo.server.admin.metrics.NodeFigures.Database;
 import dev.rondo.server.config.Percentiles;
-import dev.rondo.server.edge.acl.AccessLog.Reason;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.store.StoreStatistics;
 import java.util.List;

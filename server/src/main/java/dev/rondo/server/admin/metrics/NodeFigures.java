@@ -1,7 +1,7 @@
 package dev.rondo.server.admin.metrics;
 
+import dev.rondo.server.acl.AccessLog;
 import dev.rondo.server.config.Percentiles;
-import dev.rondo.server.edge.acl.AccessLog;
 import dev.rondo.server.edge.tls.TlsReport;
 import dev.rondo.storage.store.StoreStatistics;
 import java.util.List;

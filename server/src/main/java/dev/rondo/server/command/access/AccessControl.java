@@ -1,18 +1,18 @@
 package dev.rondo.server.command.access;
 
+import dev.rondo.server.acl.AccessLog;
+import dev.rondo.server.acl.AccessLog.Context;
+import dev.rondo.server.acl.AccessLog.Refusal;
+import dev.rondo.server.acl.Account;
+import dev.rondo.server.acl.Selector;
+import dev.rondo.server.acl.User;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.table.ChannelSpec;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.KeyUse;
-import dev.rondo.server.edge.acl.AccessLog;
-import dev.rondo.server.edge.acl.AccessLog.Context;
-import dev.rondo.server.edge.acl.AccessLog.Refusal;
-import dev.rondo.server.edge.acl.Account;
-import dev.rondo.server.edge.acl.Selector;
-import dev.rondo.server.edge.acl.User;
-import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.session.Session;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Function;

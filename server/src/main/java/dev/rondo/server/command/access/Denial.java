@@ -1,8 +1,8 @@
 package dev.rondo.server.command.access;
 
+import dev.rondo.server.acl.AccessLog.Reason;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.table.CommandSpec;
-import dev.rondo.server.edge.acl.AccessLog.Reason;
 
 /**
  * Why a user may not make a call.

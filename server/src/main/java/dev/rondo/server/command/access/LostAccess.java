@@ -1,15 +1,15 @@
 package dev.rondo.server.command.access;
 
+import dev.rondo.server.acl.Account;
+import dev.rondo.server.acl.Selector;
+import dev.rondo.server.acl.Users;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.CommandTable;
-import dev.rondo.server.edge.acl.Account;
-import dev.rondo.server.edge.acl.Selector;
-import dev.rondo.server.edge.acl.Users;
-import dev.rondo.server.edge.session.Session;
-import dev.rondo.server.edge.session.Sessions;
-import dev.rondo.server.edge.session.SubscriptionKind;
+import dev.rondo.server.session.Session;
+import dev.rondo.server.session.Sessions;
+import dev.rondo.server.session.SubscriptionKind;
 import java.util.List;
 import java.util.Set;
 

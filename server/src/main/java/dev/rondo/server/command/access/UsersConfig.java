@@ -1,18 +1,18 @@
 package dev.rondo.server.command.access;
 
+import dev.rondo.server.acl.AccessLog;
+import dev.rondo.server.acl.CommandNames;
+import dev.rondo.server.acl.RuleException;
+import dev.rondo.server.acl.Sharing;
+import dev.rondo.server.acl.UserFile;
+import dev.rondo.server.acl.Users;
 import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.ProcessSettings;
-import dev.rondo.server.edge.acl.AccessLog;
-import dev.rondo.server.edge.acl.CommandNames;
-import dev.rondo.server.edge.acl.RuleException;
-import dev.rondo.server.edge.acl.Sharing;
-import dev.rondo.server.edge.acl.UserFile;
-import dev.rondo.server.edge.acl.Users;
-import dev.rondo.server.edge.session.Sessions;
+import dev.rondo.server.session.Sessions;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

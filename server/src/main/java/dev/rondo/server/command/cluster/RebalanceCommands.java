@@ -9,7 +9,6 @@ import static dev.rondo.server.command.table.CommandGroup.RONDO;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.admin.capacity.RebalancePreview;
 import dev.rondo.server.command.Background;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;

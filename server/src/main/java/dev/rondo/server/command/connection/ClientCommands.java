@@ -9,13 +9,13 @@ import static dev.rondo.server.command.table.CommandFlag.STALE;
 import static dev.rondo.server.command.table.CommandFlag.WHOLE_KEYSPACE;
 import static dev.rondo.server.command.table.CommandGroup.CONNECTION;
 
+import dev.rondo.server.acl.Users;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.HelpReply;
-import dev.rondo.server.edge.acl.Users;
-import dev.rondo.server.edge.session.ClientPause;
-import dev.rondo.server.edge.session.Sessions;
-import dev.rondo.server.feature.tracking.TrackedKeys;
+import dev.rondo.server.session.ClientPause;
+import dev.rondo.server.session.Sessions;
+import dev.rondo.server.session.tracking.TrackedKeys;
 import java.time.InstantSource;
 
 /** Declares CLIENT and its subcommands. */

@@ -3,10 +3,10 @@ package dev.rondo.server.command.connection;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.waiting.WaitTimeout;
-import dev.rondo.server.edge.session.ClientPause;
-import dev.rondo.server.edge.session.ClientPause.Mode;
 import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.server.redis.syntax.Numbers;
+import dev.rondo.server.session.ClientPause;
+import dev.rondo.server.session.ClientPause.Mode;
 import java.time.InstantSource;
 
 /** CLIENT PAUSE, UNPAUSE and UNBLOCK. */

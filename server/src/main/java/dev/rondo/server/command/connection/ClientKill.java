@@ -1,14 +1,14 @@
 package dev.rondo.server.command.connection;
 
+import dev.rondo.server.acl.Account;
+import dev.rondo.server.acl.Users;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.edge.acl.Account;
-import dev.rondo.server.edge.acl.Users;
-import dev.rondo.server.edge.session.Session;
-import dev.rondo.server.edge.session.Sessions;
 import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.server.redis.syntax.Numbers;
+import dev.rondo.server.session.Session;
+import dev.rondo.server.session.Sessions;
 import java.time.InstantSource;
 import java.util.function.Predicate;
 

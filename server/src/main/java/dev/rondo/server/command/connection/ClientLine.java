@@ -1,8 +1,8 @@
 package dev.rondo.server.command.connection;
 
-import dev.rondo.server.edge.session.ClientConnection;
-import dev.rondo.server.edge.session.Session;
-import dev.rondo.server.edge.session.TrackingOptions;
+import dev.rondo.server.session.ClientConnection;
+import dev.rondo.server.session.Session;
+import dev.rondo.server.session.TrackingOptions;
 
 /**
  * A client as CLIENT LIST and CLIENT INFO show it, in the fields of Redis 8.4 (command page CLIENT

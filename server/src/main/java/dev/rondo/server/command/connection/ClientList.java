@@ -2,11 +2,11 @@ package dev.rondo.server.command.connection;
 
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.edge.session.Session;
-import dev.rondo.server.edge.session.Sessions;
-import dev.rondo.server.edge.session.WatchedKeys;
 import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.server.redis.syntax.Numbers;
+import dev.rondo.server.session.Session;
+import dev.rondo.server.session.Sessions;
+import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.key.Key;
 import java.time.InstantSource;
 import java.util.Comparator;

@@ -3,9 +3,9 @@ package dev.rondo.server.command.connection;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.edge.session.Session;
-import dev.rondo.server.edge.session.Session.ReplyMode;
 import dev.rondo.server.redis.syntax.Arguments;
+import dev.rondo.server.session.Session;
+import dev.rondo.server.session.Session.ReplyMode;
 import java.util.Locale;
 
 /** The CLIENT subcommands that set a connection's attributes and modes. */

@@ -1,7 +1,7 @@
 package dev.rondo.server.command.connection;
 
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.session.Session;
 import java.util.Locale;
 
 /** The kinds of clients in CLIENT LIST and CLIENT KILL. */

@@ -1,11 +1,11 @@
 package dev.rondo.server.command.connection;
 
+import dev.rondo.server.acl.Account;
+import dev.rondo.server.acl.User;
+import dev.rondo.server.acl.Users;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.edge.acl.Account;
-import dev.rondo.server.edge.acl.User;
-import dev.rondo.server.edge.acl.Users;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -47,7 +47,7 @@ final class Login {
   void authenticate(Invocation call, byte[] user, byte[] password) {
     Account account = users.authenticate(user, password);
     if (account == null) {
-      call.dispatcher().checks().access().loginRefused(call.session(), call.argument(0), user);
+      call.context().checks().access().loginRefused(call.session(), call.argument(0), user);
       throw new CommandException("WRONGPASS invalid username-password pair or user is disabled.");
     }
     call.session().access().logIn(account);

@@ -12,13 +12,13 @@ import static dev.rondo.server.command.table.CommandGroup.RONDO;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.dispatch.Dispatcher.Verdict;
+import dev.rondo.server.command.dispatch.Verdict;
 import dev.rondo.server.command.table.CommandSpec;
-import dev.rondo.server.edge.consistency.ConsistencyChoice;
-import dev.rondo.server.edge.consistency.ConsistencyPolicy;
-import dev.rondo.server.edge.consistency.ConsistencyPolicy.Decision;
-import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.config.consistency.ConsistencyChoice;
+import dev.rondo.server.config.consistency.ConsistencyPolicy;
+import dev.rondo.server.config.consistency.ConsistencyPolicy.Decision;
 import dev.rondo.server.redis.syntax.Arguments;
+import dev.rondo.server.session.Session;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -70,7 +70,7 @@ public final class ConsistencyCommands {
       throw CommandException.wrongArity("at");
     }
     byte[][] command = Arrays.copyOfRange(call.arguments(), at, call.argumentCount());
-    CommandSpec spec = call.dispatcher().table().resolve(command);
+    CommandSpec spec = call.context().table().resolve(command);
     if (spec == call.spec()) {
       throw new CommandException("ERR AT cannot be nested");
     }
@@ -115,7 +115,7 @@ public final class ConsistencyCommands {
 
   private static void show(Invocation call, List<byte[]> keys) {
     Session session = call.session();
-    ConsistencyPolicy policy = call.dispatcher().consistencyPolicy();
+    ConsistencyPolicy policy = call.context().consistencyPolicy();
     ConsistencyChoice own = session.levels().ownConsistency();
     ConsistencyChoice user = policy.ofUser(session.access().user());
     String byUser = "user " + session.access().user();

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandSpec;
-import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.session.Session;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.BiConsumer;

@@ -10,6 +10,7 @@ import static dev.rondo.server.command.table.CommandFlag.NO_MULTI;
 import static dev.rondo.server.command.table.CommandFlag.READONLY;
 import static dev.rondo.server.command.table.CommandFlag.WRITE;
 
+import dev.rondo.server.acl.AccessLog.Context;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.access.AccessControl;
 import dev.rondo.server.command.access.Denial;
@@ -17,10 +18,9 @@ import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.CommandTable;
-import dev.rondo.server.edge.acl.AccessLog.Context;
-import dev.rondo.server.edge.session.ClientPause;
-import dev.rondo.server.edge.session.Session;
-import dev.rondo.server.edge.session.TransactionState;
+import dev.rondo.server.session.ClientPause;
+import dev.rondo.server.session.Session;
+import dev.rondo.server.session.TransactionState;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 

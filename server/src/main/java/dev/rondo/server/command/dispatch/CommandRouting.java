@@ -4,7 +4,7 @@ import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
-import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.session.Session;
 import dev.rondo.storage.key.Key;
 import java.util.BitSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.rondo.server.command.dispatch;
 
 import dev.rondo.server.command.Bytes;
-import dev.rondo.server.edge.session.ClientConnection;
+import dev.rondo.server.session.ClientConnection;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;

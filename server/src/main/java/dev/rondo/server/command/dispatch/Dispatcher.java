@@ -16,16 +16,13 @@ import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.CommandTable;
-import dev.rondo.server.command.waiting.Blocking;
-import dev.rondo.server.command.waiting.BlockingCall;
 import dev.rondo.server.command.waiting.Waiting;
-import dev.rondo.server.edge.consistency.ConsistencyChoice;
-import dev.rondo.server.edge.consistency.ConsistencyPolicy;
-import dev.rondo.server.edge.session.ClientPause;
-import dev.rondo.server.edge.session.Session;
-import dev.rondo.server.edge.session.TrackingOptions;
-import dev.rondo.server.edge.session.TransactionState;
-import dev.rondo.server.edge.session.WatchedKeys;
+import dev.rondo.server.config.consistency.ConsistencyChoice;
+import dev.rondo.server.config.consistency.ConsistencyPolicy;
+import dev.rondo.server.session.Session;
+import dev.rondo.server.session.TrackingOptions;
+import dev.rondo.server.session.TransactionState;
+import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.key.Key;
 import java.util.BitSet;
 import java.util.List;
@@ -37,21 +34,7 @@ import org.jspecify.annotations.Nullable;
  * Checks a client's request (command, arity, authentication, permissions and limits) and runs it.
  * All connections share one instance; each request is dispatched on its connection's event loop.
  */
-public final class Dispatcher {
-  /** The outcome of a request. */
-  public enum Verdict {
-    /**
-     * It runs, was queued or was refused: its reply was or will be delivered, or the client is
-     * gone.
-     */
-    ACCEPTED,
-    /**
-     * Nothing happened: CLIENT PAUSE or eviction holds it back; dispatch it again when {@link
-     * ClientPause#whenOver} says so.
-     */
-    HELD_BACK
-  }
-
+public final class Dispatcher implements CommandContext {
   private final CommandTable table;
   private final Keyspace keyspace;
   private final CommandChecks checks;
@@ -99,20 +82,22 @@ public final class Dispatcher {
     return local(table.withOwnNames(), target, checks, reports.withoutAudit(), policy);
   }
 
+  @Override
   public CommandChecks checks() {
     return checks;
   }
 
+  @Override
   public CommandReports reports() {
     return reports;
   }
 
-  /** All commands. */
+  @Override
   public CommandTable table() {
     return table;
   }
 
-  /** The keyspace for commands outside EXEC. */
+  @Override
   public Keyspace keyspace() {
     return keyspace;
   }
@@ -122,7 +107,7 @@ public final class Dispatcher {
     return routing.forwards();
   }
 
-  /** See {@link CommandRouting#ownSlots}. */
+  @Override
   public @Nullable BitSet ownSlots() {
     return routing.ownSlots();
   }
@@ -132,11 +117,7 @@ public final class Dispatcher {
     return dispatch(session, command, ConsistencyChoice.NONE, target);
   }
 
-  /**
-   * Checks a request, and runs or queues it.
-   *
-   * @param asked the consistency that the request specifies
-   */
+  @Override
   public Verdict dispatch(
       Session session, Command command, ConsistencyChoice asked, ReplyTarget target) {
     CommandSpec spec = command.spec();
@@ -198,7 +179,7 @@ public final class Dispatcher {
       route(command, session, consistency, stale == null ? target : stale);
     } else {
       Consistency now = stale == null ? consistency : stale.possibleNow();
-      blocking.run(new BlockingCall(this, command, waiting, session, now, target));
+      blocking.run(this, command, waiting, session, now, target);
     }
   }
 
@@ -263,22 +244,19 @@ public final class Dispatcher {
         .toList();
   }
 
-  /** The policy for requests that specify no consistency. */
+  @Override
   public ConsistencyPolicy consistencyPolicy() {
     return policy.get();
   }
 
-  /** Replies with the error for a failure to a command that passed the checks but cannot run. */
+  @Override
   public void refuse(Command command, Throwable cause, ReplyTarget target) {
     String error = ErrorReplies.textOf(cause);
     reports.rejected(command.spec(), error);
     target.deliverFailure(cause, out -> out.error(Bytes.of(error)));
   }
 
-  /**
-   * Runs a checked command on the given keyspace; EXEC passes that of its transaction. An exception
-   * from the handler becomes the error reply.
-   */
+  @Override
   public void run(
       Command command,
       Session session,

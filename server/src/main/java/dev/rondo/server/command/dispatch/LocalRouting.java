@@ -3,7 +3,7 @@ package dev.rondo.server.command.dispatch;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
-import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.session.Session;
 
 /**
  * Runs every command on this node.

@@ -6,7 +6,7 @@ import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.replies.StreamTarget;
 import dev.rondo.server.command.table.Command;
-import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.session.Session;
 import org.jspecify.annotations.Nullable;
 
 /**

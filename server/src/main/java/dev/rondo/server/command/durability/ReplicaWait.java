@@ -4,7 +4,7 @@ import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.Copies;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.edge.session.LastWrite;
+import dev.rondo.server.session.LastWrite;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;

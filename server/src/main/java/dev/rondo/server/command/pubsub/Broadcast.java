@@ -1,6 +1,6 @@
 package dev.rondo.server.command.pubsub;
 
-import dev.rondo.server.edge.session.SubscriptionKind;
+import dev.rondo.server.session.SubscriptionKind;
 import dev.rondo.storage.Completion;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package dev.rondo.server.command.scripting;
 
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.feature.functions.Library;
-import dev.rondo.server.feature.functions.LibrarySource;
-import dev.rondo.server.feature.script.Execution;
-import dev.rondo.server.feature.script.Script;
+import dev.rondo.server.command.scripting.functions.Library;
+import dev.rondo.server.command.scripting.functions.LibrarySource;
+import dev.rondo.server.command.scripting.runtime.Execution;
+import dev.rondo.server.command.scripting.runtime.Script;
 import dev.rondo.server.redis.lua.CopyBudget;
 import dev.rondo.server.redis.lua.LuaData;
 import dev.rondo.server.redis.lua.LuaData.Str;

@@ -1,6 +1,6 @@
 package dev.rondo.server.command.scripting;
 
-import dev.rondo.server.feature.script.Script;
+import dev.rondo.server.command.scripting.runtime.Script;
 import dev.rondo.server.redis.lua.LuaOutcome;
 import dev.rondo.server.redis.lua.LuaState;
 import dev.rondo.server.redis.lua.ScriptHost;

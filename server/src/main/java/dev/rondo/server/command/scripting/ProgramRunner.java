@@ -9,16 +9,16 @@ import dev.rondo.server.command.dispatch.DataLimit;
 import dev.rondo.server.command.dispatch.MinReplicas;
 import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.scripting.ScriptCommands.Rights;
+import dev.rondo.server.command.scripting.runtime.Execution;
+import dev.rondo.server.command.scripting.runtime.Script;
+import dev.rondo.server.command.scripting.runtime.ScriptThread;
+import dev.rondo.server.command.scripting.runtime.ScriptThreads;
+import dev.rondo.server.command.scripting.runtime.ScriptTransactions;
 import dev.rondo.server.command.transactions.TransactionKeyspace;
-import dev.rondo.server.edge.session.Session;
-import dev.rondo.server.feature.script.Execution;
-import dev.rondo.server.feature.script.Script;
-import dev.rondo.server.feature.script.ScriptThread;
-import dev.rondo.server.feature.script.ScriptThreads;
-import dev.rondo.server.feature.script.ScriptTransactions;
 import dev.rondo.server.redis.lua.LuaOutcome;
 import dev.rondo.server.redis.lua.LuaState;
 import dev.rondo.server.redis.syntax.Numbers;
+import dev.rondo.server.session.Session;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,22 +77,22 @@ final class ProgramRunner {
       keys.add(call.key(i));
     }
     boolean oneSlot = needsOneSlot.getAsBoolean();
-    boolean isTogether = call.dispatcher().keyspace().canLockAll();
+    boolean isTogether = call.context().keyspace().canLockAll();
     if (!isTogether && keys.stream().anyMatch(key -> key.slot() != keys.get(0).slot())) {
       if (oneSlot) {
         throw new CommandException(ErrorReplies.CROSS_SLOT);
       }
-      call.dispatcher().reports().observer().spreadScript(program.name());
+      call.context().reports().observer().spreadScript(program.name());
     }
     if (mayWrite
         && program.declaresFlags()
-        && call.dispatcher().checks().minReplicas().refuses(keys)) {
+        && call.context().checks().minReplicas().refuses(keys)) {
       throw new CommandException(MinReplicas.REFUSAL);
     }
     boolean refusesData =
         mayWrite
             && !program.is(Script.Flag.ALLOW_OOM)
-            && call.dispatcher().checks().refusesData(call.session());
+            && call.context().checks().refusesData(call.session());
     if (refusesData && program.declaresFlags()) {
       throw new CommandException(DataLimit.REFUSAL);
     }

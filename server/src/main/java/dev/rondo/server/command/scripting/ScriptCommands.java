@@ -2,6 +2,7 @@ package dev.rondo.server.command.scripting;
 
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.resp.RespVersion;
+import dev.rondo.server.acl.AccessLog.Context;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.access.AccessControl;
@@ -9,17 +10,16 @@ import dev.rondo.server.command.access.Denial;
 import dev.rondo.server.command.dispatch.DataLimit;
 import dev.rondo.server.command.dispatch.MinReplicas;
 import dev.rondo.server.command.replies.ErrorReplies;
+import dev.rondo.server.command.scripting.runtime.Execution;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.transactions.TransactionKeyspace;
-import dev.rondo.server.edge.acl.AccessLog.Context;
-import dev.rondo.server.edge.session.Session;
-import dev.rondo.server.feature.script.Execution;
 import dev.rondo.server.redis.lua.CopyBudget;
 import dev.rondo.server.redis.lua.LuaData;
 import dev.rondo.server.redis.lua.LuaFailure;
 import dev.rondo.server.redis.lua.ScriptHost;
+import dev.rondo.server.session.Session;
 import dev.rondo.storage.key.Key;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +100,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
     if (keyspace.isAborted()) {
       throw LuaFailure.of(ABORTED);
     }
-    Command command = call.dispatcher().table().ofScripts().command(arguments);
+    Command command = call.context().table().ofScripts().command(arguments);
     CommandSpec spec = command.spec();
     if (!command.isKnown()) {
       throw refused(null, "ERR Unknown Redis command called from script");
@@ -121,7 +121,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
   }
 
   private LuaFailure refused(@Nullable CommandSpec spec, String error) {
-    call.dispatcher().reports().rejected(spec, error);
+    call.context().reports().rejected(spec, error);
     return LuaFailure.ofCommand(error);
   }
 
@@ -135,14 +135,13 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
     }
     Denial denial = AccessControl.denial(session.access().account(), command);
     if (denial != null) {
-      call.dispatcher().checks().access().refused(call.session(), denial, Context.LUA);
+      call.context().checks().access().refused(call.session(), denial, Context.LUA);
       throw refused(spec, denial.replyToScript());
     }
     if (rights.readOnly() && command.mayWrite()) {
       throw refused(spec, READ_ONLY);
     }
-    if (!hasWritten
-        && call.dispatcher().checks().minReplicas().refuses(command, session.database())) {
+    if (!hasWritten && call.context().checks().minReplicas().refuses(command, session.database())) {
       throw refused(spec, MinReplicas.REFUSAL);
     }
     if (rights.refusesData() && !hasWritten && spec.is(CommandFlag.DENYOOM)) {
@@ -172,7 +171,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
   /** An undeclared key may need SERIAL. Then the transaction starts again at that level. */
   private void checkLevels(Command command) {
     Consistency needed =
-        call.dispatcher()
+        call.context()
             .consistencyPolicy()
             .withSerialKeys(execution.consistency(), command.usedKeys(session.database()));
     if (!needed.equals(execution.consistency())) {
@@ -184,7 +183,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
 
   private LuaData run(Command command, CopyBudget budget) {
     return replies.of(
-        target -> call.dispatcher().run(command, session, keyspace, call.consistency(), target),
+        target -> call.context().run(command, session, keyspace, call.consistency(), target),
         session.respVersion(),
         budget);
   }
@@ -197,7 +196,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
 
   @Override
   public boolean mayRun(byte[][] arguments) {
-    Command command = call.dispatcher().table().ofScripts().command(arguments);
+    Command command = call.context().table().ofScripts().command(arguments);
     if (!command.isKnown()) {
       throw LuaFailure.reply("ERR Invalid command passed to redis.acl_check_cmd()");
     }

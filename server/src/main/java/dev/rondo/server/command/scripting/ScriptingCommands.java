@@ -14,13 +14,13 @@ import static dev.rondo.server.command.table.CommandGroup.SCRIPTING;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.scripting.functions.Libraries;
+import dev.rondo.server.command.scripting.runtime.ScriptCache;
+import dev.rondo.server.command.scripting.runtime.ScriptThreads;
+import dev.rondo.server.command.scripting.runtime.ScriptTransactions;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.HelpReply;
 import dev.rondo.server.command.table.KeySpec;
-import dev.rondo.server.feature.functions.Libraries;
-import dev.rondo.server.feature.script.ScriptCache;
-import dev.rondo.server.feature.script.ScriptThreads;
-import dev.rondo.server.feature.script.ScriptTransactions;
 import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.server.support.metadata.Exchange;
 import java.util.List;
@@ -135,7 +135,7 @@ public final class ScriptingCommands {
   /** MONITOR shows a script before its commands, so it cannot wait until the script has run. */
   private static Handler shown(Handler handler) {
     return call -> {
-      call.dispatcher().reports().show(call);
+      call.context().reports().show(call);
       handler.handle(call);
     };
   }

@@ -1,13 +1,13 @@
 package dev.rondo.server.command.scripting;
 
-import dev.rondo.server.feature.functions.Catalog;
-import dev.rondo.server.feature.functions.CatalogDraft;
-import dev.rondo.server.feature.functions.CatalogEdit;
-import dev.rondo.server.feature.functions.Libraries;
-import dev.rondo.server.feature.functions.LibrarySource;
-import dev.rondo.server.feature.script.Execution;
-import dev.rondo.server.feature.script.ScriptThread;
-import dev.rondo.server.feature.script.ScriptThreads;
+import dev.rondo.server.command.scripting.functions.Catalog;
+import dev.rondo.server.command.scripting.functions.CatalogDraft;
+import dev.rondo.server.command.scripting.functions.CatalogEdit;
+import dev.rondo.server.command.scripting.functions.Libraries;
+import dev.rondo.server.command.scripting.functions.LibrarySource;
+import dev.rondo.server.command.scripting.runtime.Execution;
+import dev.rondo.server.command.scripting.runtime.ScriptThread;
+import dev.rondo.server.command.scripting.runtime.ScriptThreads;
 import dev.rondo.server.support.metadata.Exchange;
 import org.jspecify.annotations.Nullable;
 

@@ -6,7 +6,7 @@ import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.dispatch.TransactionRunner;
 import dev.rondo.server.command.waiting.Waiting;
-import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.session.Session;
 import dev.rondo.storage.entry.DataType;
 import java.util.ArrayList;
 import java.util.EnumSet;

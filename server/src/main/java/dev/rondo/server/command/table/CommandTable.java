@@ -1,12 +1,12 @@
 package dev.rondo.server.command.table;
 
+import dev.rondo.server.acl.CommandNames;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.dispatch.TransactionRunner;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.NetworkSettings;
-import dev.rondo.server.edge.acl.CommandNames;
-import dev.rondo.server.edge.session.Session;
-import dev.rondo.server.edge.session.TransactionState;
+import dev.rondo.server.session.Session;
+import dev.rondo.server.session.TransactionState;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;

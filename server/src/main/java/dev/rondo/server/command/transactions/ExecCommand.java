@@ -3,8 +3,8 @@ package dev.rondo.server.command.transactions;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.edge.session.Session;
-import dev.rondo.server.edge.session.TransactionState;
+import dev.rondo.server.session.Session;
+import dev.rondo.server.session.TransactionState;
 import java.util.Optional;
 
 /** EXEC: runs what is queued on the keyspace of the call; see {@link QueuedTransaction}. */
@@ -22,10 +22,10 @@ final class ExecCommand {
       throw new CommandException("EXECABORT Transaction discarded because of previous errors.");
     }
     QueuedTransaction transaction =
-        QueuedTransaction.of(call.dispatcher().table(), session, state.queue());
+        QueuedTransaction.of(call.context().table(), session, state.queue());
     QueuedTransaction.end(session);
     transaction.run(
-        call.dispatcher(),
+        call.context(),
         session,
         call.keyspace(),
         call.consistency(),

@@ -5,10 +5,11 @@ import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.acl.AccessLog.Context;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.access.AccessControl;
 import dev.rondo.server.command.access.Denial;
-import dev.rondo.server.command.dispatch.Dispatcher;
+import dev.rondo.server.command.dispatch.CommandContext;
 import dev.rondo.server.command.dispatch.TransactionRunner;
 import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.replies.ReplyTarget;
@@ -16,9 +17,8 @@ import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.CommandTable;
-import dev.rondo.server.edge.acl.AccessLog.Context;
-import dev.rondo.server.edge.session.Session;
-import dev.rondo.server.edge.session.WatchedKeys;
+import dev.rondo.server.session.Session;
+import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.key.Key;
@@ -216,17 +216,17 @@ public final class QueuedTransaction {
    * @param done receives an empty result if a watched key changed and nothing ran
    */
   public void run(
-      Dispatcher dispatcher,
+      CommandContext context,
       Session session,
       Keyspace keyspace,
       Consistency consistency,
       Completion<Optional<Replies>> done) {
-    run(dispatcher, session, keyspace, consistency, Long.MAX_VALUE, done);
+    run(context, session, keyspace, consistency, Long.MAX_VALUE, done);
   }
 
   /** Runs the commands, and aborts if their replies have more than {@code maxReplyBytes}. */
   public void run(
-      Dispatcher dispatcher,
+      CommandContext context,
       Session session,
       Keyspace keyspace,
       Consistency consistency,
@@ -235,9 +235,9 @@ public final class QueuedTransaction {
     boolean usesAllKeys = has(CommandFlag.WHOLE_KEYSPACE);
     TransactionRunner runner =
         runsScripts() || (usesAllKeys && !keyspace.canLockAll())
-            ? dispatcher.table().transactionRunner()
+            ? context.table().transactionRunner()
             : null;
-    Run run = new Run(dispatcher, session, keyspace, runner, consistency, maxReplyBytes, done);
+    Run run = new Run(context, session, keyspace, runner, consistency, maxReplyBytes, done);
     boolean mayWrite =
         commands.stream()
             .anyMatch(queued -> queued.command().mayWrite() && !queued.spec().publishes());
@@ -257,7 +257,7 @@ public final class QueuedTransaction {
 
   /** One run; a completion, so that unused replies are released. */
   private final class Run implements Completion<Optional<Replies>> {
-    private final Dispatcher dispatcher;
+    private final CommandContext context;
     private final Session session;
     private final Keyspace keyspace;
     private final @Nullable TransactionRunner runner;
@@ -269,14 +269,14 @@ public final class QueuedTransaction {
     private @Nullable ReplyBuffer written;
 
     Run(
-        Dispatcher dispatcher,
+        CommandContext context,
         Session session,
         Keyspace keyspace,
         @Nullable TransactionRunner runner,
         Consistency consistency,
         long maxReplyBytes,
         Completion<Optional<Replies>> done) {
-      this.dispatcher = dispatcher;
+      this.context = context;
       this.session = session;
       this.keyspace = keyspace;
       this.runner = runner;
@@ -331,11 +331,10 @@ public final class QueuedTransaction {
             new TransactionKeyspace(view, keyspace.replicas(), this::defer);
         Denial denial = queued.denial();
         if (denial == null) {
-          view.runPart(
-              () -> dispatcher.run(queued.command(), session, inside, consistency, target));
+          view.runPart(() -> context.run(queued.command(), session, inside, consistency, target));
         } else {
-          dispatcher.checks().access().refused(session, denial, Context.MULTI);
-          dispatcher.refuse(queued.command(), new CommandException(denial.replyInExec()), target);
+          context.checks().access().refused(session, denial, Context.MULTI);
+          context.refuse(queued.command(), new CommandException(denial.replyInExec()), target);
         }
         if (queued.isTransactional()) {
           inside.throwIfAborted();

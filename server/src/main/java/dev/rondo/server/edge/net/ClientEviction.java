@@ -1,8 +1,8 @@
 package dev.rondo.server.edge.net;
 
-import dev.rondo.server.edge.session.ClientConnection;
-import dev.rondo.server.edge.session.Session;
-import dev.rondo.server.edge.session.Sessions;
+import dev.rondo.server.session.ClientConnection;
+import dev.rondo.server.session.Session;
+import dev.rondo.server.session.Sessions;
 import java.util.Comparator;
 import java.util.List;
 import org.slf4j.Logger;

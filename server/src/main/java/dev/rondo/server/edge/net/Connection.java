@@ -2,8 +2,8 @@ package dev.rondo.server.edge.net;
 
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.edge.session.ClientConnection;
-import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.session.ClientConnection;
+import dev.rondo.server.session.Session;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

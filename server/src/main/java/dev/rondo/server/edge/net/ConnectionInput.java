@@ -3,13 +3,13 @@ package dev.rondo.server.edge.net;
 import dev.rondo.resp.ProtocolException;
 import dev.rondo.resp.RequestDecoder;
 import dev.rondo.resp.RequestSink;
-import dev.rondo.server.command.dispatch.Dispatcher;
+import dev.rondo.server.command.dispatch.Verdict;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.StreamTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
-import dev.rondo.server.edge.session.Session;
-import dev.rondo.server.edge.session.Session.ReplyMode;
+import dev.rondo.server.session.Session;
+import dev.rondo.server.session.Session.ReplyMode;
 import dev.rondo.storage.key.Key;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -235,7 +235,7 @@ final class ConnectionInput implements RequestSink {
     ReplyMode replyMode = session.replyMode();
     session.nextReply();
     PendingReply reply = new PendingReply();
-    if (context.dispatcher().dispatch(session, command, reply) == Dispatcher.Verdict.HELD_BACK) {
+    if (context.dispatcher().dispatch(session, command, reply) == Verdict.HELD_BACK) {
       session.replyMode(replyMode);
       heldBack = true;
       context.pause().whenOver(() -> connection.executeLater(this::resumeAfterPause));

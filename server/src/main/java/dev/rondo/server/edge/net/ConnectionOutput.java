@@ -2,7 +2,7 @@ package dev.rondo.server.edge.net;
 
 import dev.rondo.cluster.netty.CommitGate;
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.session.Session;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;

@@ -2,7 +2,7 @@ package dev.rondo.server.edge.net;
 
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandSpec;
-import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.session.Session;
 import io.netty.channel.Channel;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;

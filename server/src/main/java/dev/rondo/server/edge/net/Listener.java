@@ -2,8 +2,8 @@ package dev.rondo.server.edge.net;
 
 import dev.rondo.cluster.netty.CommitGate;
 import dev.rondo.cluster.netty.KeepAlive;
-import dev.rondo.server.edge.session.Session;
 import dev.rondo.server.edge.tls.Tls;
+import dev.rondo.server.session.Session;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

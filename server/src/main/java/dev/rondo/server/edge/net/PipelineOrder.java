@@ -3,7 +3,7 @@ package dev.rondo.server.edge.net;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandSpec;
-import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.session.Session;
 import dev.rondo.storage.key.Key;
 import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;

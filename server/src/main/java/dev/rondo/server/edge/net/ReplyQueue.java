@@ -4,7 +4,7 @@ import dev.rondo.resp.HeapUse;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.replies.Reply;
-import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.session.Session;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,7 +1,7 @@
 package dev.rondo.server.edge.net;
 
 import dev.rondo.resp.ReplyBuffer;
-import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.session.Session;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

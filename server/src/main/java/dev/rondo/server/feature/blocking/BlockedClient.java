@@ -1,7 +1,6 @@
 package dev.rondo.server.feature.blocking;
 
 import dev.rondo.cluster.Scheduler;
-import dev.rondo.server.command.waiting.BlockingCall;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

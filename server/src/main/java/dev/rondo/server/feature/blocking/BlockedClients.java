@@ -1,16 +1,19 @@
 package dev.rondo.server.feature.blocking;
 
 import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.dispatch.Blocking;
+import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.replies.FailureKind;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
-import dev.rondo.server.command.waiting.Blocking;
-import dev.rondo.server.command.waiting.BlockingCall;
-import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.command.table.Command;
+import dev.rondo.server.command.waiting.Waiting;
 import dev.rondo.server.feature.blocking.BlockedClient.End;
 import dev.rondo.server.feature.blocking.BlockedClient.State;
+import dev.rondo.server.session.Session;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -94,7 +97,15 @@ public final class BlockedClients implements Blocking, PutListener {
   // From a command to its reply.
 
   @Override
-  public void run(BlockingCall call) {
+  public void run(
+      Dispatcher dispatcher,
+      Command command,
+      Waiting waiting,
+      Session session,
+      Consistency consistency,
+      ReplyTarget target) {
+    BlockingCall call =
+        new BlockingCall(dispatcher, command, waiting, session, consistency, target);
     BlockedClient client = new BlockedClient(call, nanoClock.getAsLong());
     boolean fits;
     boolean triesNow;

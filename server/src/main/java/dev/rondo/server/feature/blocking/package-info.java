@@ -1,7 +1,7 @@
 /**
  * Clients that wait in a blocking command such as BLPOP.
  *
- * <p>A blocking command is a series of attempts. {@link
+ * <p>A {@code BlockingCall} is a series of attempts. {@link
  * dev.rondo.server.feature.blocking.BlockedClients} makes the first one immediately, and another
  * one when a key of the client has changed on this node ({@link
  * dev.rondo.cluster.replica.PutListener}), in the order in which the clients began to wait. An
@@ -19,7 +19,7 @@
  * again, so a poll of a stream names the last known version and is answered when there is another
  * one.
  *
- * <p>In this module it may use {@code command} and {@code session}.
+ * <p>In this module it may use {@code acl}, {@code command} and {@code session}.
  */
 @NullMarked
 package dev.rondo.server.feature.blocking;

@@ -1,6 +1,6 @@
 package dev.rondo.server.feature.events;
 
-import dev.rondo.server.edge.session.Subscriptions;
+import dev.rondo.server.session.Subscriptions;
 import dev.rondo.storage.key.Key;
 import java.nio.charset.StandardCharsets;
 

@@ -3,7 +3,7 @@ package dev.rondo.server.feature.events;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.KeyEventListener;
 import dev.rondo.server.config.KeyspaceEvents;
-import dev.rondo.server.edge.session.Subscriptions;
+import dev.rondo.server.session.Subscriptions;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 

@@ -5,6 +5,7 @@ import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.server.config.EvictionPolicy;
 import dev.rondo.server.feature.eviction.Search.Candidate;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;

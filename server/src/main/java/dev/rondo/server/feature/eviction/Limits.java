@@ -1,5 +1,7 @@
 package dev.rondo.server.feature.eviction;
 
+import dev.rondo.server.config.EvictionPolicy;
+import dev.rondo.server.config.EvictionRule;
 import dev.rondo.server.redis.syntax.GlobPattern;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Store;

@@ -2,6 +2,7 @@ package dev.rondo.server.feature.eviction;
 
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.server.command.dispatch.DataLimit;
+import dev.rondo.server.config.EvictionPolicy;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Store;
 import java.time.InstantSource;

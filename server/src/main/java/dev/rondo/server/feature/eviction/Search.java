@@ -1,6 +1,6 @@
 package dev.rondo.server.feature.eviction;
 
-import dev.rondo.server.feature.eviction.EvictionPolicy.Order;
+import dev.rondo.server.config.EvictionPolicy.Order;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;

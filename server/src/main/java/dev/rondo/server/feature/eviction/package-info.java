@@ -6,7 +6,7 @@
  * dev.rondo.server.feature.eviction.Evictor} deletes keys in the background: it reads some rows at
  * a random position of the ring, and deletes those that the policy ranks first.
  *
- * <p>In this module it may use {@code command} and {@code syntax}.
+ * <p>In this module it may use {@code command}, {@code config} and {@code syntax}.
  */
 @NullMarked
 package dev.rondo.server.feature.eviction;

@@ -3,7 +3,7 @@ package dev.rondo.server.feature.expiry;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.server.command.hashes.HashCommands;
-import dev.rondo.server.edge.session.ClientPause;
+import dev.rondo.server.session.ClientPause;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Store;

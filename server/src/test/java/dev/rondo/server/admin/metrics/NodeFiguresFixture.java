@@ -1,5 +1,6 @@
 package dev.rondo.server.admin.metrics;
 
+import dev.rondo.server.acl.AccessLog.Reason;
 import dev.rondo.server.admin.metrics.NodeFigures.Clients;
 import dev.rondo.server.admin.metrics.NodeFigures.Database;
 import dev.rondo.server.admin.metrics.NodeFigures.Limits;
@@ -7,7 +8,6 @@ import dev.rondo.server.admin.metrics.NodeFigures.Node;
 import dev.rondo.server.admin.metrics.NodeFigures.StoredData;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MonitoringSettings;
-import dev.rondo.server.edge.acl.AccessLog.Reason;
 import dev.rondo.server.edge.tls.TlsReport;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;

@@ -2,11 +2,12 @@ package dev.rondo.server.command.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.server.acl.Sharing;
+import dev.rondo.server.admin.commands.AclCommands;
+import dev.rondo.server.admin.commands.MonitorCommand;
 import dev.rondo.server.command.Background;
 import dev.rondo.server.command.Clients;
 import dev.rondo.server.command.Clients.Client;
-import dev.rondo.server.command.admin.AclCommands;
-import dev.rondo.server.command.admin.MonitorCommand;
 import dev.rondo.server.command.connection.ConnectionCommands;
 import dev.rondo.server.command.connection.Unblocking;
 import dev.rondo.server.command.geo.GeoCommands;
@@ -17,8 +18,7 @@ import dev.rondo.server.command.streams.StreamCommands;
 import dev.rondo.server.command.strings.StringCommands;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.transactions.TransactionCommands;
-import dev.rondo.server.edge.acl.Sharing;
-import dev.rondo.server.feature.tracking.TrackedKeys;
+import dev.rondo.server.session.tracking.TrackedKeys;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

@@ -11,7 +11,7 @@ import dev.rondo.cluster.ring.Ring.SlotRange;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.command.Clients;
 import dev.rondo.server.command.Clients.Client;
-import dev.rondo.server.edge.session.Handoff;
+import dev.rondo.server.session.Handoff;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.command.Clients;
 import dev.rondo.server.command.Clients.Client;
-import dev.rondo.server.edge.session.ClientPause.Mode;
+import dev.rondo.server.session.ClientPause.Mode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

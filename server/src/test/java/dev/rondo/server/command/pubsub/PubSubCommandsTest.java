@@ -8,7 +8,7 @@ import dev.rondo.server.command.Clients.Client;
 import dev.rondo.server.command.connection.ConnectionCommands;
 import dev.rondo.server.command.connection.Unblocking;
 import dev.rondo.server.command.table.CommandSpec;
-import dev.rondo.server.feature.tracking.TrackedKeys;
+import dev.rondo.server.session.tracking.TrackedKeys;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level.Named;
-import dev.rondo.server.edge.consistency.ConsistencyChoice;
-import dev.rondo.server.edge.consistency.ConsistencyPolicy;
-import dev.rondo.server.edge.consistency.ConsistencyRule;
+import dev.rondo.server.config.consistency.ConsistencyChoice;
+import dev.rondo.server.config.consistency.ConsistencyPolicy;
+import dev.rondo.server.config.consistency.ConsistencyRule;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

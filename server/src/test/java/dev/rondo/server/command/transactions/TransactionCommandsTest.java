@@ -2,6 +2,7 @@ package dev.rondo.server.command.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.server.acl.Users;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandHarness;
 import dev.rondo.server.command.Transcript;
@@ -12,13 +13,12 @@ import dev.rondo.server.command.durability.LogSync;
 import dev.rondo.server.command.keys.KeyCommands;
 import dev.rondo.server.command.strings.StringCommands;
 import dev.rondo.server.command.table.CommandSpec;
-import dev.rondo.server.edge.acl.Users;
-import dev.rondo.server.edge.session.ClientPause;
-import dev.rondo.server.edge.session.Monitors;
-import dev.rondo.server.edge.session.Session;
-import dev.rondo.server.edge.session.Sessions;
-import dev.rondo.server.edge.session.Subscriptions;
-import dev.rondo.server.feature.tracking.TrackedKeys;
+import dev.rondo.server.session.ClientPause;
+import dev.rondo.server.session.Monitors;
+import dev.rondo.server.session.Session;
+import dev.rondo.server.session.Sessions;
+import dev.rondo.server.session.Subscriptions;
+import dev.rondo.server.session.tracking.TrackedKeys;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Random;

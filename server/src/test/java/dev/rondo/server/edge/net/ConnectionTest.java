@@ -3,7 +3,7 @@ package dev.rondo.server.edge.net;
 import static dev.rondo.server.edge.net.NetFixture.bulk;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.server.edge.session.Session.ReplyMode;
+import dev.rondo.server.session.Session.ReplyMode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,11 +3,11 @@ package dev.rondo.server.edge.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.resp.HeapUse;
+import dev.rondo.server.acl.Account;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.replies.Reply;
-import dev.rondo.server.edge.acl.Account;
-import dev.rondo.server.edge.session.Session;
 import dev.rondo.server.routing.RecordingConnection;
+import dev.rondo.server.session.Session;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,6 +10,8 @@ import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.server.command.CommandHarness.SettableClock;
+import dev.rondo.server.config.EvictionPolicy;
+import dev.rondo.server.config.EvictionRule;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.Entry;

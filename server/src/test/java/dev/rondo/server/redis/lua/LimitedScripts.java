@@ -2,7 +2,7 @@ package dev.rondo.server.redis.lua;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.rondo.server.feature.script.ScriptThread;
+import dev.rondo.server.command.scripting.runtime.ScriptThread;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,0 +1,287 @@
+package dev.rondo.server.acl;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.server.support.metadata.Exchange;
+import dev.rondo.server.support.metadata.Item;
+import dev.rondo.server.support.metadata.Metadata;
+import dev.rondo.server.support.metadata.Namespace;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps this node's users in the cluster metadata, where the last explicit change of each wins.
+ *
+ * <p>A node that was down cannot tell a new configuration from an old one. So an edit that it finds
+ * at its start holds only here until it is {@linkplain #confirm confirmed}.
+ *
+ * <p>Guarded by the lock of {@link Users}.
+ */
+public final class SharedUsers implements Users.Journal, Sharing {
+  private static final Logger LOG = LoggerFactory.getLogger(SharedUsers.class);
+  private static final Set<Namespace> NAMESPACES =
+      Set.of(Namespace.USERS, Namespace.CREDENTIAL_HISTORY, Namespace.CONFIGURED_USERS);
+
+  /** The state at the node's start; {@code summary} is that of its previous configuration. */
+  private record Start(
+      ConfiguredUsers configured, String summary, long time, Map<String, Item> items) {}
+
+  private final Users users;
+  private final Metadata metadata;
+  private final CredentialHistory history;
+  private final Executor background;
+  private final Exchange exchange;
+  private final String self;
+
+  /** The users of the metadata, and the items that they were decoded from. */
+  private final Map<String, User> stored = new HashMap<>();
+
+  private Map<String, Item> decoded = Map.of();
+  private final Set<String> ignored = new HashSet<>();
+  private ConfiguredUsers configured = new ConfiguredUsers(List.of(), "", false);
+  private volatile @Nullable Start unconfirmed;
+
+  /**
+   * @param background writes to the disk
+   */
+  public SharedUsers(Users users, Metadata metadata, Executor background, Exchange exchange) {
+    this.users = users;
+    this.metadata = metadata;
+    this.history = new CredentialHistory(metadata);
+    this.background = background;
+    this.exchange = exchange;
+    this.self = HexFormat.of().toHexDigits(metadata.node());
+  }
+
+  /**
+   * Combines the metadata with the configured users, which must be loaded first.
+   *
+   * @param wasMember whether the node has been in the cluster before this start
+   */
+  public void start(boolean hasAclFile, boolean wasMember) {
+    synchronized (users) {
+      configured = new ConfiguredUsers(users.configured(), users.requiredPassword(), hasAclFile);
+      String summary = metadata.text(Namespace.CONFIGURED_USERS, self);
+      if (summary.isEmpty()) {
+        remember(configured.defined());
+        if (wasMember) { // the previous release kept no history
+          configured.all().forEach(user -> history.add(user.name(), user));
+        }
+      }
+      unconfirmed =
+          new Start(configured, summary, metadata.nextTime(), metadata.items(Namespace.USERS));
+      users.journal(this);
+      metadata.afterMerge(this::follow);
+      follow();
+    }
+  }
+
+  public boolean isConfirmed() {
+    return unconfirmed == null;
+  }
+
+  /**
+   * Gives this node's configuration to the cluster. Call it once the cluster's metadata has
+   * arrived.
+   */
+  public void confirm() {
+    synchronized (users) {
+      Start start = unconfirmed;
+      if (start == null) {
+        return;
+      }
+      follow();
+      ConfiguredUsers.Edit edit = editAt(start);
+      unconfirmed = null;
+      edit.changes().forEach((name, user) -> store(name, user.orElse(null)));
+      for (User user : start.configured().all()) {
+        if (metadata.item(Namespace.USERS, user.name()) == null) {
+          metadata.initialize(Namespace.USERS, user.name(), user.rules());
+        }
+      }
+      metadata.put(Namespace.CONFIGURED_USERS, self, configured.summary());
+      follow();
+      ignored.addAll(edit.ignored());
+      if (!edit.changes().isEmpty()) {
+        LOG.info(
+            "the configuration has changed these users on all nodes: {}", edit.changes().keySet());
+      }
+    }
+    publish(UNANSWERED);
+  }
+
+  /** Leaves out the users that were changed again after the start. */
+  private ConfiguredUsers.Edit editAt(Start start) {
+    ConfiguredUsers.Edit edit = start.configured().editSince(start.summary(), stored, history);
+    edit.changes().keySet().removeIf(name -> isChangedSince(start, name));
+    return edit;
+  }
+
+  private boolean isChangedSince(Start start, String name) {
+    Item item = decoded.get(name);
+    return item != null && item.time() > start.time() && !item.equals(start.items().get(name));
+  }
+
+  /** Makes the node's users equal to the metadata, with the unconfirmed configuration on top. */
+  private void follow() {
+    synchronized (users) {
+      decodeChanges();
+      Map<String, Optional<User>> wanted = new HashMap<>();
+      decoded.keySet().forEach(name -> wanted.put(name, Optional.ofNullable(stored.get(name))));
+      Start start = unconfirmed;
+      if (start != null) {
+        wanted.putAll(editAt(start).changes());
+      }
+      wanted.forEach((name, user) -> user.ifPresentOrElse(this::apply, () -> users.remove(name)));
+    }
+  }
+
+  private void apply(User user) {
+    Account account = users.find(user.name());
+    if (account == null) {
+      users.put(user);
+      return;
+    }
+    User before = account.user();
+    if (!before.rules().equals(user.rules())) {
+      users.put(user);
+      Start start = unconfirmed;
+      if (start != null
+          && !isChangedSince(start, user.name())
+          && before.enabled()
+          && !(user.enabled() && (user.noPassword() || user.hasPasswordsOf(before)))) {
+        users.disconnect(account); // its clients may have logged in with a revoked password
+      }
+    }
+  }
+
+  private void decodeChanges() {
+    Map<String, Item> items = metadata.items(Namespace.USERS);
+    items.forEach(
+        (name, item) -> {
+          if (!item.equals(decoded.get(name))) {
+            String rules = item.text();
+            User user = rules == null ? null : decode(name, rules);
+            stored.compute(name, (same, before) -> user);
+            history.add(name, user);
+            ignored.remove(name);
+          }
+        });
+    decoded = items;
+  }
+
+  private User decode(String name, String rules) {
+    try {
+      return users.made(name, Rules.words(rules), CommandNames.ANY);
+    } catch (RuleException e) {
+      LOG.error(
+          "user {} may do nothing here: this version does not understand its rule {}",
+          name,
+          e.rule());
+      return User.created(name, false);
+    }
+  }
+
+  private void store(String name, @Nullable User user) {
+    Start start = unconfirmed;
+    if (start != null) { // the definition that this change revokes is not in the history yet
+      start.configured().all().stream()
+          .filter(each -> each.name().equals(name))
+          .forEach(each -> history.add(name, each));
+    }
+    if (name.equals(User.DEFAULT) && !stored.containsKey(name)) {
+      history.add(
+          name, User.unrestricted()); // its state until now, which ACL SAVE may have written
+    }
+    metadata.put(Namespace.USERS, name, user == null ? null : user.rules());
+    history.add(name, user);
+    ignored.remove(name);
+  }
+
+  @Override
+  public void changed(String name, @Nullable User user) {
+    store(name, user);
+  }
+
+  /**
+   * If the file lacks {@code default}, that user stays, because {@code requirepass} may be
+   * outdated.
+   */
+  @Override
+  public void loaded(List<User> read) {
+    follow();
+    String summary = configured.summary();
+    remember(read);
+    Map<String, Optional<User>> changes =
+        new HashMap<>(configured.editSince(summary, stored, history).changes());
+    users.all().stream()
+        .map(User::name)
+        .filter(name -> !name.equals(User.DEFAULT))
+        .forEach(name -> changes.put(name, Optional.empty()));
+    read.forEach(user -> changes.put(user.name(), Optional.of(user)));
+    changes.forEach((name, user) -> store(name, user.orElse(null)));
+    ignored.clear();
+    follow();
+  }
+
+  @Override
+  public void saved(List<User> written) {
+    remember(written);
+    ignored.clear();
+    publish(UNANSWERED);
+  }
+
+  private void remember(List<User> inFile) {
+    configured = new ConfiguredUsers(inFile, configured.password(), configured.hasAclFile());
+    metadata.put(Namespace.CONFIGURED_USERS, self, configured.summary());
+  }
+
+  /**
+   * Makes {@code requirepass} the only password of {@code default} on all nodes.
+   *
+   * @param done runs when the live nodes have it, or a failure is logged
+   */
+  public void sharePassword(Runnable done) {
+    users.passwordRequired();
+    publish(
+        Completions.of(
+            sent -> done.run(),
+            cause -> {
+              UNANSWERED.failure(cause);
+              done.run();
+            }));
+  }
+
+  @Override
+  public void publish(Completion<Done> done) {
+    metadata.publish(NAMESPACES, background, exchange, done);
+  }
+
+  /** The users for whom this node's configuration has an invalid password or an ignored edit. */
+  public List<String> outdated() {
+    synchronized (users) {
+      Set<String> names = new TreeSet<>(ignored);
+      for (User user :
+          new ConfiguredUsers(
+                  configured.defined(), users.requiredPassword(), configured.hasAclFile())
+              .all()) {
+        Account account = users.find(user.name());
+        if (account == null || !account.user().hasPasswordsOf(user)) {
+          names.add(user.name());
+        }
+      }
+      return List.copyOf(names);
+    }
+  }
+}

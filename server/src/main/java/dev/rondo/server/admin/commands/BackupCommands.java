@@ -1,0 +1,179 @@
+package dev.rondo.server.admin.commands;
+
+import static dev.rondo.server.command.table.CommandFlag.ADMIN;
+import static dev.rondo.server.command.table.CommandFlag.DENYOOM;
+import static dev.rondo.server.command.table.CommandFlag.LOADING;
+import static dev.rondo.server.command.table.CommandFlag.NOSCRIPT;
+import static dev.rondo.server.command.table.CommandFlag.STALE;
+import static dev.rondo.server.command.table.CommandFlag.WRITE;
+import static dev.rondo.server.command.table.CommandGroup.RONDO;
+
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.server.admin.backup.NodeBackups;
+import dev.rondo.server.admin.backup.SavedParts;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.Events;
+import dev.rondo.server.command.Handler;
+import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.HelpReply;
+import dev.rondo.server.command.table.KeySpec;
+import dev.rondo.server.redis.syntax.Arguments;
+import dev.rondo.server.redis.syntax.Numbers;
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.MapElements;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * BACKUP, a command of Rondo's own for {@code rondo backup} and {@code rondo restore}. PUT stores a
+ * key of a backup as an ordinary write, so that a backup can be restored into any cluster. {@link
+ * BackupWriteCommands} has the subcommands that write backups.
+ */
+public final class BackupCommands {
+  private final NodeBackups backups;
+
+  /**
+   * @param backups writes this node's parts
+   */
+  public BackupCommands(NodeBackups backups) {
+    this.backups = backups;
+  }
+
+  /** The rows for the command table. */
+  public List<CommandSpec> rows() {
+    return List.of(
+        CommandSpec.container(
+                "backup",
+                RONDO,
+                restoring("backup|put", -4, "OW", BackupCommands::put)
+                    .complexity("O(N) with N bytes in the value")
+                    .summary("Restores a key from a backup, unless it has a newer write."),
+                restoring("backup|append", 5, "RW", BackupCommands::append)
+                    .complexity("O(N) with N bytes in the part")
+                    .summary("Adds the next part to a large value that is being restored."),
+                restoring("backup|finish", 4, "RW", BackupCommands::finish)
+                    .summary("Ends the restore of a large value."),
+                CommandSpec.named("backup|help", 2, RONDO, help())
+                    .flags(LOADING, STALE)
+                    .summary("Explains the subcommands."))
+            .with(new BackupWriteCommands(backups).subcommands().toArray(CommandSpec[]::new))
+            .complexity("Depends on the subcommand")
+            .summary("Writes backups and restores them."));
+  }
+
+  private static CommandSpec restoring(String name, int arity, String access, Handler handler) {
+    return CommandSpec.named(name, arity, RONDO, handler)
+        .flags(WRITE, DENYOOM, ADMIN, NOSCRIPT)
+        .repeatable()
+        .keys(KeySpec.at(2, access, "update"));
+  }
+
+  private static Handler help() {
+    return HelpReply.of(
+        "BACKUP",
+        "WRITE <name> [DIRECTORY <path>] [KEEP <count>] [FULL]",
+        "    Write this node's part of a backup, below the directory that backup-dir names.",
+        "    KEEP deletes this node's older backups; FULL copies files instead of linking them.",
+        "PREPARE <name> [DIRECTORY <path>] [FULL]",
+        "    Begin this node's part of a snapshot of the cluster.",
+        "STEP <name> HOLD|CUT|WRITE|CANCEL",
+        "    Pause all changes, fix the contents of the part, write it, or abandon it.",
+        "COMMIT <name> <summary> [DIRECTORY <path>] [KEEP <count>]",
+        "    Record that a backup is complete. KEEP deletes the cluster's older backups.",
+        "LIST [DIRECTORY <path>]",
+        "    List the backups, the latest first.",
+        "APPEND <key> <row> <count>",
+        "    Add a part to a large value of which so many elements were restored.",
+        "FINISH <key> <unix-time-milliseconds>",
+        "    End the restore of a large value, and set its expiry.",
+        "PUT <key> <row> [REPLACE]",
+        "    Restore a key from a backup. Without REPLACE a newer write is kept.");
+  }
+
+  private static void put(Invocation call) {
+    boolean replace = new Arguments(call.arguments(), 4).takeLast("REPLACE");
+    Entry saved = decode(call.argument(3));
+    call.update(
+        call.key(2),
+        Update.ofVersion((current, nowMillis) -> put(saved, current, replace, nowMillis)),
+        (written, out) -> out.integer(written ? 1 : 0));
+  }
+
+  private static void append(Invocation call) {
+    Entry part = decode(call.argument(3));
+    long before = Numbers.parseLong(call.argument(4));
+    if (!(part.elements() instanceof MapElements added)) {
+      throw new CommandException("ERR not a part of a large value");
+    }
+    call.update(
+        call.key(2),
+        (current, nowMillis) -> {
+          if (current != null
+              && isUnfinished(current)
+              && current.type() == part.type()
+              && current.elements() instanceof MapElements present) {
+            if (present.size() == before) {
+              return Change.edit(true, part.type(), ElementEdits.copyOf(added));
+            }
+            if (present.size() == before + added.size()
+                && Arrays.equals(present.get(added.key(0)), added.value(0))) {
+              return Change.keep(true); // the request was repeated
+            }
+          }
+          throw changedMeanwhile();
+        },
+        (done, out) -> out.ok());
+  }
+
+  private static void finish(Invocation call) {
+    long expireAtMillis = Numbers.parseLong(call.argument(3));
+    call.update(
+        call.key(2),
+        (current, nowMillis) ->
+            current != null && isUnfinished(current)
+                ? Change.expire(true, expireAtMillis)
+                : Change.keep(true),
+        (done, out) -> out.ok());
+  }
+
+  private static boolean isUnfinished(Entry entry) {
+    return entry.expireAtMillis() == SavedParts.UNFINISHED;
+  }
+
+  private static CommandException changedMeanwhile() {
+    return new CommandException("ERR a large value was changed while it was being restored");
+  }
+
+  private static Entry decode(byte[] row) {
+    try {
+      return EntryCodec.decode(ByteCursor.wrap(row)).entry();
+    } catch (StoreException | IllegalArgumentException e) {
+      throw new CommandException("ERR not a row of a backup: " + e.getMessage());
+    }
+  }
+
+  /** Hybrid time decides which is newer: another cluster's vector clocks are not comparable. */
+  private static Change<Boolean> put(
+      Entry saved, @Nullable Entry current, boolean replace, long nowMillis) {
+    if (isUnfinished(saved) && !saved.isLive(nowMillis)) {
+      throw changedMeanwhile(); // its first fields have just expired
+    }
+    boolean isLater =
+        current != null
+            && !isUnfinished(current)
+            && current.latestHybridTime() >= saved.latestHybridTime();
+    if (!saved.isLive(nowMillis) || (isLater && !replace)) {
+      return Change.keep(false);
+    }
+    return Change.putCopy(true, saved)
+        .as(current == null ? Events.RESTORE.alone() : List.of(KeyEvent.NEW, Events.RESTORE));
+  }
+}

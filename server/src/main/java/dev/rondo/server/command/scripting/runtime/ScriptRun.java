@@ -1,0 +1,387 @@
+package dev.rondo.server.command.scripting.runtime;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Fence;
+import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.scratch.OpenTransaction;
+import dev.rondo.cluster.scratch.ScratchView;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
+import dev.rondo.storage.key.Key;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One transaction with scripts, with all its attempts. A script may run in a {@link Convoy}. */
+final class ScriptRun<T extends @Nullable Object>
+    implements ScriptQueue.Task, OpenTransaction.Host {
+  private static final Logger LOG = LoggerFactory.getLogger(ScriptRun.class);
+
+  private static final long MAX_WAIT_MILLIS = 30_000;
+
+  /** After this time a thread that waits lets others take over. */
+  private static final long POLL_MILLIS = 25;
+
+  /**
+   * What a client asks for.
+   *
+   * @param isOneScript if not, it is a MULTI
+   */
+  record Request<T extends @Nullable Object>(
+      Keyspace keyspace,
+      List<Key> keys,
+      Consistency consistency,
+      Transaction<T> work,
+      boolean isOneScript) {}
+
+  private final ScriptThreads scriptThreads;
+  private final OpenTransaction.Factory transactions;
+  private final LongPredicate memory;
+  private final Request<T> request;
+  private final Set<Key> declared;
+  private final Completion<T> done;
+  private final Execution execution;
+  private final Convoy convoy;
+
+  /** Null until it has an attempt of its own. From then on it may have claims. */
+  private volatile @Nullable OpenTransaction open;
+
+  /** Whether it neither follows nor leads other scripts. */
+  private volatile boolean isAlone;
+
+  /** On whose view it runs; itself unless it follows. */
+  private ScriptRun<?> leader = this;
+
+  /** Of its last run as a follower. */
+  private Runnable reply = () -> {};
+
+  private boolean wasTooSlow;
+
+  ScriptRun(
+      ScriptThreads scriptThreads,
+      OpenTransaction.Factory transactions,
+      long maxLuaBytes,
+      LongPredicate memory,
+      AfterCommit afterCommit,
+      Request<T> request,
+      Completion<T> done) {
+    this.scriptThreads = scriptThreads;
+    this.transactions = transactions;
+    this.memory = memory;
+    this.request = request;
+    this.declared = new LinkedHashSet<>(request.keys());
+    this.done = done;
+    this.convoy = new Convoy(scriptThreads);
+    this.isAlone =
+        !request.isOneScript() || declared.isEmpty() || request.work().kind().onlyReads();
+    this.execution =
+        new Execution(
+            request.consistency(),
+            used -> scriptThreads.mayUse(used, maxLuaBytes),
+            () -> scriptThreads.checkIfSlow(leader),
+            this::mustStop,
+            afterCommit);
+  }
+
+  void start() {
+    try {
+      scriptThreads.execute(this);
+    } catch (CommandException e) {
+      done.failure(e);
+    }
+  }
+
+  @Override
+  public Collection<Key> keys() {
+    return declared;
+  }
+
+  @Override
+  public Execution execution() {
+    return execution;
+  }
+
+  @Override
+  public void refuse(RuntimeException why) {
+    fail(why);
+  }
+
+  /** One attempt, on a script thread. */
+  @Override
+  public void run() {
+    begin();
+    try {
+      attempt();
+    } catch (RuntimeException | Error e) {
+      failTogether(e);
+    }
+  }
+
+  private void begin() {
+    execution.begin(scriptThreads.nanoTime());
+    scriptThreads.began(execution);
+  }
+
+  private OpenTransaction transaction() {
+    OpenTransaction transaction = open;
+    if (transaction == null) {
+      transaction =
+          transactions.open(
+              request.keyspace(), request.keys(), execution.consistency(), request.work(), this);
+      open = transaction;
+    }
+    return transaction;
+  }
+
+  private void attempt() {
+    Consistency levels = execution.consistency();
+    OpenTransaction transaction = transaction();
+    if (!isAlone) {
+      convoy.choose(this);
+    }
+    var unused = this.<Done>await(transaction::begin);
+    ScratchView view = transaction.newView();
+    long begunNanos = scriptThreads.nanoTime();
+    T result;
+    try {
+      result = view.run(request.work());
+    } catch (RuntimeException failure) {
+      if (levels.equals(execution.consistency())) {
+        transaction.validate(unlessRepeated(() -> fail(failure)));
+      } else {
+        repeatAlone();
+      }
+      return;
+    }
+    Execution.Stop stop = execution.stopped();
+    if (stop != null && !request.isOneScript() && (view.isChanged() || execution.awaitsCommit())) {
+      throw stop.failure(); // the other commands' replies describe changes that are discarded
+    } else if (stop != null) {
+      succeed(result);
+    } else if (convoy.run(this, view, begunNanos) || transaction.isDoomed()) {
+      commit(transaction, result); // that of a doomed attempt only leads to the next one
+    } else {
+      repeatAlone();
+    }
+  }
+
+  /**
+   * A convoy keeps its turn until it is committed: the next one would only conflict with it. But
+   * the commit may wait for the claim of a script that waits for that turn.
+   */
+  private void commit(OpenTransaction transaction, T result) {
+    Completion<OpenTransaction.Outcome> committed = unlessRepeated(() -> succeed(result));
+    if (convoy.isEmpty()) {
+      transaction.commit(committed);
+      return;
+    }
+    CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    transaction.commit(
+        Completions.of(
+            outcome -> {
+              committed.success(outcome);
+              ended.complete(true);
+            },
+            cause -> {
+              committed.failure(cause);
+              ended.complete(true);
+            }));
+    boolean unused = isDoneInTime(ended, this::holdsUpARepetition);
+  }
+
+  private boolean holdsUpARepetition() {
+    return scriptThreads.waitingBehind(this, Integer.MAX_VALUE).stream()
+        .anyMatch(task -> task instanceof ScriptRun<?> run && run.open != null);
+  }
+
+  private Completion<OpenTransaction.Outcome> unlessRepeated(Runnable whenEnded) {
+    return Completions.of(
+        outcome -> {
+          if (outcome == OpenTransaction.Outcome.ENDED) {
+            whenEnded.run();
+          } else {
+            repeat();
+          }
+        },
+        this::failTogether);
+  }
+
+  private void repeat() {
+    execution.applying(false);
+    convoy.disband();
+    scriptThreads.repeat(this);
+  }
+
+  /** Discards the view, which has the changes of followers. */
+  private void repeatAlone() {
+    isAlone = true;
+    close();
+    repeat();
+  }
+
+  private void succeed(T result) {
+    List<ScriptRun<?>> followers = convoy.take();
+    try {
+      end(() -> execution.done(() -> done.success(result)));
+    } finally {
+      followers.forEach(follower -> follower.reply.run());
+    }
+  }
+
+  /** One member may be the cause. So if nothing was done, each gets the result of its own run. */
+  private void failTogether(Throwable cause) {
+    if (!convoy.isEmpty() && Convoy.didNothing(cause)) {
+      convoy.followers().forEach(follower -> follower.isAlone = true);
+      repeatAlone();
+    } else {
+      fail(cause);
+      convoy.take().forEach(follower -> follower.fail(cause));
+    }
+  }
+
+  private void fail(Throwable cause) {
+    execution.failed();
+    end(() -> done.failure(cause));
+  }
+
+  /** The last step, whatever the outcome: other writes to the keys may continue. */
+  private void end(Runnable answer) {
+    scriptThreads.ended(execution);
+    try {
+      answer.run();
+    } finally {
+      close();
+    }
+  }
+
+  private void close() {
+    OpenTransaction transaction = open;
+    open = null;
+    if (transaction != null) {
+      transaction.close();
+    }
+  }
+
+  // As a follower in a convoy.
+
+  /** Whether one commit is right for both. */
+  boolean mayFollow(ScriptRun<?> other) {
+    return !isAlone
+        && open == null
+        && request.keys().get(0).equals(other.request.keys().get(0))
+        && request.keyspace().equals(other.request.keyspace())
+        && request.consistency().equals(other.request.consistency())
+        && request.work().origin() == other.request.work().origin();
+  }
+
+  /**
+   * Runs on the view of another script, on that one's thread.
+   *
+   * @return false if it has not reached its end. It then runs alone next time
+   */
+  boolean follow(ScriptRun<?> other, ScratchView view) {
+    leader = other;
+    begin();
+    try {
+      T result = scriptThreads.runHere(execution, () -> view.run(request.work()));
+      reply = () -> succeed(result);
+      isAlone = wasTooSlow || execution.stopped() != null || other.transaction().isDoomed();
+    } catch (RuntimeException | Error failure) {
+      LOG.debug("a script failed in a convoy, and will run alone", failure);
+      isAlone = true;
+    }
+    return !isAlone;
+  }
+
+  /** A slow follower would hold up the replies of those before it. */
+  private boolean mustStop() {
+    boolean isTooSlow = leader != this && scriptThreads.isSlow(execution);
+    wasTooSlow |= isTooSlow;
+    return isTooSlow || leader.transaction().isDoomed();
+  }
+
+  /** Its run as a follower was discarded. */
+  void returnToQueue() {
+    leader = this;
+    scriptThreads.ended(execution);
+    execution.reset();
+    scriptThreads.repeat(this);
+  }
+
+  // As the host of its transaction.
+
+  @Override
+  public boolean reserve(long bytes) {
+    return memory.test(bytes);
+  }
+
+  @Override
+  public void committing() {
+    execution.applying(true);
+    convoy.followers().forEach(follower -> follower.execution.applying(true));
+  }
+
+  @Override
+  public Fence fence(Fence own) {
+    List<Fence> all = new ArrayList<>(List.of(own));
+    convoy.followers().forEach(follower -> all.add(follower.request.work().fence()));
+    return Fence.allOf(all);
+  }
+
+  /** Waits for an operation on the keyspace, which only script threads may do. */
+  @Override
+  public <A> A await(Consumer<Completion<A>> operation) {
+    CompletableFuture<A> future = new CompletableFuture<>();
+    operation.accept(
+        Completions.of(
+            value -> future.complete(value), cause -> future.completeExceptionally(cause)));
+    if (!isDoneInTime(future, () -> false)) {
+      throw Thread.currentThread().isInterrupted()
+          ? Execution.Stop.CLOSING.failure()
+          : CommandException.limit("TIMEOUT a script waited too long for its keys");
+    }
+    try {
+      return future.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause
+          ? cause
+          : new IllegalStateException(e.getCause());
+    }
+  }
+
+  private boolean isDoneInTime(CompletableFuture<?> future, BooleanSupplier givesUp) {
+    for (long waited = 0; waited < MAX_WAIT_MILLIS; waited += POLL_MILLIS) {
+      try {
+        future.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        return true;
+      } catch (ExecutionException failed) {
+        return true;
+      } catch (TimeoutException e) {
+        if (givesUp.getAsBoolean()) {
+          return false;
+        }
+        scriptThreads.checkIfSlow(this);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return false;
+      }
+    }
+    return false;
+  }
+}

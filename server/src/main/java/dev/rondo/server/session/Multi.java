@@ -1,0 +1,87 @@
+package dev.rondo.server.session;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's open transaction and the keys that it watches. Queued commands count against {@code
+ * node-memory}.
+ */
+public final class Multi {
+  private final ClientConnection connection;
+  private @Nullable TransactionState transaction;
+  private volatile WatchedKeys watched = WatchedKeys.NONE;
+  private volatile int queuedCommands = -1;
+  private volatile long queuedBytes;
+
+  Multi(ClientConnection connection) {
+    this.connection = connection;
+  }
+
+  /** The MULTI that is open, or null. */
+  public @Nullable TransactionState transaction() {
+    return transaction;
+  }
+
+  /** Opens a transaction, or ends the open one. */
+  public void transaction(@Nullable TransactionState state) {
+    TransactionState before = transaction;
+    if (before != null) {
+      boolean unused = connection.holdQueued(-before.heldBytes());
+    }
+    transaction = state;
+    transactionChanged();
+  }
+
+  /** Continues a transaction that has ended without running; false if there is no memory for it. */
+  public boolean resume(TransactionState state, WatchedKeys keys) {
+    if (!connection.holdQueued(state.heldBytes())) {
+      return false;
+    }
+    transaction(state);
+    watched(keys);
+    return true;
+  }
+
+  /** To be called when a command was queued, so that CLIENT LIST sees it. */
+  public void transactionChanged() {
+    queuedCommands = transaction == null ? -1 : transaction.size();
+    queuedBytes = transaction == null ? 0 : transaction.queuedBytes();
+  }
+
+  /**
+   * To be called when EXEC begins to run a transaction that is no longer open, so that CLIENT LIST
+   * shows it until {@link #transactionChanged}. On the thread that runs it.
+   */
+  public void executing(int commands, long bytes) {
+    queuedCommands = commands;
+    queuedBytes = bytes;
+  }
+
+  /** How many commands are queued or run in EXEC, -1 outside MULTI. */
+  public int queuedCommands() {
+    return queuedCommands;
+  }
+
+  /** The length of the queued commands' arguments, 0 outside MULTI. */
+  public long queuedBytes() {
+    return queuedBytes;
+  }
+
+  public WatchedKeys watched() {
+    return watched;
+  }
+
+  public void watched(WatchedKeys keys) {
+    watched = keys;
+  }
+
+  /** How many keys are watched. */
+  public int watchedKeyCount() {
+    return watched.size();
+  }
+
+  void reset() {
+    transaction(null);
+    watched(WatchedKeys.NONE);
+  }
+}

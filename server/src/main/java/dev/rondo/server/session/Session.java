@@ -1,0 +1,360 @@
+package dev.rondo.server.session;
+
+import dev.rondo.cluster.keyspace.Fence;
+import dev.rondo.cluster.keyspace.RetryGuard;
+import dev.rondo.cluster.keyspace.WriteOrder;
+import dev.rondo.resp.RespVersion;
+import dev.rondo.server.acl.Account;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One client's state: its name, database, protocol and flags, and a part for each feature that has
+ * more state. The session and its parts are changed on its event loop only; volatile fields may be
+ * read on any thread.
+ *
+ * <p>The names follow {@code CLIENT LIST} (Redis command page CLIENT LIST).
+ */
+public final class Session {
+  private static final long MAX_POSTPONED_BYTES = 8 << 20;
+
+  /** What CLIENT REPLY set. */
+  public enum ReplyMode {
+    ON,
+    OFF,
+    /** The next command's answer is left out, then answers continue. */
+    SKIP_NEXT,
+    /** The answer of the command that runs now is left out. */
+    SKIP_THIS
+  }
+
+  private final long id;
+  private final ClientConnection connection;
+  private final ClientActivity activity;
+  private final Stopwatch stopwatch = new Stopwatch();
+  private final Access access;
+  private final Multi multi;
+  private final ChosenLevels levels = new ChosenLevels();
+  private final Caching caching = new Caching(this);
+  private final OwnCommits ownCommits = new OwnCommits();
+
+  private volatile int database;
+  private volatile RespVersion respVersion = RespVersion.RESP2;
+
+  private volatile String name = "";
+  private volatile String libraryName = "";
+  private volatile String libraryVersion = "";
+
+  private volatile boolean monitor;
+  private volatile Handoff handoff = Handoff.OFF;
+  private volatile boolean noEvict;
+  private volatile boolean noTouch;
+  private volatile boolean closing;
+  private volatile boolean blocked;
+
+  private ReplyMode replyMode = ReplyMode.ON;
+
+  private boolean wantsDebugger;
+  private @Nullable Consumer<Runnable> whenScriptIsDone;
+  private long postponedBytes;
+
+  private final OwnSubscriptions subscriptions = new OwnSubscriptions();
+  private LastWrite lastWrite = LastWrite.NONE;
+
+  private @Nullable RetryGuard retryGuard;
+  private Fence fence = Fence.NONE;
+  private @Nullable Supplier<WriteOrder.Turn> turns;
+  private WriteOrder.@Nullable Turn reservedTurn;
+
+  /**
+   * @param id unique among all clients since the node started
+   * @param account the client's user until it logs in
+   */
+  public Session(long id, ClientConnection connection, long nowMillis, Account account) {
+    this.id = id;
+    this.connection = connection;
+    this.activity = new ClientActivity(nowMillis);
+    this.access = new Access(account);
+    this.multi = new Multi(connection);
+  }
+
+  public long id() {
+    return id;
+  }
+
+  public ClientConnection connection() {
+    return connection;
+  }
+
+  public ClientActivity activity() {
+    return activity;
+  }
+
+  public Stopwatch stopwatch() {
+    return stopwatch;
+  }
+
+  public Access access() {
+    return access;
+  }
+
+  public Multi multi() {
+    return multi;
+  }
+
+  public ChosenLevels levels() {
+    return levels;
+  }
+
+  public Caching caching() {
+    return caching;
+  }
+
+  public OwnCommits ownCommits() {
+    return ownCommits;
+  }
+
+  /** The selected database. */
+  public int database() {
+    return database;
+  }
+
+  public void database(int selected) {
+    database = selected;
+  }
+
+  public RespVersion respVersion() {
+    return respVersion;
+  }
+
+  public void respVersion(RespVersion version) {
+    respVersion = version;
+  }
+
+  /** What CLIENT SETNAME set, empty for none. */
+  public String name() {
+    return name;
+  }
+
+  public void name(String newName) {
+    name = newName;
+  }
+
+  public String libraryName() {
+    return libraryName;
+  }
+
+  public void libraryName(String value) {
+    libraryName = value;
+  }
+
+  public String libraryVersion() {
+    return libraryVersion;
+  }
+
+  public void libraryVersion(String value) {
+    libraryVersion = value;
+  }
+
+  public boolean monitor() {
+    return monitor;
+  }
+
+  public void monitor(boolean value) {
+    monitor = value;
+  }
+
+  public Handoff handoff() {
+    return handoff;
+  }
+
+  public void handoff(Handoff wanted) {
+    handoff = wanted;
+  }
+
+  public boolean noEvict() {
+    return noEvict;
+  }
+
+  public void noEvict(boolean value) {
+    noEvict = value;
+  }
+
+  public boolean noTouch() {
+    return noTouch;
+  }
+
+  public void noTouch(boolean value) {
+    noTouch = value;
+  }
+
+  /** Whether no further command of this client runs because the connection is about to close. */
+  public boolean closing() {
+    return closing;
+  }
+
+  public void closing(boolean value) {
+    closing = value;
+  }
+
+  /** Whether it waits in a blocking command. */
+  public boolean blocked() {
+    return blocked;
+  }
+
+  /** To be called when a wait begins or ends; on any thread. */
+  public void blocked(boolean value) {
+    blocked = value;
+  }
+
+  public ReplyMode replyMode() {
+    return replyMode;
+  }
+
+  public void replyMode(ReplyMode mode) {
+    replyMode = mode;
+  }
+
+  /** To be called before each command: CLIENT REPLY SKIP leaves out one answer only. */
+  public void nextReply() {
+    if (replyMode == ReplyMode.SKIP_NEXT) {
+      replyMode = ReplyMode.SKIP_THIS;
+    } else if (replyMode == ReplyMode.SKIP_THIS) {
+      replyMode = ReplyMode.ON;
+    }
+  }
+
+  /** The client's last write, for WAIT. */
+  public LastWrite lastWrite() {
+    return lastWrite;
+  }
+
+  public void lastWrite(LastWrite write) {
+    lastWrite = write;
+  }
+
+  /** The place of this client's next write among those that run on this node. */
+  public WriteOrder.Turn nextTurn() {
+    if (turns == null) {
+      turns = new WriteOrder(() -> {})::next;
+    }
+    WriteOrder.Turn turn = reservedTurn != null ? reservedTurn : turns.get();
+    reservedTurn = null;
+    return turn;
+  }
+
+  /** Takes the {@link #nextTurn} now, for a write that is held back. Idempotent. */
+  public void reserveTurn() {
+    reservedTurn = nextTurn();
+  }
+
+  /** Ends a reserved turn that no write has taken. */
+  public void endReservedTurn() {
+    if (reservedTurn != null) {
+      nextTurn().end();
+    }
+  }
+
+  /**
+   * Sets the order of the writes of another node's client, which has a session for each command.
+   */
+  public void turns(Supplier<WriteOrder.Turn> next) {
+    turns = next;
+  }
+
+  /** Another attempt of the next command that may already have been executed; null for none. */
+  public @Nullable RetryGuard retryGuard() {
+    return retryGuard;
+  }
+
+  /** Sets the other attempt, for a session that runs a single command. */
+  public void retryGuard(@Nullable RetryGuard attempt) {
+    retryGuard = attempt;
+  }
+
+  /** The fence of its writes. */
+  public Fence fence() {
+    return fence;
+  }
+
+  /** Sets the fence, for a session that runs a single forwarded command. */
+  public void fence(Fence ofCommand) {
+    fence = ofCommand;
+  }
+
+  /** Runs a command of which another attempt may have run; on the session's thread. */
+  public void with(@Nullable RetryGuard attempt, Runnable command) {
+    retryGuard = attempt;
+    try {
+      command.run();
+    } finally {
+      retryGuard = null;
+    }
+  }
+
+  /** What the client is subscribed to; changed by {@link Subscriptions} alone. */
+  public OwnSubscriptions subscriptions() {
+    return subscriptions;
+  }
+
+  /** Whether the client is in RESP2's subscriber mode, which allows only a few commands. */
+  public boolean isSubscriber() {
+    return subscriptions.any() && respVersion == RespVersion.RESP2;
+  }
+
+  /** Whether the client asked for scripts to be run in a debugger, which Rondo does not have. */
+  public boolean wantsDebugger() {
+    return wantsDebugger;
+  }
+
+  public void wantsDebugger(boolean wants) {
+    wantsDebugger = wants;
+  }
+
+  /**
+   * Marks this as a script's own session.
+   *
+   * @param whenDone defers an action until the script's attempt is final
+   */
+  public void ofScript(Consumer<Runnable> whenDone) {
+    whenScriptIsDone = whenDone;
+  }
+
+  /** Whether a script sends the commands. */
+  public boolean isScript() {
+    return whenScriptIsDone != null;
+  }
+
+  /**
+   * Runs an action once the client's last command is final; a script may still be retried. A script
+   * may call commands without end, so its actions beyond a limit are dropped.
+   *
+   * @param bytes the memory that the action holds
+   */
+  void whenItCounts(long bytes, Runnable task) {
+    Consumer<Runnable> later = whenScriptIsDone;
+    if (later == null) {
+      task.run();
+    } else if (postponedBytes < MAX_POSTPONED_BYTES) {
+      postponedBytes += bytes;
+      later.accept(task);
+    }
+  }
+
+  /** RESET: restores the initial state, except for the id, addresses and counters. */
+  public void reset() {
+    handoff = Handoff.OFF;
+    wantsDebugger = false;
+    multi.reset();
+    database(0);
+    respVersion(RespVersion.RESP2);
+    access.reset();
+    name("");
+    monitor(false);
+    noEvict(false);
+    noTouch(false);
+    replyMode(ReplyMode.ON);
+    levels.reset();
+  }
+}

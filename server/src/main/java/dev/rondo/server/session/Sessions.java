@@ -1,0 +1,82 @@
+package dev.rondo.server.session;
+
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** All connected clients. Thread-safe. */
+public final class Sessions {
+  private final ConcurrentMap<Long, Session> byId = new ConcurrentHashMap<>();
+  private final AtomicLong lastId = new AtomicLong();
+  private final AtomicInteger connected = new AtomicInteger();
+
+  /** An id that no client had before. */
+  public long nextId() {
+    return lastId.incrementAndGet();
+  }
+
+  /**
+   * Counts a new client.
+   *
+   * @return false, without counting it, if the limit is reached
+   */
+  public boolean tryConnect(int maxClients) {
+    if (connected.incrementAndGet() <= maxClients) {
+      return true;
+    }
+    connected.decrementAndGet();
+    return false;
+  }
+
+  /** Counts a new client to which the limit does not apply. */
+  public void connectBeyondLimit() {
+    connected.incrementAndGet();
+  }
+
+  /** Stops counting a client that disconnected. */
+  public void disconnected() {
+    connected.decrementAndGet();
+  }
+
+  public void add(Session session) {
+    byId.put(session.id(), session);
+  }
+
+  public void remove(Session session) {
+    byId.remove(session.id());
+  }
+
+  public @Nullable Session find(long id) {
+    return byId.get(id);
+  }
+
+  /** All sessions at about this moment, in no order. */
+  public Collection<Session> all() {
+    return byId.values();
+  }
+
+  public int count() {
+    return connected.get();
+  }
+
+  /** Disconnects the clients that were idle for longer than a timeout, unless that is 0. */
+  public void disconnectIdle(int timeoutSeconds, InstantSource clock) {
+    long timeoutMillis = timeoutSeconds * 1000L;
+    if (timeoutMillis == 0) {
+      return;
+    }
+    long nowMillis = clock.millis();
+    for (Session session : all()) {
+      if (!session.monitor()
+          && !session.blocked()
+          && !session.subscriptions().any()
+          && nowMillis - session.activity().lastInteractionMillis() > timeoutMillis) {
+        session.connection().closeIdle();
+      }
+    }
+  }
+}

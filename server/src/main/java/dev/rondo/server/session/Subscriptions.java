@@ -1,0 +1,243 @@
+package dev.rondo.server.session;
+
+import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.redis.syntax.GlobPattern;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which clients of this node get which messages (Redis documentation, "Redis Pub/Sub"). Channels
+ * are carried as text, one character a byte.
+ *
+ * <p>Clients are added and removed on their event loops; everything may be called by many threads.
+ */
+public final class Subscriptions {
+  private final Map<SubscriptionKind, Map<String, Subscribers>> byKind =
+      new EnumMap<>(SubscriptionKind.class);
+
+  /**
+   * The subscribers of one channel or pattern.
+   *
+   * @param pattern the name as a pattern; null for a channel
+   */
+  private record Subscribers(@Nullable GlobPattern pattern, Set<Session> sessions) {
+    static Subscribers of(SubscriptionKind kind, String name) {
+      return new Subscribers(
+          kind == SubscriptionKind.PATTERN ? GlobPattern.compile(bytes(name)) : null,
+          ConcurrentHashMap.newKeySet());
+    }
+  }
+
+  private volatile IntPredicate isOwnSlot = slot -> true;
+
+  public Subscriptions() {
+    for (SubscriptionKind kind : SubscriptionKind.values()) {
+      byKind.put(kind, new ConcurrentHashMap<>());
+    }
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  /** Sets the slots whose keyspace events the clients of the direct port get. */
+  public void ownSlots(IntPredicate isOwn) {
+    isOwnSlot = isOwn;
+  }
+
+  /** Subscribes a client; no effect when it is already. */
+  public void add(Session session, SubscriptionKind kind, String name) {
+    if (session.subscriptions().add(kind, name)) {
+      // Atomic for each name, so that a set that is about to be thrown away gets no new client.
+      of(kind)
+          .compute(
+              name,
+              (key, old) -> {
+                Subscribers subscribers = old == null ? Subscribers.of(kind, name) : old;
+                subscribers.sessions().add(session);
+                return subscribers;
+              });
+    }
+  }
+
+  /** Ends a client's subscription, if there is one. */
+  public void remove(Session session, SubscriptionKind kind, String name) {
+    if (session.subscriptions().remove(kind, name)) {
+      of(kind)
+          .computeIfPresent(
+              name,
+              (key, subscribers) -> {
+                subscribers.sessions().remove(session);
+                return subscribers.sessions().isEmpty() ? null : subscribers;
+              });
+    }
+  }
+
+  /** Ends all subscriptions of a client. */
+  public void removeAll(Session session) {
+    for (SubscriptionKind kind : SubscriptionKind.values()) {
+      for (String name : session.subscriptions().names(kind)) {
+        remove(session, kind, name);
+      }
+    }
+  }
+
+  private Map<String, Subscribers> of(SubscriptionKind kind) {
+    Map<String, Subscribers> names = byKind.get(kind);
+    if (names == null) {
+      throw new IllegalStateException("no map for " + kind);
+    }
+    return names;
+  }
+
+  private Set<Session> sessions(SubscriptionKind kind, String name) {
+    Subscribers subscribers = of(kind).get(name);
+    return subscribers == null ? Set.of() : subscribers.sessions();
+  }
+
+  /** Whether there are no subscribers on this node. */
+  public boolean isEmpty() {
+    return byKind.values().stream().allMatch(Map::isEmpty);
+  }
+
+  /**
+   * Sends a message to this node's clients.
+   *
+   * @param kind CHANNEL, which clients with a matching pattern get too, or SHARD_CHANNEL
+   * @return how many times it was sent
+   */
+  public int publish(SubscriptionKind kind, byte[] channel, byte[] message) {
+    return publish(kind, channel, message, null);
+  }
+
+  /**
+   * As {@link #publish(SubscriptionKind, byte[], byte[])}.
+   *
+   * @param unanswered the publisher, if it still waits for its reply: it gets that first
+   */
+  public int publish(
+      SubscriptionKind kind,
+      byte[] channel,
+      byte[] message,
+      @Nullable ClientConnection unanswered) {
+    return publish(kind, channel, message, unanswered, any -> true);
+  }
+
+  /**
+   * Publishes the event of a key. Cluster clients subscribe on every master, so on the direct port
+   * only the master of the key's slot sends it.
+   */
+  public void publishEvent(int slot, byte[] channel, byte[] message) {
+    publish(
+        SubscriptionKind.CHANNEL,
+        channel,
+        message,
+        null,
+        client -> !client.isDirect() || isOwnSlot.test(slot));
+  }
+
+  private int publish(
+      SubscriptionKind kind,
+      byte[] channel,
+      byte[] message,
+      @Nullable ClientConnection unanswered,
+      Predicate<ClientConnection> isReceiver) {
+    String name = new String(channel, StandardCharsets.ISO_8859_1);
+    int receivers = send(sessions(kind, name), isReceiver, unanswered, kind, channel, message);
+    return kind == SubscriptionKind.CHANNEL
+        ? receivers + publishToPatterns(channel, message, unanswered, isReceiver)
+        : receivers;
+  }
+
+  /** How many times {@link #publish} would send a message now. */
+  public int receivers(SubscriptionKind kind, byte[] channel) {
+    int receivers = sessions(kind, new String(channel, StandardCharsets.ISO_8859_1)).size();
+    if (kind == SubscriptionKind.CHANNEL) {
+      for (Subscribers each : of(SubscriptionKind.PATTERN).values()) {
+        GlobPattern pattern = each.pattern();
+        receivers += pattern != null && pattern.matches(channel) ? each.sessions().size() : 0;
+      }
+    }
+    return receivers;
+  }
+
+  private int publishToPatterns(
+      byte[] channel,
+      byte[] message,
+      @Nullable ClientConnection unanswered,
+      Predicate<ClientConnection> isReceiver) {
+    int receivers = 0;
+    for (Map.Entry<String, Subscribers> each : of(SubscriptionKind.PATTERN).entrySet()) {
+      GlobPattern pattern = each.getValue().pattern();
+      if (pattern != null && pattern.matches(channel)) {
+        byte[] name = bytes(each.getKey());
+        Set<Session> sessions = each.getValue().sessions();
+        receivers +=
+            send(
+                sessions, isReceiver, unanswered, SubscriptionKind.PATTERN, name, channel, message);
+      }
+    }
+    return receivers;
+  }
+
+  /** Sends a message of these parts, after its type, and returns the number of receivers. */
+  private static int send(
+      Set<Session> to,
+      Predicate<ClientConnection> isReceiver,
+      @Nullable ClientConnection unanswered,
+      SubscriptionKind kind,
+      byte[]... parts) {
+    Consumer<ReplyWriter> message =
+        out -> {
+          out.push(1 + parts.length);
+          out.bulk(kind.messageName());
+          for (byte[] part : parts) {
+            out.bulk(part);
+          }
+        };
+    int receivers = 0;
+    for (Session session : to) {
+      if (!isReceiver.test(session.connection())) {
+        continue;
+      }
+      if (session.connection() == unanswered) {
+        session.connection().pushBehindReplies(message);
+      } else {
+        session.connection().push(message);
+      }
+      receivers++;
+    }
+    return receivers;
+  }
+
+  /**
+   * Counts local subscribers by name. A channel's count excludes pattern subscribers.
+   *
+   * @param names the channels or patterns; empty for all that have subscribers
+   * @return the numbers by name, without names that have no subscriber
+   */
+  public Map<String, Long> subscribers(SubscriptionKind kind, Collection<String> names) {
+    Map<String, Long> counts = new HashMap<>();
+    for (String name : names.isEmpty() ? of(kind).keySet() : names) {
+      int count = sessions(kind, name).size();
+      if (count > 0) {
+        counts.put(name, (long) count);
+      }
+    }
+    return counts;
+  }
+
+  /** How many different names of a kind have subscribers. */
+  public int count(SubscriptionKind kind) {
+    return of(kind).size();
+  }
+}

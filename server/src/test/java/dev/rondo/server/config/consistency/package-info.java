@@ -1,0 +1,3 @@
+/** Tests of how a request's consistency is chosen. */
+@org.jspecify.annotations.NullMarked
+package dev.rondo.server.config.consistency;

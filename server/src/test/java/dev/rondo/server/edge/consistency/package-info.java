@@ -1,3 +1,0 @@
-/** Tests of how a request's consistency is chosen. */
-@org.jspecify.annotations.NullMarked
-package dev.rondo.server.edge.consistency;
