@@ -63,8 +63,9 @@ public final class PurgeCeiling {
       purge.settled(slots, time.next());
       Patience.await().atMost(Duration.ofHours(1)).until(() -> purge.purged() >= tombstones);
       double micros = (cpuNanosOfStore() - before) / 1e3 / tombstones;
+      // the purge pauses for three times as long as it works
       System.out.printf(
-          Locale.ROOT, "purge, heads in the page cache|%f|%f|ends%n", micros, 1e6 / micros);
+          Locale.ROOT, "purge, heads in the page cache|%f|%f|ends%n", micros, 1e6 / micros / 4);
     } finally {
       timer.shutdown();
     }

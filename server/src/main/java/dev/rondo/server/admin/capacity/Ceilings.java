@@ -11,7 +11,7 @@ final class Ceilings {
   private static final double NEW_ROWS_PER_SECOND = 180_000;
   private static final double TOUCHED_ROWS_PER_SECOND = 450_000;
   private static final double SWEPT_ROWS_PER_SECOND = 95_000;
-  private static final double PURGED_ROWS_PER_SECOND = 67_000;
+  private static final double PURGED_ROWS_PER_SECOND = 70_000;
 
   /** The CPU time for which a read holds its thread, beside the wait for the disk. */
   private static final double READ_THREAD_MICROS = 70;

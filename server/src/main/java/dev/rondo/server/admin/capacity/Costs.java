@@ -10,7 +10,7 @@ package dev.rondo.server.admin.capacity;
  */
 public record Costs(double readMicros, double writeMicros, double busyCpus) {
   /** The run behind the default costs: three nodes on two cores, with plain clients. */
-  public static final Run DEFAULT_RUN = new Run(3, 1, 3, false, 20_000, 78, 2000);
+  public static final Run DEFAULT_RUN = new Run(3, 1, 3, false, 10_000, 65, 2000);
 
   /** The mix of {@code rondo bench} has five reads for each write. */
   private static final double READ_SHARE = 5.0 / 6;

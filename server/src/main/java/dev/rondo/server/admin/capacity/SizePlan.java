@@ -64,7 +64,7 @@ public record SizePlan(
   /** A read from the disk fetches whole pages. */
   private static final int PAGE_BYTES = 4096;
 
-  private static final double TOMBSTONE_SECONDS = 3600;
+  private static final double TOMBSTONE_SECONDS = 600;
   private static final double MICROS_PER_SECOND = 1e6;
   private static final long GB = 1L << 30;
   private static final long MAX_MEMORY_BYTES = 64 * GB;
