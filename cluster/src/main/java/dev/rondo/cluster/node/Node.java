@@ -230,7 +230,8 @@ public final class Node implements Inbox {
             world.nanoClock(),
             membership::view,
             rings::members,
-            () -> state().replicas(0).size());
+            () -> state().replicas(0).size(),
+            () -> state().leasedActor());
     state.isReady(clocks::isReady);
     SlotSync sync =
         new SlotSync(state, local, requests, timers, world.scheduler(), settings.repair());

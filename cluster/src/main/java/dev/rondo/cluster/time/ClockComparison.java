@@ -76,6 +76,7 @@ public final class ClockComparison {
   private final Supplier<MembershipView> members;
   private final Supplier<List<NodeId>> ring;
   private final IntSupplier replicas;
+  private final LongSupplier cluster;
   private final long startedNanos;
   private final Map<NodeId, Reading> readings = new TreeMap<>();
   private final Set<NodeId> named = new HashSet<>();
@@ -97,15 +98,21 @@ public final class ClockComparison {
 
   private volatile boolean ready;
 
+  /** The cluster in which the time was last agreed. */
+  private volatile long agreedIn;
+
   /**
    * The clock of another node, as an offset to this node's monotonic clock, and when it was read.
+   *
+   * @param wasInRing whether it was in this node's ring when it was asked
    */
-  private record Reading(PeerClock reported, long atNanos) {}
+  private record Reading(PeerClock reported, long atNanos, boolean wasInRing) {}
 
   /**
    * @param local receives the hybrid time of the others
    * @param ring all nodes of the ring; empty while there is no ring
    * @param replicas the number of replicas of a slot
+   * @param cluster a number that changes when this node enters another cluster
    */
   public ClockComparison(
       NodeId self,
@@ -116,7 +123,9 @@ public final class ClockComparison {
       LongSupplier nanoClock,
       Supplier<MembershipView> members,
       Supplier<List<NodeId>> ring,
-      IntSupplier replicas) {
+      IntSupplier replicas,
+      LongSupplier cluster) {
+    this.cluster = cluster;
     this.replicas = replicas;
     this.self = self;
     this.clock = clock;
@@ -162,7 +171,7 @@ public final class ClockComparison {
    * when the nodes agree on it.
    */
   public void answer(ClockMessages.Clock question, ReplyTo replyTo) {
-    boolean agreed = clock.isAgreed();
+    boolean agreed = isAgreedHere();
     replyTo.send(
         new ClockMessages.ClockReply(
             question.id(),
@@ -170,6 +179,11 @@ public final class ClockComparison {
             ClockMessages.ClockReply.bounded(clock.millis()),
             agreed,
             agreed ? local.nextHybridTime() : 0));
+  }
+
+  /** A node that was a cluster of its own has agreed with nobody but itself. */
+  private boolean isAgreedHere() {
+    return clock.isAgreed() && agreedIn == cluster.getAsLong();
   }
 
   /** Updates the time, and regularly asks other nodes; called a few times a second. */
@@ -229,6 +243,7 @@ public final class ClockComparison {
 
   private void ask(Member member) {
     long sentNanos = nanoClock.getAsLong();
+    boolean isInRing = ring.get().contains(member.id());
     requests.send(
         member.id(),
         member.busAddress(),
@@ -237,11 +252,12 @@ public final class ClockComparison {
         ClockMessages.Clock::new,
         new ReplyCallback<>(
             ClockMessages.ClockReply.class,
-            reply -> heard(member.id(), reply, sentNanos),
+            reply -> heard(member.id(), isInRing, reply, sentNanos),
             () -> LOG.debug("node {} did not report its time", member.id())));
   }
 
-  private void heard(NodeId node, ClockMessages.ClockReply reply, long sentNanos) {
+  private void heard(
+      NodeId node, boolean wasInRing, ClockMessages.ClockReply reply, long sentNanos) {
     local.observe(reply.hybridTime());
     long nowNanos = nanoClock.getAsLong();
     if (nowNanos - sentNanos > TIMEOUT_MILLIS * NANOS_PER_MILLI) {
@@ -255,7 +271,7 @@ public final class ClockComparison {
             reply.agreed());
     synchronized (this) {
       if (sentNanos - jumpedNanos >= 0) {
-        readings.put(node, new Reading(reported, nowNanos));
+        readings.put(node, new Reading(reported, nowNanos, wasInRing));
       }
     }
     judge();
@@ -284,20 +300,20 @@ public final class ClockComparison {
         new ClockVote(
             machine,
             clock.originNanos(),
-            clock.isAgreed(),
+            isAgreedHere(),
             voters.stream()
-                .map(readings::get)
-                .filter(Objects::nonNull)
-                .map(Reading::reported)
+                .filter(readings::containsKey)
+                .map(node -> clockOf(node, nodes))
                 .toList(),
             1 + voters.size(),
             nowNanos - startedNanos >= OVERDUE_NANOS);
     ClockVote.Outcome outcome = vote.outcome();
     if (outcome.isAgreed()) {
       follow(outcome.time(), machine);
+      agreedIn = cluster.getAsLong();
       clock.agreed();
       local.doubtExpiry(ExpiryDoubt.NONE);
-    } else {
+    } else if (!clock.isAgreed()) {
       doubt(outcome.time(), vote); // first, so that no request uses a later time without it
       follow(outcome.time(), machine);
     }
@@ -308,6 +324,16 @@ public final class ClockComparison {
     if (hasWaited && (vote.isDivided() || vote.majority().isPresent())) {
       nameWrongClocks(vote.isDivided());
     }
+  }
+
+  /**
+   * Only a node of the ring can report an agreed time; another one's is that of its own cluster.
+   */
+  private PeerClock clockOf(NodeId node, List<NodeId> nodes) {
+    Reading reading = Objects.requireNonNull(readings.get(node));
+    PeerClock reported = reading.reported();
+    boolean counts = nodes.contains(node) && (reading.wasInRing() || !isAgreedHere());
+    return new PeerClock(reported.machine(), reported.time(), reported.isAgreed() && counts);
   }
 
   /**

@@ -73,6 +73,28 @@ final class WrongClockSimulationTest {
     Seeds.run(Seeds.count(2, 20), simulation -> events.accept(new Scene(simulation)));
   }
 
+  /**
+   * With the lost node and its successor there are four voters, so two right clocks are no
+   * majority.
+   */
+  @Test
+  void nodeThatWasAClusterOfItsOwnDoesNotPassOnItsTime() {
+    play(
+        s -> {
+          SimMember empty = s.cluster.wipe(s.c);
+          empty.machine.jumpWallClock(DAY);
+          s.cluster.network.isolate(List.of(empty.machine));
+          empty.start();
+          s.pass(13_000);
+
+          s.cluster.network.heal();
+          s.pass(5000);
+
+          assertThat(empty.timeMillis() - s.a.timeMillis()).isBetween(-500L, 500L);
+          s.keys.forEach(key -> s.expect(s.a, "GET " + key, "ada"));
+        });
+  }
+
   /** Ahead with odd seeds, behind with even ones. */
   private static Duration error(Scene scene) {
     return scene.simulation.seed() % 2 == 1 ? DAY : DAY.negated();
