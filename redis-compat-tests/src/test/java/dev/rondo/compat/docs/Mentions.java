@@ -28,9 +28,9 @@ final class Mentions {
 
   private static final Path TESTS = Path.of("src", "test");
 
-  /** The tests of handlers by themselves, against replies that were recorded from Redis. */
+  /** Has the tests of handlers by themselves, against replies that were recorded from Redis. */
   private static final Path SERVER_TESTS =
-      Path.of("..", "server", "src", "test", "java", "dev", "rondo", "server", "command");
+      Path.of("..", "server", "src", "test", "java", "dev", "rondo", "server");
 
   private static final Pattern WORDS =
       Pattern.compile("[({]\\s*\"([A-Za-z][A-Za-z_-]*)\"(?:,\\s*\"([A-Za-z][A-Za-z-]*)\")?");
@@ -108,12 +108,15 @@ final class Mentions {
   }
 
   private void sources() throws IOException {
-    for (Path root : List.of(TESTS.resolve("java"), SERVER_TESTS)) {
+    for (Path root : List.of(
+            TESTS.resolve("java"),
+            SERVER_TESTS.resolve("command"),
+            SERVER_TESTS.resolve("admin/commands"))) {
       for (Path file : testsBelow(root)) {
         String test = file.getFileName().toString().replace(".java", "");
         String text = Files.readString(file, UTF_8);
         source(test, text);
-        if (!root.equals(SERVER_TESTS)) {
+        if (!root.startsWith(SERVER_TESTS)) {
           CALL.matcher(text).results().forEach(call -> noteMethod(test, call.group(1)));
         }
       }

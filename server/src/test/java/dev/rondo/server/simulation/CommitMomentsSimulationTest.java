@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  */
 final class CommitMomentsSimulationTest {
   /** More hops than any of the transactions takes. */
-  private static final int MOMENTS = 36;
+  private static final int MOMENTS = 48;
 
   /** One in so many cases runs. Five is coprime to the turns of works and readers, so all occur. */
   private static final int STRIDE = Effort.of(5, 1);
