@@ -108,7 +108,8 @@ final class Mentions {
   }
 
   private void sources() throws IOException {
-    for (Path root : List.of(
+    for (Path root :
+        List.of(
             TESTS.resolve("java"),
             SERVER_TESTS.resolve("command"),
             SERVER_TESTS.resolve("admin/commands"))) {
