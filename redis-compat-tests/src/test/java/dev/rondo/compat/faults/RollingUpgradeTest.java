@@ -30,7 +30,7 @@ class RollingUpgradeTest {
   private static final int HEAVY_FIELDS = 3000;
   private static final int FIELDS_AT_ONCE = 100;
   private static final String REFUSAL =
-      "Upgrade all nodes to release b733965d first, or stop the whole cluster";
+      "Upgrade all nodes to release 0.1.0 first, or stop the whole cluster";
   private static final String COMPLETE = "the upgrade is complete: the cluster has version 10";
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
