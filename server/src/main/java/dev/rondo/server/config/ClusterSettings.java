@@ -28,14 +28,14 @@ public final class ClusterSettings {
           "cluster-enabled",
           yesNo(),
           false,
-          "Whether the node is a member of a cluster; yes if there are seeds.");
+          "Whether the node is a member of a cluster. Setting seeds implies yes.");
 
   public static final Setting<List<NodeAddress>> SEEDS =
       fixed(
           "seeds",
           SeedList.TYPE,
           List.of(),
-          "Addresses of some nodes of the cluster, with their ports for clients; may include"
+          "Addresses and client ports of some nodes of the cluster. The list may include"
               + " this node.");
 
   public static final Setting<Boolean> BOOTSTRAP_QUORUM =
@@ -43,15 +43,17 @@ public final class ClusterSettings {
           "cluster-bootstrap-quorum",
           yesNo(),
           false,
-          "Whether a seed without a ring waits for a majority of the seeds before it bootstraps a"
-              + " cluster. If not, it bootstraps a provisional one after ten seconds.");
+          "Whether a seed that has no ring waits for a majority of the seeds before it"
+              + " bootstraps a cluster. With no, it bootstraps a provisional cluster after ten"
+              + " seconds.");
 
   public static final Setting<Integer> BUS_PORT =
       fixed(
           "cluster-port",
           integer(0, 65535),
           0,
-          "TCP port for other nodes; 0 for 10000 above the port for clients.");
+          "TCP port of the cluster bus, which connects the nodes; 0 uses the client port"
+              + " plus 10000.");
 
   public static final Setting<Integer> DIRECT_PORT =
       fixed(
@@ -66,8 +68,8 @@ public final class ClusterSettings {
           "cluster-announce-ip",
           text(),
           "",
-          "Address at which other nodes and cluster clients reach this node; empty for the one"
-              + " it is bound to.");
+          "Address at which other nodes and cluster clients reach this node; empty to use"
+              + " the bind address.");
 
   public static final Setting<Integer> ANNOUNCE_PORT = announcing("cluster-announce-port", "port");
 
@@ -78,7 +80,7 @@ public final class ClusterSettings {
       announcing("cluster-announce-direct-port", "direct-port");
 
   public static final Setting<Integer> ANNOUNCE_BUS_PORT =
-      announcing("cluster-announce-bus-port", "the port for other nodes");
+      announcing("cluster-announce-bus-port", "the cluster bus port");
 
   public static final Setting<Integer> ANNOUNCE_SENTINEL_PORT =
       announcing("sentinel-announce-port", "sentinel-port");
@@ -88,14 +90,15 @@ public final class ClusterSettings {
           "cluster-name",
           text(),
           "rondo",
-          "Name of the cluster; nodes of other clusters are refused.");
+          "Name of the cluster. Nodes with a different cluster name are rejected.");
 
   public static final Setting<String> SECRET =
       fixed(
               "cluster-secret",
               text(),
               "",
-              "Secret of the cluster; nodes with another one are refused.")
+              "Shared secret that authenticates the nodes. Nodes with a different secret are"
+                  + " rejected.")
           .secret();
 
   public static final Setting<String> PREVIOUS_SECRET =
@@ -103,133 +106,153 @@ public final class ClusterSettings {
               "cluster-previous-secret",
               text(),
               "",
-              "During a rotation of cluster-secret: the old secret, which stays valid; none if there was no secret.")
+              "The old secret, which stays valid while cluster-secret is rotated. Use the"
+                  + " word none if the cluster had no secret.")
           .secret();
 
   public static final Setting<Integer> REPLICAS =
-      fixed("cluster-replicas", integer(1, 16), 3, "Number of replicas of each key: N.");
+      fixed(
+          "cluster-replicas",
+          integer(1, 16),
+          3,
+          "Replication factor (N): the number of replicas of each key.");
 
   public static final Setting<String> NODE_NAME =
       fixed(
           "node-name",
           text(),
           "",
-          "Name of this node, unique in its cluster. A node with an empty directory replaces the lost node of its name.");
+          "Name of this node, unique in its cluster. A node that starts with an empty"
+              + " data directory replaces the lost node of the same name.");
 
   public static final Setting<Boolean> STATEFUL_SET =
       fixed(
           "kubernetes-statefulset",
           yesNo(),
           false,
-          "Whether this node is the pod node-name of a StatefulSet, whose number of pods the ring follows. Needs shutdown-wait-time.");
+          "Whether this node is a pod of a StatefulSet, with node-name as the pod's name."
+              + " The ring then follows the number of pods. Requires shutdown-wait-time.");
 
   public static final Setting<String> RACK =
-      fixed("rack", text(), "", "Rack of this node; replicas of a key are spread over racks.");
+      fixed(
+          "rack", text(), "", "Rack of this node. The replicas of a key are spread across racks.");
 
   public static final Setting<String> DATA_CENTRE =
       fixed(
           "data-centre",
           text(),
           "",
-          "Data centre of this node; each data centre has N replicas of a key.");
+          "Data centre of this node. Each data centre stores cluster-replicas replicas of"
+              + " a key.");
 
   public static final Setting<Integer> WEIGHT =
-      fixed("weight", integer(1, 1000), 100, "Capacity of this node in comparison to the others.");
+      fixed(
+          "weight",
+          integer(1, 1000),
+          100,
+          "Capacity of this node relative to the others, which determines its share of"
+              + " the data.");
 
   public static final Setting<Boolean> SLOPPY_QUORUM =
       fixed(
           "sloppy-quorum",
           yesNo(),
           true,
-          "Whether a fallback node may take a write for a replica that is down.");
+          "Whether a fallback node may accept a write on behalf of a replica that is down.");
 
   public static final Setting<Boolean> KEEP_TOGETHER =
       changeable(
           "cluster-keep-together",
           yesNo(),
           false,
-          "Whether one node coordinates all keys, which makes transactions and scripts faster. CONFIG SET"
-              + " changes it for the whole cluster; the file counts when a cluster is founded.");
+          "Whether one node coordinates all keys, which makes transactions and scripts"
+              + " faster. CONFIG SET changes it for the whole cluster; the configured value"
+              + " applies only when a cluster is bootstrapped.");
 
   public static final Setting<Boolean> ALLOW_CROSS_SLOT =
       changeable(
           "cluster-allow-cross-slot",
           yesNo(),
           true,
-          "Whether transactions and scripts may use keys of several slots. If not, they get CROSSSLOT,"
-              + " as in Redis Cluster.");
+          "Whether transactions and scripts may be cross-slot. With no, those that use"
+              + " several slots fail with CROSSSLOT, as in Redis Cluster.");
 
   public static final Setting<Integer> REQUEST_TIMEOUT =
       fixed(
           "cluster-request-timeout",
           integer(10, 60_000),
           2000,
-          "How long a request may wait for other nodes, in milliseconds.");
+          "Timeout of a request that waits for other nodes, in milliseconds.");
 
   public static final Setting<Integer> HEDGED_READS =
       fixed(
           "cluster-hedged-reads",
           integer(0, 100),
           RequestSettings.DEFAULT.hedgePercent(),
-          "How many of 100 reads may ask one more replica because one is slower than usual.");
+          "Percentage of reads that may be hedged: sent to one more replica because a"
+              + " replica is slower than usual.");
 
   public static final Setting<Integer> RETRIES =
       fixed(
           "cluster-retries",
           integer(0, 1000),
           RequestSettings.DEFAULT.retryPercent(),
-          "How many of 100 requests to other nodes may be repeated after a failure.");
+          "Retry budget: the maximum number of retries per 100 requests to other nodes.");
 
   public static final Setting<Integer> MAX_REQUESTS_PER_NODE =
       fixed(
           "cluster-max-requests-per-node",
           integer(1, 10_000_000),
           InFlightLimits.DEFAULT.requestsPerNode(),
-          "How many requests may wait for one other node; beyond that, new ones avoid it.");
+          "Maximum number of requests in flight to one other node. Above it, new requests"
+              + " avoid that node.");
 
   public static final Setting<Long> MAX_REQUEST_BYTES_PER_NODE =
       fixed(
           "cluster-max-request-bytes-per-node",
           memory(1 << 10, Long.MAX_VALUE),
           InFlightLimits.DEFAULT.bytesPerNode(),
-          "How many bytes of requests may wait for one other node; beyond that, new ones "
-              + "avoid it.");
+          "Maximum size of the requests in flight to one other node. Above it, new"
+              + " requests avoid that node.");
 
   public static final Setting<Integer> MAX_REQUESTS =
       fixed(
           "cluster-max-requests",
           integer(1, 10_000_000),
           InFlightLimits.DEFAULT.requests(),
-          "How many requests may wait for all other nodes; beyond that, commands get BUSY.");
+          "Maximum number of requests in flight to all other nodes. Above it, commands"
+              + " fail with BUSY.");
 
   public static final Setting<Long> MAX_REQUEST_BYTES =
       fixed(
           "cluster-max-request-bytes",
           memory(1 << 10, Long.MAX_VALUE),
           InFlightLimits.DEFAULT.bytes(),
-          "How many bytes of requests may wait for all other nodes; beyond that, commands get BUSY.");
+          "Maximum size of the requests in flight to all other nodes. Above it, commands"
+              + " fail with BUSY.");
 
   public static final Setting<Integer> CLOCK_MAX_ACTORS =
       fixed(
           "clock-max-actors",
           integer(1, 1000),
           ClockPruning.DEFAULT.maxActors(),
-          "Size of a key's vector clock at which old nodes are pruned from it.");
+          "Number of entries in a key's vector clock at which old nodes are pruned from it.");
 
   public static final Setting<Integer> CLOCK_PRUNE_AGE =
       fixed(
           "clock-prune-age",
           integer(60, Integer.MAX_VALUE),
           Math.toIntExact(ClockPruning.DEFAULT.minAgeMillis() / 1000),
-          "Age in seconds at which a node may be pruned from a vector clock: a node that "
-              + "was unreachable for longer must not return with its data.");
+          "Age in seconds at which a node's entry may be pruned from a vector clock. A"
+              + " node that was unreachable for longer must not rejoin with its data.");
 
   public static final Setting<Long> MOVE_BANDWIDTH =
       fixed(
           "move-bandwidth",
           memory(1 << 10, Long.MAX_VALUE),
           NodeSettings.MOVE_BYTES_PER_SECOND,
-          "How many bytes a second this node may fetch when slots move to it.");
+          "Bandwidth limit, in bytes per second, for the data that this node fetches when"
+              + " slots move to it.");
 
   public static final Setting<Integer> MOVE_FILL_LIMIT =
       changeable(
@@ -243,49 +266,55 @@ public final class ClusterSettings {
           "join-patience",
           integer(1, 1_000_000),
           60,
-          "How many seconds a joining node may be unreachable before its plan is cancelled.");
+          "Time in seconds for which a joining node may be unreachable before its join is"
+              + " cancelled.");
 
   public static final Setting<Integer> WARM_UP_TIME =
       fixed(
           "warm-up-time",
           integer(0, 600),
           ShareSettings.DEFAULT.warmUpMillis() / 1000,
-          "The shortest time, in seconds, in which a restarted node takes its leases back; under load it takes longer. 0 moves all leases at once.");
+          "Minimum time in seconds over which a restarted node takes its leases back. It"
+              + " takes longer under load; 0 moves all leases at once.");
 
   public static final Setting<Integer> SLOW_NODE_DELAY =
       fixed(
           "slow-node-delay",
           integer(0, Member.MAX_DELAY_MILLIS),
           ShareSettings.DEFAULT.slowMillis(),
-          "A node sheds its leases while work waits in it for so many milliseconds, and four times as long as in the other nodes; 0 for never.");
+          "Queueing delay in milliseconds at which a node sheds its leases, if the delay"
+              + " is also four times that of the other nodes; 0 disables shedding.");
 
   public static final Setting<Integer> POLL_INTERVAL =
       changeable(
           "cluster-poll-interval",
           integer(0, 2000),
           1000,
-          "A busy event loop polls its sockets only once in so many microseconds, which saves CPU time and adds latency; 0 serves each packet at once.");
+          "Minimum interval in microseconds at which a busy event loop polls its sockets."
+              + " Batching saves CPU time but adds latency; 0 handles each packet immediately.");
 
   public static final Setting<Long> REPAIR_BANDWIDTH =
       changeable(
           "repair-bandwidth",
           memory(0, Long.MAX_VALUE),
           RepairSettings.DEFAULT.bytesPerSecond().getAsLong(),
-          "How many bytes a second comparing and repairing replicas may use; 0 stops it.");
+          "Bandwidth limit for anti-entropy repair, in bytes per second; 0 stops repair.");
 
   public static final Setting<Integer> REPAIR_INTERVAL =
       fixed(
           "repair-interval",
           integer(1, Integer.MAX_VALUE),
           Math.toIntExact(RepairSettings.DEFAULT.passMillis() / 1000),
-          "How many seconds one comparison of all replicas takes.");
+          "Time in seconds over which anti-entropy repair compares all replicas once.");
 
   public static final Setting<Integer> SETTLE_AGE =
       fixed(
           "repair-settle-age",
           integer(10, Integer.MAX_VALUE),
           Math.toIntExact(RepairSettings.DEFAULT.settleAgeMillis() / 1000),
-          "Minimum age in seconds at which a tombstone is purged; must exceed the clock skew. Five times cluster-request-timeout applies if that is longer.");
+          "Minimum age in seconds at which a tombstone is purged. It must exceed the"
+              + " clock skew. If five times cluster-request-timeout is longer, that applies"
+              + " instead.");
 
   /** Which subscribers PUBSUB counts. */
   public enum PubSubCounts {
@@ -298,24 +327,24 @@ public final class ClusterSettings {
           "pubsub-counts",
           choice(List.of(PubSubCounts.CLUSTER, PubSubCounts.NODE)),
           PubSubCounts.CLUSTER,
-          "Which subscribers PUBSUB counts: node is for clients that ask every node and add up"
-              + " the answers.");
+          "Whether PUBSUB counts the subscribers of the cluster or of this node. Use node"
+              + " for clients that query every node and add up the replies.");
 
   public static final Setting<Boolean> AS_ONE_SERVER =
       fixed(
           "cluster-as-one-server",
           yesNo(),
           false,
-          "Present the cluster as a single server, for clients that become cluster clients by"
-              + " themselves. Cluster clients cannot connect then.");
+          "Present the cluster as a standalone server, for clients that switch to cluster"
+              + " mode automatically. Cluster clients then cannot connect.");
 
   public static final Setting<Boolean> SLOTS_REPLICAS =
       fixed(
           "cluster-slots-replicas",
           yesNo(),
           true,
-          "List replicas in CLUSTER SLOTS and SHARDS: no is for clients that allow a node only one role, such as"
-              + " valkey-glide.");
+          "List replicas in CLUSTER SLOTS and CLUSTER SHARDS. Use no for clients that"
+              + " allow only one role per node, such as valkey-glide.");
 
   static final List<Setting<?>> ALL =
       List.of(
@@ -381,7 +410,9 @@ public final class ClusterSettings {
         name,
         integer(0, 65535),
         0,
-        "Announced instead of " + listening + ", behind a port mapping; 0 for the same.");
+        "Port to announce instead of "
+            + listening
+            + ", behind NAT or a port mapping; 0 announces the actual port.");
   }
 
   /**

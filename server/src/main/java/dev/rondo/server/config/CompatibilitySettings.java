@@ -21,12 +21,12 @@ import java.util.List;
  */
 final class CompatibilitySettings {
   private static final String NO_FORK =
-      "data goes to disk as it changes, without snapshots or rewrites";
+      "data is persisted as it changes, without snapshots or rewrites";
   private static final String ALWAYS_LAZY = "memory is always freed in the background";
   private static final String NO_TUNING =
       "the Java runtime and RocksDB manage memory and timers themselves";
   private static final String SUPERVISOR = "run it under a service manager or in a container";
-  private static final String ALWAYS_SAVED = "a node that stops leaves everything on disk";
+  private static final String ALWAYS_SAVED = "a graceful shutdown always persists all data";
   private static final String SHUTDOWN = "default, save, nosave, now, force";
   private static final long NO_LIMIT = Long.MAX_VALUE;
 
@@ -44,7 +44,10 @@ final class CompatibilitySettings {
           flag("crash-log-enabled", true, NO_TUNING),
           flag("crash-memcheck-enabled", true, NO_TUNING),
           ignored(
-              "shutdown-timeout", integer(0, Integer.MAX_VALUE), 10, "no replicas are waited for"),
+              "shutdown-timeout",
+              integer(0, Integer.MAX_VALUE),
+              10,
+              "shutdown does not wait for replicas"),
           ignored("shutdown-on-sigint", words(4, SHUTDOWN), List.of("default"), ALWAYS_SAVED),
           ignored("shutdown-on-sigterm", words(4, SHUTDOWN), List.of("default"), ALWAYS_SAVED),
           ignored("oom-score-adj", choice("no", "yes", "relative", "absolute"), "no", SUPERVISOR),
@@ -58,7 +61,7 @@ final class CompatibilitySettings {
                   "enable-protected-configs",
                   choice("no", "yes", "local"),
                   "no",
-                  "what is read once at start never changes")
+                  "settings that are read at startup cannot be changed at runtime")
               .immutable(),
           ignored(
                   "enable-module-command",
@@ -91,12 +94,12 @@ final class CompatibilitySettings {
               "maxmemory-eviction-tenacity",
               integer(0, 100),
               10,
-              "eviction runs beside the commands, not before them"),
+              "eviction runs concurrently with commands, not before them"),
           ignored(
               "maxmemory-clients",
               memoryOrPercent(),
               "0",
-              "client-output-buffer-limit bounds clients"),
+              "client-output-buffer-limit limits the memory of clients"),
           flag("io-threads-do-reads", false, "every event loop reads and writes").immutable(),
           flag("lazyfree-lazy-eviction", false, ALWAYS_LAZY),
           flag("lazyfree-lazy-expire", false, ALWAYS_LAZY),

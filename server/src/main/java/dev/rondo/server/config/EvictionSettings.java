@@ -17,51 +17,53 @@ public final class EvictionSettings {
           "maxmemory",
           memory(0, Long.MAX_VALUE),
           0L,
-          "How much data the node may store, keys and values, on disk or in memory; 0 for no"
-              + " limit.");
+          "Maximum size of the keys and values that the node stores, on disk or in"
+              + " memory; 0 for no limit.");
 
   public static final Setting<EvictionPolicy> MAXMEMORY_POLICY =
       changeable(
           "maxmemory-policy",
           choice(List.of(EvictionPolicy.values())),
           EvictionPolicy.NOEVICTION,
-          "Which keys are evicted above the limit; with noeviction, commands that add data are"
-              + " refused.");
+          "Eviction policy that applies above maxmemory. With noeviction, commands that"
+              + " add data are rejected.");
 
   public static final Setting<List<EvictionRule>> MAXMEMORY_DATABASE =
       changeable(
           "maxmemory-database",
           new EvictionRules(true),
           List.of(),
-          "Limits and policies of single databases, by number.");
+          "Size limits and eviction policies of individual databases, by number.");
 
   public static final Setting<List<EvictionRule>> MAXMEMORY_PATTERN =
       changeable(
           "maxmemory-pattern",
           new EvictionRules(false),
           List.of(),
-          "Policies of keys that match a glob pattern; the first match decides.");
+          "Eviction policies for keys that match a glob pattern; the first matching"
+              + " pattern applies.");
 
   public static final Setting<Integer> MAXMEMORY_SAMPLES =
       changeable(
           "maxmemory-samples",
           integer(1, 64),
           5,
-          "How many keys are compared to choose the one that is evicted.");
+          "Number of keys that are sampled to choose one for eviction.");
 
   public static final Setting<Long> LFU_LOG_FACTOR =
       changeable(
           "lfu-log-factor",
           number(0, Long.MAX_VALUE),
           10L,
-          "How slowly a key's counter grows with its uses, for LFU policies.");
+          "How slowly a key's LFU counter grows with its accesses.");
 
   public static final Setting<Long> LFU_DECAY_TIME =
       changeable(
           "lfu-decay-time",
           number(0, Long.MAX_VALUE),
           1L,
-          "After how many minutes without use that counter is decreased by one; 0 for never.");
+          "Idle time in minutes after which a key's LFU counter is decremented; 0"
+              + " disables the decay.");
 
   static final List<Setting<?>> ALL =
       List.of(

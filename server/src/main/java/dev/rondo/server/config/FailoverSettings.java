@@ -21,14 +21,14 @@ public final class FailoverSettings {
           "sentinel-port",
           integer(0, 65535),
           0,
-          "Port on which the node answers as a Redis Sentinel, usually 26379; 0 for none.");
+          "Port on which the node acts as a Redis Sentinel, usually 26379; 0 for none.");
 
   public static final Setting<List<String>> SENTINEL_MASTER_NAMES =
       fixed(
           "sentinel-master-names",
           words(MAX_NAMES, "up to 16 names"),
           List.of("mymaster"),
-          "Names under which clients ask the Sentinel port for their master.");
+          "Master names that clients may request on the Sentinel port.");
 
   public static final Setting<String> SENTINEL_PASSWORD =
       changeable("sentinel-password", text(), "", "Password of the Sentinel port; empty for none.")
@@ -39,15 +39,15 @@ public final class FailoverSettings {
           "sentinel-spread",
           yesNo(),
           true,
-          "Spread clients over the nodes by their IP address. Set no on all nodes if they see"
-              + " different addresses of one client.");
+          "Distribute Sentinel clients across the nodes by their IP address. Set it to no"
+              + " on all nodes if they see different addresses for the same client.");
 
   public static final Setting<Boolean> SENTINEL_TLS =
       fixed(
           "sentinel-tls",
           yesNo(),
           false,
-          "Encrypt the Sentinel port, and send its clients to tls-port.");
+          "Use TLS on the Sentinel port, and direct its clients to tls-port.");
 
   /** The {@link #HANDOFF_ADDRESS} that stands for the announced address of another node. */
   public static final String OTHER_NODE = "node";
@@ -57,22 +57,25 @@ public final class FailoverSettings {
           "handoff-address",
           addressOr(OTHER_NODE),
           "",
-          "Where a stopping node sends clients by MOVING: to another node, or to the host:port of a"
-              + " load balancer. Empty for no MOVING.");
+          "Where the MOVING notification sends clients during a graceful shutdown: to"
+              + " another node, or to the host:port of a load balancer. If empty, MOVING is not"
+              + " sent.");
 
   public static final Setting<Integer> SHUTDOWN_DRAIN_TIME =
       changeable(
           "shutdown-drain-time",
           integer(0, 60_000),
           3000,
-          "Milliseconds for which a stopping node of a cluster serves on while its clients move.");
+          "Time in milliseconds for which a cluster node keeps serving during a graceful"
+              + " shutdown, while its clients fail over.");
 
   public static final Setting<Integer> SHUTDOWN_WAIT_TIME =
       changeable(
           "shutdown-wait-time",
           integer(0, 604_800),
           0,
-          "Seconds for which a node of a cluster serves on after SIGTERM, until the doctor allows its stop; 0 to stop at once.");
+          "Maximum time in seconds for which a cluster node keeps serving after SIGTERM,"
+              + " until the doctor allows it to stop; 0 stops without waiting.");
 
   static final List<Setting<?>> ALL =
       List.of(

@@ -24,57 +24,60 @@ public final class MonitoringSettings {
 
   public static final Setting<LogLevel> LOGLEVEL =
       changeable(
-          "loglevel", choice(List.of(LogLevel.values())), LogLevel.NOTICE, "How much is logged.");
+          "loglevel", choice(List.of(LogLevel.values())), LogLevel.NOTICE, "Verbosity of the log.");
 
   public static final Setting<Integer> ADMIN_PORT =
       fixed(
           "admin-port",
           integer(0, 65535),
           0,
-          "Port for HTTP with the console, /metrics (Prometheus) and /health; 0 for none.");
+          "HTTP port for the console, /metrics (Prometheus) and /health; 0 for none.");
 
   public static final Setting<String> ADMIN_BIND =
       fixed(
           "admin-bind",
           text(),
           "127.0.0.1",
-          "Address for HTTP; metrics and probes need no password.");
+          "Address on which the HTTP port listens. Metrics and probes require no password.");
 
   public static final Setting<Boolean> ADMIN_TLS =
       fixed(
           "admin-tls",
           yesNo(),
           false,
-          "Whether HTTP is encrypted, with the certificate in tls-cert-file.");
+          "Whether admin-port uses HTTPS, with the certificate in tls-cert-file.");
 
   public static final Setting<Integer> CONSOLE_TLS_PORT =
       fixed(
           "console-tls-port",
           integer(0, 65535),
           0,
-          "Port for the console with TLS, while admin-port stays as it is; 0 for none. Where clients use TLS,"
-              + " a login needs this or admin-tls.");
+          "Additional HTTPS port for the console, which leaves admin-port unchanged; 0"
+              + " for none. If clients use TLS, logging in requires this or admin-tls.");
 
   public static final Setting<List<String>> CONSOLE_HOSTS =
       changeable(
           "console-hosts",
           words(64, "host names"),
           List.of(),
-          "Names under which browsers may open the console without a password, beside localhost and"
-              + " numeric addresses. Not in protected mode.");
+          "Host names at which browsers may open the console without a password, in"
+              + " addition to localhost and IP addresses. They do not apply in protected mode.");
 
   public static final Setting<Long> SLOWLOG_LOG_SLOWER_THAN =
       changeable(
               "slowlog-log-slower-than",
               number(-1, Long.MAX_VALUE),
               10_000L,
-              "Commands that take more microseconds than this are in the slow log; 0 for all, -1"
-                  + " for none.")
+              "Commands that take longer than this many microseconds are recorded in the slow"
+                  + " log; 0 records all, and -1 none.")
           .alias("commandlog-execution-slower-than");
 
   public static final Setting<Integer> SLOWLOG_MAX_LEN =
       changeable(
-              "slowlog-max-len", integer(0, 1_000_000), 128, "Number of entries in the slow log.")
+              "slowlog-max-len",
+              integer(0, 1_000_000),
+              128,
+              "Maximum number of entries in the slow log.")
           .alias("commandlog-slow-execution-max-len");
 
   public static final Setting<Long> LATENCY_MONITOR_THRESHOLD =
@@ -82,7 +85,8 @@ public final class MonitoringSettings {
           "latency-monitor-threshold",
           number(0, Long.MAX_VALUE),
           0L,
-          "Events that take at least so many milliseconds are recorded for LATENCY; 0 for none.");
+          "Events that take at least this many milliseconds are recorded for LATENCY; 0"
+              + " disables the latency monitor.");
 
   public static final Setting<Boolean> LATENCY_TRACKING =
       changeable("latency-tracking", yesNo(), true, "Whether INFO latencystats is available.");
@@ -99,15 +103,16 @@ public final class MonitoringSettings {
           "notify-keyspace-events",
           KeyspaceEvents.TYPE,
           KeyspaceEvents.NONE,
-          "Classes of keyspace notifications; K, E or both choose the channels. CONFIG SET"
-              + " applies to all nodes of a cluster.");
+          "Classes of keyspace notifications to publish; K, E or both select the"
+              + " channels. CONFIG SET applies to all nodes of a cluster.");
 
   public static final Setting<Long> BUSY_REPLY_THRESHOLD =
       changeable(
               "busy-reply-threshold",
               number(0, Long.MAX_VALUE),
               5_000L,
-              "How many milliseconds a script may run before clients that wait for it get BUSY.")
+              "Time in milliseconds that a script may run before the clients that wait for it"
+                  + " get BUSY.")
           .alias("lua-time-limit");
 
   public static final Setting<Long> CAPACITY_OPERATIONS =
@@ -115,22 +120,24 @@ public final class MonitoringSettings {
           "capacity-operations",
           number(0, Long.MAX_VALUE),
           0L,
-          "Operations a second that this node can handle, for the metrics of capacity; 0 to"
-              + " use its processor time.");
+          "Maximum throughput of this node in operations per second, for the capacity"
+              + " metrics; 0 bases them on CPU time.");
 
   public static final Setting<Integer> CAPACITY_MILLICORES =
       changeable(
           "capacity-millicores",
           integer(0, 10_000_000),
           0,
-          "Thousandths of a processor that belong to this node, for the metrics of capacity; 0 for all that it may use.");
+          "CPU allocated to this node in millicores, for the capacity metrics; 0 for all"
+              + " CPUs that it may use.");
 
   public static final Setting<Integer> CAPACITY_TARGET =
       changeable(
           "capacity-target",
           integer(10, 95),
           70,
-          "Intended use of a node in percent, for the metric of suggested nodes.");
+          "Target utilisation of a node in percent, for the metric that suggests a number"
+              + " of nodes.");
 
   static final List<Setting<?>> ALL =
       List.of(

@@ -30,7 +30,7 @@ public final class NetworkSettings {
   private static final long MIN_REQUEST_BYTES = 1L << 20;
 
   public static final Setting<Integer> PORT =
-      fixed("port", integer(0, 65535), 6379, "TCP port for clients; 0 takes a free one.");
+      fixed("port", integer(0, 65535), 6379, "TCP port for clients; 0 selects a free port.");
 
   public static final Setting<List<String>> BIND =
       fixed(
@@ -40,14 +40,12 @@ public final class NetworkSettings {
               "up to 16 addresses; * is all of IPv4; a leading -, as in -::1, makes an "
                   + "address optional"),
           List.of("*", "-::*"),
-          "Addresses to listen on. An address with - in front may be missing on this machine.");
+          "Addresses to listen on. An address prefixed with - is skipped if this machine"
+              + " does not have it.");
 
   public static final Setting<Boolean> PROTECTED_MODE =
       changeable(
-          "protected-mode",
-          yesNo(),
-          true,
-          "While no password is set, serve only clients from this machine.");
+          "protected-mode", yesNo(), true, "Accept only local clients while no password is set.");
 
   public static final Setting<String> REQUIREPASS =
       changeable("requirepass", text(), "", "Password of the default user; empty for none.")
@@ -58,14 +56,15 @@ public final class NetworkSettings {
           "tcp-backlog",
           integer(0, Integer.MAX_VALUE),
           511,
-          "Connections that may wait to be accepted.");
+          "Maximum number of connections waiting to be accepted.");
 
   public static final Setting<Integer> TCP_KEEPALIVE =
       changeable(
           "tcp-keepalive",
           integer(0, Integer.MAX_VALUE),
           300,
-          "Seconds without traffic before TCP probes a client; 0 for never.");
+          "Idle time in seconds before TCP keepalive probes are sent to a client; 0"
+              + " disables them.");
 
   public static final Setting<Boolean> PIPELINE_OVERLAP =
       changeable(
@@ -81,7 +80,7 @@ public final class NetworkSettings {
           "timeout",
           integer(0, Integer.MAX_VALUE),
           0,
-          "Seconds without a request before a client is disconnected; 0 for never.");
+          "Idle time in seconds after which a client is disconnected; 0 disables the timeout.");
 
   public static final Setting<Integer> MAXCLIENTS =
       changeable(
@@ -95,28 +94,30 @@ public final class NetworkSettings {
           "proto-max-bulk-len",
           memory(MIN_REQUEST_BYTES, Long.MAX_VALUE),
           512L << 20,
-          "Longest argument of a request, in bytes.");
+          "Maximum size of one argument of a request, in bytes.");
 
   public static final Setting<Long> CLIENT_QUERY_BUFFER_LIMIT =
       changeable(
           "client-query-buffer-limit",
           memory(MIN_REQUEST_BYTES, Long.MAX_VALUE),
           1L << 30,
-          "Maximum memory one request may take while it is received, in bytes.");
+          "Maximum memory that one request may use while it is being received, in bytes.");
 
   public static final Setting<OutputBufferLimits> CLIENT_OUTPUT_BUFFER_LIMIT =
       changeable(
           "client-output-buffer-limit",
           OutputBufferLimits.TYPE,
           OutputBufferLimits.DEFAULT,
-          "When a client that reads too slowly is disconnected: class, hard bytes, soft bytes, soft seconds.");
+          "Output buffer limits at which a slow client is disconnected: class, hard"
+              + " limit, soft limit, and seconds above the soft limit.");
 
   public static final Setting<Integer> IO_THREADS =
       fixed(
               "io-threads",
               integer(0, MAX_IO_THREADS),
               0,
-              "Event loops that serve clients; 0 for one less than processors, 1 to 8.")
+              "Number of event loops that serve clients; 0 uses the number of CPUs minus one,"
+                  + " at least 1 and at most 8.")
           .alias("event-loops");
 
   public static final Setting<Guard> ENABLE_DEBUG_COMMAND =
@@ -124,7 +125,7 @@ public final class NetworkSettings {
           "enable-debug-command",
           choice(List.of(Guard.NO, Guard.YES, Guard.LOCAL)),
           Guard.NO,
-          "Whether DEBUG may be called: never, always, or from this machine.");
+          "Whether DEBUG is allowed: never, always, or only for local clients.");
 
   public static final Setting<Integer> TRACKING_TABLE_MAX_KEYS =
       changeable(
@@ -138,37 +139,46 @@ public final class NetworkSettings {
           "reported-redis-version",
           choice(RedisCompatibility.VERSION, RedisCompatibility.FORMER_VERSION),
           RedisCompatibility.VERSION,
-          "The version of Redis that INFO, HELLO and scripts report; clients choose their commands"
-              + " by it. All commands work with either.");
+          "Redis version that INFO, HELLO and scripts report. Clients use it to choose"
+              + " their commands; all commands work with either value.");
 
   public static final Setting<String> ACLFILE =
-      fixed("aclfile", text(), "", "File of the users; empty for none. Relative to dir.");
+      fixed(
+          "aclfile",
+          text(),
+          "",
+          "ACL file that defines the users, relative to dir; empty for none.");
 
   public static final Setting<List<String>> USER =
       fixed(
               "user",
               new UserLines(),
               List.of(),
-              "A user: its name, and its rules as ACL SETUSER takes them.")
+              "Defines a user by its name and its rules, in the syntax of ACL SETUSER.")
           .secret()
           .fileOnly();
 
   public static final Setting<Integer> ACLLOG_MAX_LEN =
-      changeable("acllog-max-len", integer(0, Integer.MAX_VALUE), 128, "Entries ACL LOG keeps.");
+      changeable(
+          "acllog-max-len",
+          integer(0, Integer.MAX_VALUE),
+          128,
+          "Maximum number of entries in ACL LOG.");
 
   public static final Setting<String> ACL_PUBSUB_DEFAULT =
       changeable(
           "acl-pubsub-default",
           choice("resetchannels", "allchannels"),
           "resetchannels",
-          "Channels a new user may use.");
+          "Default Pub/Sub channel permissions of a new user.");
 
   public static final Setting<String> UNIXSOCKET =
       fixed(
           "unixsocket",
           text(),
           "",
-          "Unix socket to listen on as well; with port 0, instead. Empty for none.");
+          "Unix socket to listen on in addition to TCP, or instead of TCP if port is 0;"
+              + " empty for none.");
 
   public static final Setting<Integer> UNIXSOCKETPERM =
       fixed(

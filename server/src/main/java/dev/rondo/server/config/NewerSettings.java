@@ -16,8 +16,8 @@ final class NewerSettings {
   private static final String NO_FEATURE = "Rondo does not have this feature";
   private static final String NO_TUNING = "Rondo manages its memory and event loops itself";
   private static final String NO_REPLICAS = "nodes do not replicate as Redis does";
-  private static final String OWN_CLUSTER = "nodes join and share slots by themselves";
-  private static final String OWN_FILES = "Rondo has files of its own";
+  private static final String OWN_CLUSTER = "nodes join and rebalance slots automatically";
+  private static final String OWN_FILES = "Rondo has its own file formats";
   private static final String ONE_FORMAT = "the log has one format";
   private static final String SHORTENED = "the slow log has the default limits of Redis";
 
@@ -66,12 +66,10 @@ final class NewerSettings {
               "hide-user-data-from-log",
               yesNo(),
               false,
-              "the log names keys whose rows are damaged, whatever this says"),
-          ignored("availability-zone", text(), "", "rack and data-centre say where a node is"),
-          count(
-              "cluster-databases",
-              1,
-              "a cluster has as many databases as the setting databases says"),
+              "the log always names keys whose rows are corrupt"),
+          ignored(
+              "availability-zone", text(), "", "rack and data-centre describe a node's location"),
+          count("cluster-databases", 1, "the setting databases also applies in a cluster"),
           ignored(
               "extended-redis-compatibility", yesNo(), false, "Rondo always answers as Redis does"),
           count("tls-auto-reload-interval", 0, "the files are checked every 5 seconds"));

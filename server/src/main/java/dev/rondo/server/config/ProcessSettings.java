@@ -24,26 +24,30 @@ public final class ProcessSettings {
           "daemonize",
           yesNo(),
           false,
-          "Whether rondo server returns when the node serves clients, and leaves it in the"
-              + " background.");
+          "Whether to run in the background. The command rondo server then returns once"
+              + " the node serves clients.");
 
   public static final Setting<Supervisor> SUPERVISED =
       fixed(
           "supervised",
           choice(List.of(Supervisor.values())),
           Supervisor.NO,
-          "systemd or auto: notify systemd when the node is ready, for units of Type=notify,"
-              + " and stay in the foreground.");
+          "With systemd or auto, the node stays in the foreground and notifies systemd"
+              + " when it is ready, for units with Type=notify.");
 
   public static final Setting<String> PIDFILE =
-      fixed("pidfile", text(), "", "File for the process id while the node runs; empty for none.");
+      fixed(
+          "pidfile",
+          text(),
+          "",
+          "File that contains the process id while the node runs; empty for none.");
 
   public static final Setting<String> LOGFILE =
       fixed(
           "logfile",
           text(),
           "",
-          "File for the log; it may be moved at any time. Empty for standard error.");
+          "Log file, which may be rotated by renaming it at any time; empty for standard error.");
 
   static final List<Setting<?>> ALL = List.of(DAEMONIZE, SUPERVISED, PIDFILE, LOGFILE);
 

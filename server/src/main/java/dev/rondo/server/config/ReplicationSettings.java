@@ -17,7 +17,7 @@ import java.util.List;
 final class ReplicationSettings {
   private static final String NO_REPLICAS = "nodes do not replicate as Redis does";
   private static final String EQUALS = "each node is the primary of some slots";
-  private static final String ADDRESSES = "clients are given addresses";
+  private static final String ADDRESSES = "nodes announce addresses to clients";
   private static final String REPLACED_BY_LEVELS =
       "consistency-read and consistency-write replace it";
   private static final long NO_LIMIT = Long.MAX_VALUE;
@@ -56,7 +56,8 @@ final class ReplicationSettings {
           ignored("repl-timeout", integer(1, Integer.MAX_VALUE), 60, NO_REPLICAS),
           ignored("repl-backlog-size", memory(1, NO_LIMIT), 1L << 20, NO_REPLICAS),
           ignored("repl-backlog-ttl", number(0, NO_LIMIT), 3600L, NO_REPLICAS),
-          ignored("bind-source-addr", text(), "", "the system chooses the address"),
+          ignored(
+              "bind-source-addr", text(), "", "the operating system chooses the source address"),
           // Redis Cluster
           ignored(
                   "cluster-config-file",
@@ -68,20 +69,23 @@ final class ReplicationSettings {
               "cluster-node-timeout",
               number(0, NO_LIMIT),
               15_000L,
-              "a node is suspected when it is silent for longer than usual"),
+              "the failure detector suspects a node that is silent for longer than usual"),
           count("cluster-replica-validity-factor", 10, EQUALS)
               .alias("cluster-slave-validity-factor"),
           flag("cluster-replica-no-failover", false, EQUALS).alias("cluster-slave-no-failover"),
           count("cluster-migration-barrier", 1, EQUALS),
           flag("cluster-allow-replica-migration", true, EQUALS),
-          flag("cluster-require-full-coverage", true, "each slot is served while it can be"),
+          flag(
+              "cluster-require-full-coverage",
+              true,
+              "each slot is available independently of the others"),
           flag("cluster-allow-reads-when-down", false, REPLACED_BY_LEVELS),
-          flag("cluster-allow-pubsubshard-when-down", true, "messages need no quorum"),
+          flag("cluster-allow-pubsubshard-when-down", true, "Pub/Sub messages need no quorum"),
           ignored(
               "cluster-link-sendbuf-limit",
               memory(0, NO_LIMIT),
               0L,
-              "cluster-max-request-bytes-per-node bounds it"),
+              "cluster-max-request-bytes-per-node limits the send buffer"),
           ignored("cluster-announce-hostname", text(), "", ADDRESSES),
           ignored("cluster-announce-human-nodename", text(), "", ADDRESSES),
           ignored(

@@ -28,7 +28,7 @@ public final class StorageSettings {
   private static final int MAX_DATABASES = 64;
 
   private static final String ALWAYS_ON_DISK =
-      "every write goes to the log on disk, as appendfsync says";
+      "every write goes to the commit log, and appendfsync controls fsync";
 
   public static final Setting<Path> DIR =
       fixed("dir", path(), Path.of("data"), "The node's data directory; created if it is missing.");
@@ -38,8 +38,9 @@ public final class StorageSettings {
           "accept-lost-data",
           yesNo(),
           false,
-          "Start with what is left if a file of the data directory is missing, or the log is"
-              + " damaged. A node whose keys have other replicas always does.");
+          "Start with the remaining data if a file in the data directory is missing or"
+              + " the commit log is corrupt. A node whose keys have other replicas always does"
+              + " this.");
 
   public static final Setting<String> BACKUP_DIR =
       fixed(
@@ -60,7 +61,8 @@ public final class StorageSettings {
           "backup-s3-region",
           text(),
           "",
-          "Region of the bucket for backups; empty for AWS_REGION or the AWS profile's.");
+          "Region of the backup bucket; empty to use AWS_REGION or the region of the AWS"
+              + " profile.");
 
   public static final Setting<Integer> DATABASES =
       fixed("databases", integer(1, MAX_DATABASES), 16, "Number of logical databases.");
@@ -70,8 +72,8 @@ public final class StorageSettings {
           "appendfsync",
           choice(List.of(Fsync.EVERYSEC, Fsync.ALWAYS, Fsync.NO)),
           Fsync.EVERYSEC,
-          "When writes are forced to disk: once a second, before each reply, or when the"
-              + " system decides.");
+          "When to fsync the commit log: once per second, before each reply, or when the"
+              + " operating system decides.");
 
   public static final Setting<Boolean> APPENDONLY =
       ignored("appendonly", yesNo(), true, ALWAYS_ON_DISK);
@@ -81,7 +83,8 @@ public final class StorageSettings {
               "min-replicas-to-write",
               integer(0, Integer.MAX_VALUE),
               0,
-              "Writes get NOREPLICAS unless a key has so many live replicas beside the first. A single node has none.")
+              "Writes fail with NOREPLICAS unless the key has this many live replicas in"
+                  + " addition to the first. A standalone node has none.")
           .alias("min-slaves-to-write");
 
   public static final Setting<Integer> MIN_REPLICAS_MAX_LAG =
@@ -89,7 +92,8 @@ public final class StorageSettings {
               "min-replicas-max-lag",
               integer(0, Integer.MAX_VALUE),
               10,
-              "0 turns min-replicas-to-write off. Other values mean the same: a replica counts until it is suspected.")
+              "0 disables min-replicas-to-write. All other values are equivalent: a replica"
+                  + " counts until it is suspected to have failed.")
           .alias("min-slaves-max-lag");
 
   public static final Setting<String> DBFILENAME =
@@ -97,21 +101,22 @@ public final class StorageSettings {
           "dbfilename",
           text(),
           "dump.rdb",
-          "A dump file of Redis in dir, which a single node loads at its first start. SAVE and BGSAVE rename it, because it is stale.");
+          "Redis dump file (RDB) in dir that a standalone node loads at its first start."
+              + " SAVE and BGSAVE rename the file because it is stale.");
 
   public static final Setting<String> APPENDFILENAME =
       fixed(
           "appendfilename",
           text(),
           "appendonly.aof",
-          "Redis's append-only file in dir. If it is newer than dbfilename, nothing is loaded.");
+          "Redis append-only file in dir. If it is newer than dbfilename, nothing is loaded.");
 
   public static final Setting<String> APPENDDIRNAME =
       fixed(
           "appenddirname",
           text(),
           "appendonlydir",
-          "The directory of Redis's append-only files in dir; see appendfilename.");
+          "Directory of Redis's append-only files in dir; see appendfilename.");
 
   public static final Setting<SavePoints> SAVE =
       ignored("save", SavePoints.TYPE, new SavePoints(List.of()), ALWAYS_ON_DISK);
@@ -121,54 +126,57 @@ public final class StorageSettings {
           "min-free-disk",
           memory(0, Long.MAX_VALUE),
           1L << 30,
-          "With less free disk than this, in bytes, commands that add data are refused; reads"
-              + " and deletions work.");
+          "Minimum free disk space, in bytes. Below it, commands that add data are"
+              + " rejected; reads and deletions still work.");
 
   public static final Setting<Integer> FLUSH_UNDO_TIME =
       changeable(
           "flush-undo-time",
           integer(0, 7 * 24 * 3600),
           1800,
-          "Seconds for which FLUSHALL and FLUSHDB can be undone with rondo undo-flush. The flushed"
-              + " data stays on the disk for that time. 0 turns this off. Use the same value on"
-              + " all nodes.");
+          "Time in seconds for which rondo undo-flush can undo FLUSHALL and FLUSHDB; 0"
+              + " disables undo. The flushed data stays on disk for that time. Use the same"
+              + " value on all nodes.");
 
   public static final Setting<Integer> READ_THREADS =
       fixed(
           "read-threads",
           integer(0, 256),
           0,
-          "Threads for reads from the disk; 0 for four per event loop, but at most one per 192 MB"
-              + " of heap, and at least four.");
+          "Number of threads for disk reads; 0 uses four per event loop, limited to one"
+              + " per 192 MB of heap, and at least four.");
 
   public static final Setting<Long> NODE_MEMORY =
       fixed(
           "node-memory",
           memoryOrZero(MemoryPlan.MIN_NODE_BYTES),
           0L,
-          "Memory limit of the whole process, in bytes; 0 for a quarter of the machine's, 1gb"
-              + " to 8gb, but 7/8 of it at most.");
+          "Memory limit of the whole process, in bytes; 0 uses a quarter of the machine's"
+              + " memory, between 1gb and 8gb, but at most 7/8 of the machine's memory.");
 
   public static final Setting<Level> CONSISTENCY_READ =
       changeable(
           "consistency-read",
           level(),
           Level.Named.QUORUM,
-          "How many replicas answer a read, unless the request sets it.");
+          "Default consistency level of reads: how many replicas must answer. A request"
+              + " can override it.");
 
   public static final Setting<Level> CONSISTENCY_WRITE =
       changeable(
           "consistency-write",
           level(),
           Level.Named.QUORUM,
-          "How many replicas acknowledge a write, unless the request sets it.");
+          "Default consistency level of writes: how many replicas must acknowledge. A"
+              + " request can override it.");
 
   public static final Setting<List<ConsistencyRule>> CONSISTENCY_PATTERN =
       changeable(
           "consistency-pattern",
           new ConsistencyRules("pattern"),
           List.of(),
-          "Consistency levels for keys that match a glob pattern; the first match decides.");
+          "Consistency levels for keys that match a glob pattern; the first matching"
+              + " pattern applies.");
 
   public static final Setting<List<ConsistencyRule>> CONSISTENCY_USER =
       changeable(
@@ -182,8 +190,9 @@ public final class StorageSettings {
           "readonly-reads-one",
           yesNo(),
           false,
-          "After READONLY, one replica answers reads even while a majority can be reached. That is"
-              + " cheaper, but may return a deleted session.");
+          "Whether one replica answers reads after READONLY even while a majority is"
+              + " reachable. Such reads are cheaper, but may be stale and return a deleted"
+              + " session.");
 
   public static final Setting<Long> HASH_MAX_LISTPACK_ENTRIES =
       encoding("hash-max-listpack-entries", 512).alias("hash-max-ziplist-entries");
@@ -196,8 +205,8 @@ public final class StorageSettings {
               "list-max-listpack-size",
               integer(Integer.MIN_VALUE, Integer.MAX_VALUE),
               -2,
-              "Largest size of a list that OBJECT ENCODING calls a listpack: elements, or -1"
-                  + " to -5 for 4kb to 64kb.")
+              "Largest list for which OBJECT ENCODING reports listpack: a number of elements,"
+                  + " or -1 to -5 for 4kb to 64kb.")
           .alias("list-max-ziplist-size");
 
   public static final Setting<Long> SET_MAX_INTSET_ENTRIES =
@@ -219,7 +228,7 @@ public final class StorageSettings {
           "hll-sparse-max-bytes",
           memory(0, Long.MAX_VALUE),
           3000L,
-          "Largest size of a HyperLogLog in its sparse form, in bytes.");
+          "Maximum size of a HyperLogLog in the sparse encoding, in bytes.");
 
   static final List<Setting<?>> ALL =
       List.of(
@@ -263,7 +272,7 @@ public final class StorageSettings {
         name,
         number(0, Long.MAX_VALUE),
         defaultValue,
-        "Largest size for which OBJECT ENCODING names the small encoding.");
+        "Largest size for which OBJECT ENCODING reports the compact encoding.");
   }
 
   /** How many live replicas a write needs beside the first; a lag of 0 disables the check. */

@@ -43,16 +43,21 @@ public final class TlsSettings {
           "tls-cluster",
           choice(List.of(BetweenNodes.values())),
           BetweenNodes.NO,
-          "Whether nodes use TLS among themselves; optional: where the other node does, too.");
+          "Whether connections between nodes use TLS. With optional, they do if the other"
+              + " node also uses TLS.");
 
   public static final Setting<String> CERT_FILE =
-      changeable("tls-cert-file", text(), "", "This node's certificate and its chain, as PEM.");
+      changeable(
+          "tls-cert-file",
+          text(),
+          "",
+          "This node's certificate and certificate chain, in PEM format.");
 
   public static final Setting<String> KEY_FILE =
-      changeable("tls-key-file", text(), "", "The private key of the certificate, as PEM.");
+      changeable("tls-key-file", text(), "", "Private key for tls-cert-file, in PEM format.");
 
   public static final Setting<String> KEY_FILE_PASS =
-      changeable("tls-key-file-pass", text(), "", "Password of the key file; empty for none.")
+      changeable("tls-key-file-pass", text(), "", "Passphrase of tls-key-file; empty for none.")
           .secret();
 
   public static final Setting<String> CLIENT_CERT_FILE =
@@ -60,75 +65,71 @@ public final class TlsSettings {
           "tls-client-cert-file",
           text(),
           "",
-          "Certificate for connections that this node opens; empty: that of tls-cert-file.");
+          "Certificate for this node's outgoing connections; empty to use tls-cert-file.");
 
   public static final Setting<String> CLIENT_KEY_FILE =
-      changeable("tls-client-key-file", text(), "", "The private key of that certificate.");
+      changeable("tls-client-key-file", text(), "", "Private key for tls-client-cert-file.");
 
   public static final Setting<String> CLIENT_KEY_FILE_PASS =
-      changeable("tls-client-key-file-pass", text(), "", "Password of that key; empty for none.")
+      changeable(
+              "tls-client-key-file-pass",
+              text(),
+              "",
+              "Passphrase of tls-client-key-file; empty for none.")
           .secret();
 
   public static final Setting<String> CA_CERT_FILE =
       changeable(
-          "tls-ca-cert-file",
-          text(),
-          "",
-          "Certificates of the authorities that sign those of clients and other nodes.");
+          "tls-ca-cert-file", text(), "", "CA certificates for verifying clients and other nodes.");
 
   public static final Setting<String> CA_CERT_DIR =
-      changeable(
-          "tls-ca-cert-dir",
-          text(),
-          "",
-          "Directory with certificates of such authorities, one per file.");
+      changeable("tls-ca-cert-dir", text(), "", "Directory of CA certificates, one per file.");
 
   public static final Setting<ClientCertificates> AUTH_CLIENTS =
       changeable(
           "tls-auth-clients",
           choice(List.of(ClientCertificates.values())),
           ClientCertificates.YES,
-          "Whether clients must present a certificate; optional: it is checked if there is one.");
+          "Whether clients must present a certificate (mutual TLS). With optional, a"
+              + " certificate is verified if the client presents one.");
 
   public static final Setting<CertificateUser> AUTH_CLIENTS_USER =
       changeable(
           "tls-auth-clients-user",
           choice(List.of(CertificateUser.values())),
           CertificateUser.OFF,
-          "CN: a client is logged in, without a password, as the user in its "
-              + "certificate's common name.");
+          "With cn, a client is authenticated without a password as the user named by its"
+              + " certificate's common name.");
 
   public static final Setting<String> PROTOCOLS =
       changeable(
-          "tls-protocols",
-          text(),
-          "",
-          "Versions of TLS, such as \"TLSv1.2 TLSv1.3\", which is the default.");
+          "tls-protocols", text(), "", "Allowed TLS versions. The default is \"TLSv1.2 TLSv1.3\".");
 
   public static final Setting<String> CIPHERS =
       changeable(
           "tls-ciphers",
           text(),
           "",
-          "Ciphers of TLS 1.2 as OpenSSL names them, with colons between; empty: all good ones.");
+          "Colon-separated TLS 1.2 ciphers, by their OpenSSL names; empty for all secure"
+              + " ciphers.");
 
   public static final Setting<String> CIPHERSUITES =
       changeable(
-          "tls-ciphersuites", text(), "", "Ciphers of TLS 1.3, with colons between; empty: all.");
+          "tls-ciphersuites", text(), "", "Colon-separated TLS 1.3 cipher suites; empty for all.");
 
   public static final Setting<Boolean> PREFER_SERVER_CIPHERS =
       changeable(
           "tls-prefer-server-ciphers",
           yesNo(),
           false,
-          "Whether the node's order of ciphers counts, not the client's.");
+          "Whether the node's cipher preference overrides the client's.");
 
   public static final Setting<Boolean> SESSION_CACHING =
       changeable(
           "tls-session-caching",
           yesNo(),
           true,
-          "Whether clients that reconnect may continue their TLS session, which is quicker.");
+          "Whether clients may resume a TLS session, which makes reconnecting faster.");
 
   public static final Setting<Integer> SESSION_CACHE_SIZE =
       changeable(
@@ -142,7 +143,7 @@ public final class TlsSettings {
           "tls-session-cache-timeout",
           integer(0, Integer.MAX_VALUE),
           300,
-          "Seconds for which a TLS session can be continued.");
+          "Time in seconds for which a TLS session can be resumed.");
 
   static final List<Setting<?>> ALL =
       List.of(
@@ -165,13 +166,12 @@ public final class TlsSettings {
           SESSION_CACHING,
           SESSION_CACHE_SIZE,
           SESSION_CACHE_TIMEOUT,
+          ignored("tls-dh-params-file", text(), "", "the standard Diffie-Hellman groups are used"),
           ignored(
-              "tls-dh-params-file",
-              text(),
-              "",
-              "The Diffie-Hellman groups of the standards are used"),
-          ignored(
-              "tls-replication", yesNo(), false, "tls-cluster is for all connections of nodes"));
+              "tls-replication",
+              yesNo(),
+              false,
+              "tls-cluster applies to all connections between nodes"));
 
   private TlsSettings() {}
 

@@ -55,9 +55,9 @@ class RedisConfTest {
     }
     assertThat(config.notes())
         .containsExactly(
-            "appendonly \"no\" has no effect: every write goes to the log on disk, as appendfsync says",
-            "save \"3600 1 300 100 60 10000\" has no effect: every write goes to the log on disk, as"
-                + " appendfsync says");
+            "appendonly \"no\" has no effect: every write goes to the commit log, and appendfsync controls fsync",
+            "save \"3600 1 300 100 60 10000\" has no effect: every write goes to the commit log, and"
+                + " appendfsync controls fsync");
   }
 
   @ParameterizedTest

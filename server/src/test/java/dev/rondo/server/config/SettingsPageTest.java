@@ -26,8 +26,8 @@ class SettingsPageTest {
       <!-- Generated from the declarations: see "A new setting" in docs/internals/HACKING.md. -->
 
       Each setting can be a flag (`--port 7000`), an environment variable (`RONDO_PORT=7000`) or a line of the config
-      file (`port 7000`). Flags take precedence over variables, and those over the file. `CONFIG SET` changes the
-      settings that are marked *live* while the node runs. `rondo config --defaults` prints this list as a config file.
+      file (`port 7000`). Flags override environment variables, which override the file. Settings that are marked *live*
+      can be changed at runtime with `CONFIG SET`. `rondo config --defaults` prints this list as a config file.
       """;
 
   private record Section(String title, List<Setting<?>> settings) {}
@@ -62,13 +62,14 @@ class SettingsPageTest {
                     StorageSettings.CONSISTENCY_USER,
                     StorageSettings.READONLY_READS_ONE)),
             new Section("Storage", StorageSettings.ALL),
-            new Section("Limits of the data", EvictionSettings.ALL),
+            new Section("Data limits and eviction", EvictionSettings.ALL),
             new Section("Cluster", ClusterSettings.ALL),
-            new Section("Moving clients to another node", FailoverSettings.ALL),
+            new Section("Client failover", FailoverSettings.ALL),
             new Section("Monitoring", MonitoringSettings.ALL),
             new Section("Process", ProcessSettings.ALL))) {
       page.append("\n## " + section.title() + "\n\n");
-      page.append("| setting | default | live | | allowed |\n| --- | --- | --- | --- | --- |\n");
+      page.append(
+          "| setting | default | live | description | allowed values |\n| --- | --- | --- | --- | --- |\n");
       for (Setting<?> setting : section.settings()) {
         if (unlisted.remove(setting)) {
           page.append(row(setting));
@@ -77,8 +78,8 @@ class SettingsPageTest {
     }
     assertThat(unlisted).as("settings without a section").isEmpty();
     page.append(
-        "\n## Without effect\n\nThese settings of Redis are accepted, so that a redis.conf works.\n\n");
-    page.append("| because | settings |\n| --- | --- |\n");
+        "\n## Ignored settings\n\nThese Redis settings are accepted so that an existing redis.conf works, but they have no effect.\n\n");
+    page.append("| reason | settings |\n| --- | --- |\n");
     ignored.stream()
         .map(Setting::ignoredBecause)
         .distinct()
@@ -91,7 +92,7 @@ class SettingsPageTest {
                             ignored.stream()
                                 .filter(each -> Objects.equals(why, each.ignoredBecause()))))));
     page.append(
-        "\n## Refused\n\nRondo does not have these features of Redis, and accepts only their defaults.\n\n");
+        "\n## Unsupported settings\n\nRondo does not have these Redis features, and rejects any value other than the default.\n\n");
     return page + names(Settings.refused().stream()) + "\n";
   }
 

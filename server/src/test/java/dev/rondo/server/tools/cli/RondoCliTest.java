@@ -193,7 +193,7 @@ class RondoCliTest {
     assertThat(config.find(List.of("*"))).isEqualTo(Config.defaults().find(List.of("*")));
     assertThat(out.toString())
         .contains(
-            "\n# TCP port for clients; 0 takes a free one.\n# Allowed: 0..65535\nport 6379\n");
+            "\n# TCP port for clients; 0 selects a free port.\n# Allowed: 0..65535\nport 6379\n");
   }
 
   @Test
