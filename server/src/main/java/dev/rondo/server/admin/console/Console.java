@@ -105,7 +105,7 @@ public final class Console implements HttpHandler {
 
   private static void sendFile(HttpExchange exchange, String path) throws IOException {
     if (!List.of("GET", "HEAD").contains(exchange.getRequestMethod())) {
-      throw new HttpError(HTTP_BAD_METHOD, "The console changes nothing.");
+      throw new HttpError(HTTP_BAD_METHOD, "The console is read-only.");
     }
     Matcher name = FILE.matcher(path);
     try (InputStream file =
@@ -120,7 +120,8 @@ public final class Console implements HttpHandler {
 
   private static HttpError notFound() {
     return new HttpError(
-        HTTP_NOT_FOUND, "Not found. There are /, /metrics, /health, /ready and /live.");
+        HTTP_NOT_FOUND,
+        "Not found. The available paths are /, /metrics, /health, /ready and /live.");
   }
 
   private static void sendJson(HttpExchange exchange, int status, Object value) throws IOException {

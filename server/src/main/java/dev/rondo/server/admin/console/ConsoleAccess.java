@@ -116,7 +116,7 @@ public final class ConsoleAccess {
   String logIn(PageRequest request) {
     if (!takesPassword(request)) {
       throw new HttpError(
-          HTTP_FORBIDDEN, "Clients use TLS, so the console takes a password only with TLS, too.");
+          HTTP_FORBIDDEN, "Clients use TLS, so the console accepts passwords only over TLS.");
     }
     byte[] name =
         (request.text("user").isEmpty() ? User.DEFAULT : request.text("user")).getBytes(UTF_8);
@@ -135,7 +135,7 @@ public final class ConsoleAccess {
     if (account.needsNoPassword() && !admitsWithoutPassword(request)) {
       throw new HttpError(
           HTTP_FORBIDDEN,
-          "A user without a password is admitted only at localhost, a numeric address or a name in console-hosts; in protected mode only on the node's machine. Set requirepass, or log in as a user with a password.");
+          "A user without a password can log in only at localhost, an IP address or a name in console-hosts, and in protected mode only from the node's machine. Set requirepass, or log in as a user with a password.");
     }
     return logins.begin(account);
   }

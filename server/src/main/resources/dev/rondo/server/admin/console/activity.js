@@ -17,15 +17,15 @@ export const eventsPage = {
   periodMillis: 2000,
   load: () => get('events'),
   view: (overview, data) => [
-    heading('Events', 'What has happened to the nodes, the ring, the settings, the users and whole databases.'),
-    data && section('Latest', 'The newest first', data.events.length
+    heading('Events', 'Node failures and recoveries, topology changes, flushes, and changes to settings and users.'),
+    data && section('Latest', 'Newest first', data.events.length
       ? table([
         ['Event', (row) => (row.user ? h('code', row.text) : row.text), 'main'],
         ['Time', (row) => date(row.timeMillis)],
         ['User', (row) => h('span.name', row.user ?? '–')],
         ['Recorded by', (row) => row.node],
       ], data.events)
-      : empty('Nothing has happened.')),
+      : empty('No events have been recorded.')),
   ],
 };
 
@@ -44,10 +44,10 @@ export const slowPage = {
     const rows = data && rowsOf(data, (answer) => answer.commands).sort((a, b) => b.timeMillis - a.timeMillis).slice(0, MAX_ROWS);
     return [
       heading('Slow commands', 'Commands that took longer than ', h('code', 'slowlog-log-slower-than'),
-        '. Of their arguments, only the first keys that you may read are shown. ', revealButton()),
+        '. Only their first keys are shown, if you have permission to read them; other arguments are hidden. ', revealButton()),
       data && withoutNodes(verdict, data.missing),
       data && rows.length > FEW_ROWS && section('By command', '', summary(rows)),
-      data && section('Latest', 'The newest first', rows.length
+      data && section('Latest', 'Newest first', rows.length
         ? table([
           ['Command', (row) => [command(row.command), row.keys.map((key) => [' ', h('span.key', shownKey(key))])], 'main'],
           ['Duration', (row) => micros(row.micros), 'number'],
@@ -55,7 +55,7 @@ export const slowPage = {
           ['Node', (row) => nodeName(verdict, row.node)],
           ['Client', (row) => client(row.client, row.clientName)],
         ], rows)
-        : empty('No command was slow.')),
+        : empty('The slow log is empty.')),
     ];
   },
 };
@@ -68,9 +68,9 @@ export const clientsPage = {
     const rows = data && rowsOf(data, (answer) => answer.clients).sort((a, b) => b.commands - a.commands).slice(0, MAX_ROWS);
     const connected = data && Object.values(data.answers).reduce((sum, answer) => sum + answer.connected, 0);
     return [
-      heading('Clients', 'The connections of all nodes.'),
+      heading('Clients', 'Client connections on all nodes.'),
       data && withoutNodes(verdict, data.missing),
-      data && section(count(connected, 'connection'), connected > rows.length ? `The ${rows.length} busiest` : 'The busiest first', rows.length
+      data && section(count(connected, 'connection'), connected > rows.length ? `The ${rows.length} busiest` : 'Busiest first', rows.length
         ? table([
           ['Client', (row) => client(row.address, row.name), 'main'],
           ['Node', (row) => nodeName(verdict, row.node)],
@@ -81,7 +81,7 @@ export const clientsPage = {
           ['Idle', (row) => duration(row.idleMillis), 'number'],
           ['Age', (row) => duration(row.ageMillis), 'number'],
         ], rows)
-        : empty('No client is connected.')),
+        : empty('No clients are connected.')),
     ];
   },
 };

@@ -16,19 +16,19 @@ const highest = (samples, field) => Math.max(...samples.map((sample) => sample[f
 
 /** Each computes its value from the samples of one node, or of all nodes at one moment. */
 const GRAPHS = [
-  {id: 'requests', title: 'Requests', unit: 'per second', text: short, least: 10,
+  {id: 'requests', title: 'Throughput', unit: 'requests per second', text: short, least: 10,
     of: (samples) => perSecond(sum(samples, 'requests'))},
   {id: 'latency', title: 'Latency', unit: '99th percentile, slowest node', text: micros, least: 100,
     of: (samples) => (sum(samples, 'requests') ? Math.max(...samples.map((each) => each.latencyMicros)) : null)},
   {id: 'errors', title: 'Errors', unit: 'per second', text: short, least: 1,
     of: (samples) => perSecond(sum(samples, 'errors'))},
-  {id: 'hits', title: 'Memory hits', unit: 'of all reads', text: percent, least: 1, isShare: true,
+  {id: 'hits', title: 'Cache hit rate', unit: 'of all reads', text: percent, least: 1, isShare: true,
     of: (samples) => (sum(samples, 'reads') ? Math.max(0, 1 - sum(samples, 'diskReads') / sum(samples, 'reads')) : null)},
-  {id: 'keys', title: 'Keys', unit: 'on the node with the most', text: short, least: 10,
+  {id: 'keys', title: 'Keys', unit: 'on the largest node', text: short, least: 10,
     of: (samples) => (samples.some((each) => 'keys' in each) ? Math.max(...samples.map((each) => each.keys ?? 0)) : null)},
   {id: 'disk', title: 'Disk', unit: 'of stored data', text: bytes, least: 1 << 20, isBinary: true,
     of: (samples) => sum(samples, 'diskBytes')},
-  {id: 'processor', title: 'Processor', unit: 'of its share, busiest node', text: percent, least: 1,
+  {id: 'processor', title: 'CPU', unit: 'of allocated CPU, busiest node', text: percent, least: 1,
     of: (samples) => highest(samples, 'processorPermille')},
   {id: 'capacity', title: 'Capacity', unit: 'used, fullest node', text: percent, least: 1, isShare: true,
     of: (samples) => highest(samples, 'capacityPermille')},

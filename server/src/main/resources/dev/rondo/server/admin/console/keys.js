@@ -46,10 +46,10 @@ function lists(verdict, data) {
     withoutNodes(verdict, data.missing),
     section('Hot keys', 'Estimated over about the last minute', hot.length
       ? table([...key, ['Busiest on', (row) => nodeName(verdict, row.node)], ['Requests per second', measure(hot, 'operations', whole)]], hot)
-      : empty('No key has more requests than the others.')),
+      : empty('No key receives more requests than the others.')),
     section('Large keys', 'Written since the nodes started', large.length
       ? table([...key, ['Type', (row) => row.type], ['Elements', (row) => whole(row.elements), 'number'], ['Size', measure(large, 'bytes', bytes)]], large)
-      : empty('No value has 64 KB or more.')),
+      : empty('No value is 64 KB or larger.')),
   ];
 }
 
@@ -61,7 +61,7 @@ export const keysPage = {
   showsFailure: true,
   load: () => get('keys'),
   view: ({verdict}, data, fields, failure) => [
-    heading('Keys', 'Only keys that you may read are listed. Write a byte that you cannot type as \\xNN, and a backslash twice. ', revealButton()),
+    heading('Keys', 'Only keys that you have permission to read are listed. Enter a non-printable byte as \\xNN, and a backslash as \\\\. ', revealButton()),
     search({}),
     refusal(failure),
     data && lists(verdict, data),
@@ -78,14 +78,14 @@ function replicas(verdict, {slot, replicas: ids, agreement, copies}) {
   const kind = /differ|answer/.test(agreement) ? 'warning' : /agree/.test(agreement) ? 'ok' : 'advice';
   return [
     notice(kind, `${capital(agreement)}.`, /differ/.test(agreement)
-      && [' That is usual for a moment while the key is written. If it lasts, run ', h('code', 'rondo repair'), '.']),
-    section(`Replicas of slot ${slot}`, 'The primary first. Equal versions have the same letter', table([
+      && [' This is normal while a write is in flight. If it persists, run ', h('code', 'rondo repair'), '.']),
+    section(`Replicas of slot ${slot}`, 'The primary is listed first. Identical versions have the same letter', table([
       ['Node', ({id}) => nodeName(verdict, id), 'main'],
       ['State', state],
       ['Type', ({fields}) => fields?.type ?? '–'],
       ['Size', ({fields}) => (fields?.type ? bytes(fields.bytes) : '–'), 'number'],
       ['Created', moment('created')],
-      ['Changed', moment('changed')],
+      ['Modified', moment('changed')],
       ['Expires', moment('expires')],
       ['Version', ({fields}) => (fields?.version ? version(fields.version) : '–')],
     ], ids.map((id) => ({id, ...copies[id]})))),
@@ -102,8 +102,8 @@ export const keyPage = {
     const key = keyOf(fields);
     return [
       key === undefined
-        ? heading('Key', 'The address does not contain the key. Enter it again.')
-        : heading(h('span.key', shownKey(key)), 'Which replica has which version. The value is never shown. ', revealButton()),
+        ? heading('Key', 'The URL does not contain the key. Enter the key again.')
+        : heading(h('span.key', shownKey(key)), 'The version of this key on each replica. The value is never shown. ', revealButton()),
       search({...fields, key}),
       refusal(failure),
       data && replicas(verdict, data),

@@ -19,7 +19,7 @@ function form(done) {
     }
   }
   return h('form', {method: 'post', onsubmit: submit},
-    h('p', 'Use a user of this cluster, as a client would. The console changes nothing, and never shows a value.'),
+    h('p', 'Log in with the same credentials as a client. The console is read-only and never shows values.'),
     h('label', 'User', h('input', {name: 'user', placeholder: 'default', autocomplete: 'username', autocapitalize: 'none', autofocus: ''})),
     h('label', 'Password', h('input', {name: 'password', type: 'password', autocomplete: 'current-password'})),
     h('div', {id: 'refusal', 'data-own': ''}),
@@ -29,9 +29,9 @@ function form(done) {
 function needsTls({tlsPort}) {
   const address = `https://${location.hostname}:${tlsPort}/`;
   return [
-    h('p', 'Clients of this cluster use TLS, so the console takes a password only with TLS, too.'),
+    h('p', 'Clients of this cluster use TLS, so the console accepts passwords only over TLS.'),
     tlsPort
       ? h('p', 'Continue at ', h('a', {href: address}, address))
-      : h('p', 'Give the node a ', h('code', 'console-tls-port'), '. Metrics and probes stay where they are.'),
+      : h('p', 'Set ', h('code', 'console-tls-port'), ' on the node. Metrics and probes keep their current port.'),
   ];
 }

@@ -45,7 +45,7 @@ function draw() {
   render(top, header(status, verdict));
   main.classList.toggle('stale', Boolean(silence));
   render(main, h('div.notices', silence && notice('critical', silence.message, ' ',
-    overview && `This is the state at ${time(answeredAt)}. `, 'Every other node has a console, too.')),
+    overview && `This is the state at ${time(answeredAt)}. `, 'You can open the console on any other node.')),
   h('div.contents', {id: needsLogin() ? 'login' : `page-${route.name}`}, contents()));
   if (overview && !needsLogin()) route.page.drawn?.(overview, route.data);
 }
@@ -65,7 +65,7 @@ function header(status, verdict) {
 function contents() {
   const {page, data, failure, fields} = route;
   if (needsLogin()) return loginPage(session, () => restart(route.name === 'login' ? '#/' : location.hash));
-  if (!overview) return !silence && empty('Asking the nodes…');
+  if (!overview) return !silence && empty('Loading…');
   if (page.showsFailure || !failure) return page.view(overview, data, fields, failure);
   return [heading(page.title), notice('warning', failure.message, ' ', h('a', {href: '#/login'}, 'Log in as another user'))];
 }

@@ -32,7 +32,7 @@ export const overviewPage = {
     return [
       banner(overview),
       section('Nodes', '', nodes(overview)),
-      section('Last hour', 'One line for each node', graphs(history)),
+      section('Last hour', 'One line per node', graphs(history)),
       advice.length > 0 && section('Advice', '', h('ul.card.findings', advice.map((each) => finding(verdict, each)))),
     ];
   },
@@ -46,7 +46,7 @@ function banner({verdict, plan}) {
       icon(verdict.status),
       h('div',
         h('h1', {id: 'verdict'}, titleOf(verdict)),
-        h('p', capital(partsOf(verdict)[1]), ' ', plan && h('a', {href: '#/ring'}, `The ring is changing (${plan}).`))),
+        h('p', capital(partsOf(verdict)[1]), ' ', plan && h('a', {href: '#/ring'}, `A topology change is in progress (${plan}).`))),
       h('p.tally', h('strong', `${up} of ${verdict.nodes.length}`), verdict.nodes.length === 1 ? 'node up' : 'nodes up')),
     urgent.length > 0 && h('ul.findings', urgent.map((each) => finding(verdict, each))));
 }
@@ -97,10 +97,10 @@ function card({verdict, figures}, node) {
         figure('Delay', () => `${its.leases.delayMillis} ms`),
         figure('Forwarded', () => node.forwardedPercent === undefined ? '–' : `${node.forwardedPercent} %`),
         figure('Hints', () => short(its.hints.reduce((sum, each) => sum + each.count, 0))),
-        figure('To peers', () => peerLatency(verdict, its.leases.roundTripMicros)),
+        figure('Peer latency', () => peerLatency(verdict, its.leases.roundTripMicros)),
       ]),
     h(`p.may-stop.${node.mayStop ? 'yes' : 'no'}`,
-      node.state !== 'down' && h('strong', node.mayStop ? 'May be stopped. ' : 'Do not stop. '),
+      node.state !== 'down' && h('strong', node.mayStop ? 'Safe to stop. ' : 'Do not stop. '),
       node.downSinceMillis && h('strong', `Down since ${date(node.downSinceMillis)}. `),
       node.state === 'down' ? 'The other nodes cannot reach it.' : node.reason));
 }

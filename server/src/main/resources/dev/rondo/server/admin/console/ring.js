@@ -21,15 +21,15 @@ export const ringPage = {
   view(overview, ring) {
     return [
       heading('Ring', 'Each key belongs to one of 16,384 slots. The outer band shows how many replicas of a slot are live, '
-        + 'and the inner bands which nodes they are, the primary first.'),
+        + 'and the inner bands show the nodes that store them, starting with the primary.'),
       ring && !ring.runs.length && empty('This node has no ring yet.'),
       ring?.runs.length > 0 && h('div.ring',
         h('div.card.picture', picture(overview.verdict, ring)),
         h('div',
           section('Slots by live replicas', '', levels(ring)),
           section('Slots by node', '', owners(overview.verdict, ring)),
-          section('Change of the ring', '', change(overview)))),
-      section('Repair', 'Replicas are compared in the background', repair(overview)),
+          section('Topology change', '', change(overview)))),
+      section('Repair', 'Anti-entropy repair compares the replicas in the background', repair(overview)),
     ];
   },
 };
@@ -82,7 +82,7 @@ function owners(verdict, {nodes, runs}) {
   return table([
     ['Node', (i) => [nodeName(verdict, nodes[i]), ' ', isDown(nodes[i]) && badge('critical', 'Down')]],
     ['As primary', (i) => whole(slotsOf(runs.filter((run) => run.replicas[0] === i))), 'number'],
-    ['In all', (i) => whole(slotsOf(runs.filter((run) => run.replicas.includes(i)))), 'number'],
+    ['Total', (i) => whole(slotsOf(runs.filter((run) => run.replicas.includes(i)))), 'number'],
   ], [...nodes.keys()]);
 }
 
@@ -111,8 +111,8 @@ function repair({verdict, figures}) {
   return table([
     ['Node', ({id}) => nodeName(verdict, id)],
     ['Progress', ({slots, slotsDone}) => (slots ? h('span.measure', bar(slotsDone / slots, 'Slots compared'), `${whole(slotsDone)} of ${whole(slots)}`) : 'Idle')],
-    ['Pace', ({isUrgent, intervalMillis}) => (isUrgent ? 'Full speed' : `Once in ${duration(intervalMillis)}`)],
-    ['Since last pass or start', ({ageMillis}) => duration(ageMillis), 'number'],
-    ['Keys that differed', ({differences}) => whole(differences), 'number'],
+    ['Schedule', ({isUrgent, intervalMillis}) => (isUrgent ? 'Full speed' : `Every ${duration(intervalMillis)}`)],
+    ['Since last pass or startup', ({ageMillis}) => duration(ageMillis), 'number'],
+    ['Inconsistent keys found', ({differences}) => whole(differences), 'number'],
   ], rows);
 }
