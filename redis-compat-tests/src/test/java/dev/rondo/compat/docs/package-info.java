@@ -3,6 +3,8 @@
  * ({@code COMMAND DOCS}), the list of Redis's commands, the differences in {@code differences.txt},
  * and the tests that use a command. {@link dev.rondo.compat.docs.CommandPageTest} fails when the
  * page is out of date; {@code scripts/command-table} rewrites it.
+ *
+ * <p>{@link dev.rondo.compat.docs.ManualExamplesTest} runs the tutorial and the recipes.
  */
 @NullMarked
 package dev.rondo.compat.docs;

@@ -20,16 +20,17 @@ public final class Launcher {
   /** As above, through a command that prepares the environment and then runs its arguments. */
   public static Program.Result run(
       List<String> wrapper, Duration limit, String script, String... words) {
-    String options = QuickStart.options().stream().collect(Collectors.joining("' '", "'", "'"));
-    List<String> line =
-        new ArrayList<>(
-            List.of(
-                "env",
-                "JDK_JAVA_OPTIONS=" + options,
-                "RONDO_LIB=" + RondoProcess.libDirectory(),
-                "../scripts/" + script));
-    line.addAll(0, wrapper);
+    List<String> line = new ArrayList<>(wrapper);
+    line.addAll(environment());
+    line.add("../scripts/" + script);
     line.addAll(List.of(words));
     return Program.run(limit, "", line);
+  }
+
+  /** The start of a command line whose scripts use the jars under test. */
+  public static List<String> environment() {
+    String options = QuickStart.options().stream().collect(Collectors.joining("' '", "'", "'"));
+    return List.of(
+        "env", "JDK_JAVA_OPTIONS=" + options, "RONDO_LIB=" + RondoProcess.libDirectory());
   }
 }

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
 /** Some Rondo nodes that form one cluster on the loopback interface. */
@@ -116,11 +117,25 @@ public final class RondoCluster implements AutoCloseable {
     List<Integer> ports = new ArrayList<>();
     while (ports.size() < count) {
       int port = random.nextInt(FIRST_PORT, FIRST_PORT + PORTS);
-      if (GIVEN.add(port) && isFree(port) && isFree(port + BUS_OFFSET)) {
+      if (reserve(port)) {
         ports.add(port);
       }
     }
     return ports;
+  }
+
+  /** The first of {@code count} consecutive ports that are free, as in {@link #freePorts}. */
+  public static int freePortRange(int count) {
+    while (true) {
+      int first = freePorts(1).get(0);
+      if (IntStream.range(first + 1, first + count).allMatch(RondoCluster::reserve)) {
+        return first;
+      }
+    }
+  }
+
+  private static boolean reserve(int port) {
+    return GIVEN.add(port) && isFree(port) && isFree(port + BUS_OFFSET);
   }
 
   private static boolean isFree(int port) {

@@ -17,9 +17,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "backup",
     description = {
-      "Backs up a node, or takes one consistent snapshot of its cluster, while it serves clients.",
-      "Each node writes its part to its setting backup-dir: a directory, or S3-compatible storage.",
-      "Files that its previous backup has are not copied again."
+      "Backs up a node, or takes a consistent snapshot of the whole cluster.",
+      "The nodes keep serving clients. Each node writes its part to its backup-dir,"
+          + " which is a directory or S3-compatible storage. Backups are incremental: files"
+          + " that are in the node's previous backup are not copied again."
     },
     subcommands = BackupListCommand.class,
     sortOptions = false)
@@ -33,29 +34,34 @@ final class BackupCommand implements Callable<Integer> {
       names = "--to",
       paramLabel = "DIR",
       defaultValue = "",
-      description = "Directory or prefix below each node's backup-dir. Default: that itself")
+      description =
+          "Subdirectory or key prefix under each node's backup-dir. Default: backup-dir itself")
   private String directory = "";
 
-  @Option(names = "--all-nodes", description = "Writes a backup of all nodes of the cluster.")
+  @Option(names = "--all-nodes", description = "Backs up all nodes of the cluster.")
   private boolean allNodes;
 
   @Option(
       names = "--keep",
       paramLabel = "N",
       defaultValue = "0",
-      description = "After a success, keeps only the N latest complete backups. Default: all")
+      description =
+          "After a successful backup, keeps only the N latest complete backups. Default: all")
   private int keep;
 
-  @Option(names = "--full", description = "Copies all files, also those that the last backup has.")
+  @Option(
+      names = "--full",
+      description = "Copies all files, including those that are in the previous backup.")
   private boolean full;
 
   @Option(
       names = "--limit-seconds",
+      paramLabel = "SECONDS",
       defaultValue = "3600",
-      description = "How long a node may take. Default: ${DEFAULT-VALUE}")
+      description = "Time limit for each node. Default: ${DEFAULT-VALUE}")
   private int limitSeconds;
 
-  @Option(names = "--json", description = "Prints JSON, on one line.")
+  @Option(names = "--json", description = "Prints the result as one line of JSON.")
   private boolean json;
 
   @Spec private CommandSpec spec = CommandSpec.create();

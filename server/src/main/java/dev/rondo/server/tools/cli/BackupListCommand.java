@@ -19,15 +19,15 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "list",
     description = {
-      "Lists backups with their time, completeness, size and key count, the latest first.",
-      "Without --from it lists those in the backup-dir of a running node."
+      "Lists backups, newest first, with their time, completeness, size and key count.",
+      "Without --from, it lists the backups in the backup-dir of a running node."
     },
     sortOptions = false)
 final class BackupListCommand implements Callable<Integer> {
   @Mixin private NodeOptions node = new NodeOptions();
   @Mixin private RepositoryOptions repositories = new RepositoryOptions();
 
-  @Option(names = "--json", description = "Prints JSON, on one line.")
+  @Option(names = "--json", description = "Prints the result as one line of JSON.")
   private boolean json;
 
   @Spec private CommandSpec spec = CommandSpec.create();

@@ -16,20 +16,22 @@ final class BackupOptions {
 
   @Option(
       names = "--name",
+      paramLabel = "NAME",
       defaultValue = "",
       description = "Name of the backup. Default: the latest complete one")
   private String name = "";
 
   @Option(
       names = "--partial",
-      description = "Continues although parts are missing, so that keys may be missing.")
+      description =
+          "Continues even if parts of the backup are missing. Keys may be missing as a result.")
   private boolean partial;
 
   @Option(
       names = "--work-dir",
       paramLabel = "DIR",
       defaultValue = "${sys:java.io.tmpdir}",
-      description = "Directory for downloads from S3. Default: ${DEFAULT-VALUE}")
+      description = "Directory for downloads from S3. Default: Java's temporary directory")
   private Path workDirectory = Path.of("");
 
   boolean isGiven() {

@@ -46,8 +46,10 @@ import picocli.CommandLine.Spec;
     name = "bench",
     sortOptions = false,
     description = {
-      "Sends a session workload at a fixed rate to Rondo or Redis.",
-      "Reports latency from the time when each request was due, errors, missing sessions, lost writes and the servers' CPU time."
+      "Runs a load test with a session workload against Rondo or Redis.",
+      "Requests are sent at a fixed rate, and latency is measured from the time at"
+          + " which each request was due. The report also has errors, missing sessions, lost"
+          + " writes and the servers' CPU time."
     })
 final class BenchCommand implements Callable<Integer> {
   private static final String HEADER =
@@ -60,78 +62,111 @@ final class BenchCommand implements Callable<Integer> {
       names = "--servers",
       split = ",",
       paramLabel = "HOST:PORT",
-      description = "Several servers or Sentinels, instead of --host and --port.")
+      description = "Comma-separated servers or Sentinels, used instead of --host and --port.")
   private List<String> servers = new ArrayList<>();
 
-  @Option(names = "--cluster", description = "Act as a Redis Cluster client.")
+  @Option(names = "--cluster", description = "Acts as a Redis Cluster client.")
   private boolean isCluster;
 
   @Option(
       names = "--sentinel-master",
       paramLabel = "NAME",
-      description = "The addresses are those of Sentinels; follow this master.")
+      description = "Treats the addresses as Sentinels, and follows the master with this name.")
   private String master = "";
 
   @Option(
       names = "--sentinel-password",
-      description = "The Sentinels' password. Default: REDIS_SENTINEL_AUTH, or none")
+      paramLabel = "PASSWORD",
+      description = "Password of the Sentinels. Default: REDIS_SENTINEL_AUTH, or none")
   private String sentinelPassword;
 
-  @Option(names = "--workload", description = "strings, hashes, growing or churn." + DEFAULT)
+  @Option(
+      names = "--workload",
+      paramLabel = "NAME",
+      description = "The workload: strings, hashes, growing or churn." + DEFAULT)
   private String mix = "strings";
 
-  @Option(names = "--prefix", description = "The prefix of all keys." + DEFAULT)
+  @Option(names = "--prefix", paramLabel = "PREFIX", description = "Prefix of all keys." + DEFAULT)
   private String prefix = "rondo-bench:";
 
-  @Option(names = "--sessions", description = "The number of sessions." + DEFAULT)
+  @Option(names = "--sessions", paramLabel = "N", description = "Number of sessions." + DEFAULT)
   private int sessions = 10_000;
 
-  @Option(names = "--bytes", description = "The size of a session." + DEFAULT)
+  @Option(
+      names = "--bytes",
+      paramLabel = "BYTES",
+      description = "Size of a session in bytes." + DEFAULT)
   private int bytes = 2000;
 
-  @Option(names = "--ttl", description = "A session's TTL in seconds." + DEFAULT)
+  @Option(
+      names = "--ttl",
+      paramLabel = "SECONDS",
+      description = "TTL of a session in seconds." + DEFAULT)
   private int ttl = 86_400;
 
-  @Option(names = "--no-fill", description = "Use the sessions of an earlier run.")
+  @Option(
+      names = "--no-fill",
+      description = "Reuses the sessions of an earlier run instead of creating them.")
   private boolean skipsFill;
 
   @Option(
       names = "--rate",
-      description = "Requests per second; 0 for as many as are answered." + DEFAULT)
+      paramLabel = "N",
+      description = "Requests per second; 0 measures the maximum throughput." + DEFAULT)
   private int rate = 1000;
 
-  @Option(names = "--clients", description = "The number of clients." + DEFAULT)
+  @Option(names = "--clients", paramLabel = "N", description = "Number of clients." + DEFAULT)
   private int clients = 48;
 
-  @Option(names = "--pipeline", description = "Requests that a client sends at once." + DEFAULT)
+  @Option(
+      names = "--pipeline",
+      paramLabel = "N",
+      description = "Pipeline depth: the number of requests that a client sends at once." + DEFAULT)
   private int pipeline = 1;
 
-  @Option(names = "--warm-up", description = "Seconds of load before the measurement." + DEFAULT)
+  @Option(
+      names = "--warm-up",
+      paramLabel = "SECONDS",
+      description = "Seconds of load before the measurement starts." + DEFAULT)
   private int warmUp = 2;
 
   @Option(
       names = "--seconds",
-      description = "The duration. Default: 30, unless --requests or --phases is given")
+      paramLabel = "SECONDS",
+      description =
+          "Duration of the measurement. Default: 30, unless --requests or --phases is given")
   private @Nullable Integer seconds;
 
-  @Option(names = "--requests", description = "End after so many requests.")
+  @Option(
+      names = "--requests",
+      paramLabel = "N",
+      description = "Stops after this number of requests.")
   private long requests = Long.MAX_VALUE;
 
   @Option(
       names = "--phases",
-      description = "Each line of standard input names a new phase; its end ends the run.")
+      description =
+          "Starts a new phase for each line of standard input, named by that line. The"
+              + " run stops at the end of the input.")
   private boolean readsPhases;
 
-  @Option(names = "--interval", description = "Seconds per row and point of the plot." + DEFAULT)
+  @Option(
+      names = "--interval",
+      paramLabel = "SECONDS",
+      description =
+          "Seconds covered by each row of the table and each point of the plot." + DEFAULT)
   private int interval = 1;
 
-  @Option(names = "--json", description = "Print JSON instead of the table.")
+  @Option(names = "--json", description = "Prints JSON instead of the table.")
   private boolean json;
 
-  @Option(names = "--svg", paramLabel = "FILE", description = "Write a plot over time.")
+  @Option(
+      names = "--svg",
+      paramLabel = "FILE",
+      description = "Writes a plot of the results over time to this SVG file.")
   private @Nullable Path svg;
 
-  @Option(names = "--title", description = "The plot's title.")
+  @Option(names = "--title", paramLabel = "TEXT", description = "Title of the plot.")
   private String title = "rondo bench";
 
   @Spec private CommandSpec spec = CommandSpec.create();

@@ -10,7 +10,10 @@ import picocli.CommandLine.Spec;
 /** {@code rondo cancel}. */
 @Command(
     name = "cancel",
-    description = {"Cancels the change of the ring that is under way; the old ring stays."},
+    description = {
+      "Cancels the topology change that is in progress.",
+      "The cluster keeps its previous ring."
+    },
     sortOptions = false)
 final class CancelCommand implements Callable<Integer> {
   @Mixin private RingChangeOptions change = new RingChangeOptions();

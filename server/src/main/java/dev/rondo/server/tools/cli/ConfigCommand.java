@@ -21,9 +21,11 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "config",
-    description = "Changes settings on all nodes, or prints a documented config file.")
+    description = "Manages cluster-wide settings, or prints a documented config file.")
 final class ConfigCommand implements Callable<Integer> {
-  @Option(names = "--defaults", description = "With the default of every setting.")
+  @Option(
+      names = "--defaults",
+      description = "Prints a config file with the description and default of every setting.")
   private boolean defaults;
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -40,17 +42,25 @@ final class ConfigCommand implements Callable<Integer> {
 
   @Command(
       name = "set",
-      description = "Changes settings on all nodes, also on those that start or join later.")
+      description = "Changes settings on all nodes, including nodes that start or join later.")
   void set(
       @Mixin NodeOptions node,
-      @Parameters(paramLabel = "NAME VALUE", arity = "2..*", hideParamSyntax = true)
+      @Parameters(
+              paramLabel = "NAME VALUE",
+              arity = "2..*",
+              hideParamSyntax = true,
+              description = "One or more settings, each followed by its new value.")
           List<String> words)
       throws IOException, InterruptedException {
     spec.commandLine().getOut().println(ask(node, "SHARE", words));
   }
 
-  @Command(name = "unset", description = "Lets each node return to its own value of a setting.")
-  void unset(@Mixin NodeOptions node, @Parameters(paramLabel = "NAME") String name)
+  @Command(
+      name = "unset",
+      description = "Removes a cluster-wide setting, so that each node uses its own value again.")
+  void unset(
+      @Mixin NodeOptions node,
+      @Parameters(paramLabel = "NAME", description = "Name of the setting.") String name)
       throws IOException, InterruptedException {
     if (ask(node, "UNSHARE", List.of(name)).number() == 0) {
       throw new IOException(name + " is not among those that 'rondo config list' shows");
@@ -58,7 +68,7 @@ final class ConfigCommand implements Callable<Integer> {
     spec.commandLine().getOut().println("OK");
   }
 
-  @Command(name = "list", description = "Prints the settings that were changed on all nodes.")
+  @Command(name = "list", description = "Lists the settings that were changed cluster-wide.")
   void list(@Mixin NodeOptions node) throws IOException, InterruptedException {
     List<RedisValue> words = ask(node, "SHARED", List.of()).items();
     for (int i = 0; i + 1 < words.size(); i += 2) {

@@ -25,14 +25,17 @@ import picocli.CommandLine.Spec;
 /** {@code rondo doctor}: prints the verdict, or whether one node may be stopped. */
 @Command(
     name = "doctor",
-    description = "Says whether one more node may fail, what is wrong, and what helps.",
+    description = {
+      "Checks the health of the cluster, and explains how to fix each problem.",
+      "The first line says whether the cluster can tolerate the failure of one more node."
+    },
     sortOptions = false,
     exitCodeListHeading = "%nExit status:%n",
     exitCodeList = {
-      "0:All is well, apart from advice. With --may-stop: the node may be stopped.",
-      "1:No verdict: the node cannot be asked, or NODE is unknown.",
-      "2:Wrong usage.",
-      "3:There are warnings. With --may-stop: the node is needed.",
+      "0:There are no findings other than advice. With --may-stop: the node may be stopped.",
+      "1:There is no verdict: the request to the node failed, or NODE is unknown.",
+      "2:The command line is invalid.",
+      "3:There are warnings. With --may-stop: the node must not be stopped.",
       "4:There are critical findings."
     })
 final class DoctorCommand implements Callable<Integer> {
@@ -48,20 +51,21 @@ final class DoctorCommand implements Callable<Integer> {
       names = "--may-stop",
       paramLabel = "NODE",
       description =
-          "Says only whether this node may be stopped: its name, its id, its address, or 'self' for the node that is asked.")
+          "Checks only whether NODE can be stopped safely. NODE is a name, an id, an"
+              + " address, or 'self' for the node that receives the request.")
   private @Nullable String stopping;
 
-  @Option(names = "--wait", description = "Waits until the exit status would be 0.")
+  @Option(names = "--wait", description = "Repeats the check until the exit status is 0.")
   private boolean waits;
 
   @Option(
       names = "--patience",
       paramLabel = "SECONDS",
       defaultValue = "3600",
-      description = "How long --wait waits at most. Default: ${DEFAULT-VALUE}")
+      description = "Time limit for --wait. Default: ${DEFAULT-VALUE}")
   private long patienceSeconds;
 
-  @Option(names = "--json", description = "Prints JSON, on one line.")
+  @Option(names = "--json", description = "Prints the result as one line of JSON.")
   private boolean json;
 
   @Spec private CommandSpec spec = CommandSpec.create();

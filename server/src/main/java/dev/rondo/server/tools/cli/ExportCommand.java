@@ -25,21 +25,23 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "export",
     description = {
-      "Copies everything from Rondo to a running Redis (4.0 or newer) or Valkey.",
-      "Changes are followed if the setting notify-keyspace-events is KA, until you press Enter.",
-      "If it is interrupted, the same command resumes.",
-      "With a file name, writes a dump that Redis loads, from the running nodes or from a backup."
+      "Copies all data from Rondo to Redis or Valkey, or to a dump file.",
+      "A target server must be Redis 4.0 or newer, or Valkey. If"
+          + " notify-keyspace-events is set to KA, the command keeps copying changes until"
+          + " you press Enter. To resume an interrupted export, run the same command again.",
+      "If TARGET is a file name, the command writes a dump that Redis can load. The"
+          + " data comes from the running nodes or from a backup."
     },
     sortOptions = false)
 final class ExportCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "TARGET",
-      description = {
-        "redis://USER:PASSWORD@HOST:PORT, or rediss://... for TLS. Any master of a Redis Cluster",
-        "stands for all. With /NUMBER at its end, only that database is copied.",
-        "Or a dump file (.rdb), which is replaced when the new one is complete."
-      })
+      description =
+          "redis://USER:PASSWORD@HOST:PORT, rediss://... for TLS, or a dump file (.rdb)."
+              + " For a Redis Cluster, give any master. If the URL ends in /NUMBER, only that"
+              + " database is copied. An existing dump file is replaced once the new one is"
+              + " complete.")
   private String target = "";
 
   @Mixin private BackupOptions backups = new BackupOptions();

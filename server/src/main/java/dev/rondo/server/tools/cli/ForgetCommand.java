@@ -13,14 +13,15 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "forget",
     description = {
-      "Removes a node that is down and will not come back.",
-      "The others share its slots; 'rondo status' shows the progress. Data that only it had is lost."
+      "Removes a node that has failed permanently.",
+      "Its slots are redistributed to the other nodes; 'rondo status' shows the"
+          + " progress. Data that was stored only on that node is lost."
     },
     sortOptions = false)
 final class ForgetCommand implements Callable<Integer> {
   @Mixin private NodeOptions node = new NodeOptions();
 
-  @Parameters(paramLabel = "NODE-ID", description = "The id, as 'rondo nodes' shows it.")
+  @Parameters(paramLabel = "NODE-ID", description = "Id of the node, as shown by 'rondo nodes'.")
   private String id = "";
 
   @Spec private CommandSpec spec = CommandSpec.create();

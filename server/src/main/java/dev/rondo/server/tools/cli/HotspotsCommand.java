@@ -22,9 +22,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "hotspots",
     description = {
-      "Shows the load of each node, and the cluster's busiest slots and keys.",
-      "Also lists the largest values written since the nodes started. Rates are estimates:",
-      "averages over about the last minute."
+      "Shows the load of each node, and the cluster's hot slots and hot keys.",
+      "It also lists the largest values written since the nodes started. Request"
+          + " rates are estimates, averaged over about the last minute."
     },
     sortOptions = false)
 final class HotspotsCommand implements Callable<Integer> {
@@ -41,11 +41,12 @@ final class HotspotsCommand implements Callable<Integer> {
 
   @Option(
       names = "--count",
+      paramLabel = "N",
       defaultValue = "10",
-      description = "How many of each to show, up to 128. Default: ${DEFAULT-VALUE}")
+      description = "Number of entries in each list, up to 128. Default: ${DEFAULT-VALUE}")
   private int count;
 
-  @Option(names = "--json", description = "Prints JSON, on one line.")
+  @Option(names = "--json", description = "Prints the result as one line of JSON.")
   private boolean json;
 
   @Spec private CommandSpec spec = CommandSpec.create();

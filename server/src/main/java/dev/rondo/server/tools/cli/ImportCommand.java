@@ -18,20 +18,21 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "import",
     description = {
-      "Copies everything from a running Redis or Valkey, or from a dump file, to Rondo.",
-      "Changes of a running server are followed until you press Enter, so that the application",
-      "stops for a moment only. If it is interrupted, the same command resumes."
+      "Copies all data from Redis or Valkey, or from a dump file, to Rondo.",
+      "With a running server as the source, the command keeps copying changes until"
+          + " you press Enter, so that the application's downtime is short. To resume an"
+          + " interrupted import, run the same command again."
     },
     sortOptions = false)
 final class ImportCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "SOURCE",
-      description = {
-        "redis://USER:PASSWORD@HOST:PORT, rediss://... for TLS, or a dump file (.rdb).",
-        "A node of a Redis Cluster stands for all masters, and a Sentinel for its master.",
-        "With /NUMBER at its end, only that database is copied."
-      })
+      description =
+          "redis://USER:PASSWORD@HOST:PORT, rediss://... for TLS, or a dump file (.rdb)."
+              + " For a Redis Cluster, give any node: all masters are copied. For a Sentinel,"
+              + " its master is copied. If the URL ends in /NUMBER, only that database is"
+              + " copied.")
   private String source = "";
 
   @Mixin private MigrationOptions options = new MigrationOptions();

@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "jvm-options",
-    description = "Prints the JVM's options for 'rondo server' with the same arguments.",
+    description = "Prints the JVM options that 'rondo server' needs for the same arguments.",
     customSynopsis = "rondo jvm-options [CONFIG-FILE] [--SETTING VALUE...]...")
 final class JvmOptionsCommand implements Callable<Integer> {
   private static final String HELP = "--help";

@@ -26,9 +26,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "key",
     description = {
-      "Shows where a key lives.",
-      "Lists its slot, the node that coordinates its writes, and what each replica has under it.",
-      "The value is not shown."
+      "Shows where a key is stored, and whether its replicas agree.",
+      "The output has the key's slot, the node that coordinates its writes, and the"
+          + " version on each replica. The value is not shown."
     },
     sortOptions = false)
 final class KeyCommand implements Callable<Integer> {
@@ -46,14 +46,15 @@ final class KeyCommand implements Callable<Integer> {
 
   @Option(
       names = "--database",
+      paramLabel = "NUMBER",
       defaultValue = "0",
-      description = "The key's database. Default: ${DEFAULT-VALUE}")
+      description = "Database of the key. Default: ${DEFAULT-VALUE}")
   private int database;
 
-  @Option(names = "--json", description = "Prints JSON, on one line.")
+  @Option(names = "--json", description = "Prints the result as one line of JSON.")
   private boolean json;
 
-  @Parameters(paramLabel = "KEY", description = "The key.")
+  @Parameters(paramLabel = "KEY", description = "Name of the key.")
   private String key = "";
 
   @Spec private CommandSpec spec = CommandSpec.create();

@@ -14,10 +14,11 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "leave",
     description = {
-      "Takes a node out of the ring: its data move to the other nodes first.",
-      "Continues after this command, unless --wait is given; 'rondo status' shows the progress.",
-      "Stop the node when it has left. It serves clients until then. Changes nothing if it has",
-      "left already."
+      "Decommissions a node, after moving its data to the other nodes.",
+      "Without --wait, the command returns at once and the data moves in the"
+          + " background; 'rondo status' shows the progress. The node keeps serving clients;"
+          + " stop it once it has left the ring. The command has no effect on a node that"
+          + " has already left."
     },
     sortOptions = false)
 final class LeaveCommand implements Callable<Integer> {
@@ -25,7 +26,9 @@ final class LeaveCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "NODE-ID",
-      description = "The id, as 'rondo nodes' shows it; 'myself' for the node that is asked.")
+      description =
+          "Id of the node, as shown by 'rondo nodes', or 'myself' for the node that"
+              + " receives the request.")
   private String id = "";
 
   @Spec private CommandSpec spec = CommandSpec.create();

@@ -28,41 +28,43 @@ final class MigrationOptions {
 
   @Option(
       names = "--once",
-      description = "Ends as soon as everything is copied, and does not wait for Enter.")
+      description = "Exits as soon as all data is copied, without waiting for Enter.")
   private boolean once;
 
   @Option(
       names = "--replace",
       description =
-          "Allows a target with keys. Those that the source has, too, are replaced; others stay.")
+          "Allows a target that is not empty. Keys that also exist in the source are"
+              + " overwritten, and other keys are kept.")
   private boolean replace;
 
   @Option(
       names = "--match",
       paramLabel = "PATTERN",
-      description = "Copies only keys that match, as in SCAN. May be repeated.")
+      description = "Copies only keys that match this glob pattern, as in SCAN. May be repeated.")
   private List<String> patterns = new ArrayList<>();
 
   @Option(
       names = "--database",
       paramLabel = "FROM[=TO]",
-      description = "Copies only this database, to database TO if that is given. May be repeated.")
+      description = "Copies only database FROM, into database TO if given. May be repeated.")
   private List<String> databases = new ArrayList<>();
 
   @Option(
       names = "--bytes-per-second",
+      paramLabel = "BYTES",
       defaultValue = "0",
-      description = "Limit of the bandwidth. Default: none")
+      description = "Bandwidth limit. Default: none")
   private long bytesPerSecond;
 
   @Option(
       names = "--patience",
       paramLabel = "SECONDS",
       defaultValue = "600",
-      description = "How long an unreachable server is waited for. Default: ${DEFAULT-VALUE}")
+      description = "How long to wait for an unreachable server. Default: ${DEFAULT-VALUE}")
   private long patienceSeconds;
 
-  @Option(names = "--json", description = "Prints the result as JSON, on one line.")
+  @Option(names = "--json", description = "Prints the result as one line of JSON.")
   private boolean json;
 
   boolean isOnce() {

@@ -25,56 +25,68 @@ final class NodeOptions {
 
   @Option(
       names = "--host",
+      paramLabel = "HOST",
       defaultValue = "127.0.0.1",
-      description = "The node's address. Default: ${DEFAULT-VALUE}")
+      description = "Host name or IP address of the node. Default: ${DEFAULT-VALUE}")
   private String host = "127.0.0.1";
 
   @Option(
       names = "--port",
+      paramLabel = "PORT",
       defaultValue = "${env:RONDO_PORT:-6379}",
-      description = "Its port. Default: RONDO_PORT, or 6379")
+      description = "Client port of the node. Default: RONDO_PORT, or 6379")
   private int port;
 
-  @Option(names = "--user", defaultValue = "", description = "User to log in as. Default: default")
+  @Option(
+      names = "--user",
+      paramLabel = "USER",
+      defaultValue = "",
+      description = "User to authenticate as. Default: the user 'default'")
   private String user = "";
 
   // not a defaultValue, in which picocli would expand $
   @Option(
       names = "--password",
-      description = "The user's password. Default: RONDO_REQUIREPASS, or none")
+      paramLabel = "PASSWORD",
+      description = "Password of the user. Default: RONDO_REQUIREPASS, or none")
   private String password = System.getenv().getOrDefault("RONDO_REQUIREPASS", "");
 
-  @Option(names = "--tls", description = "Connect with TLS.")
+  @Option(names = "--tls", description = "Connects with TLS.")
   private boolean tls;
 
   @Option(
       names = "--verify-hostname",
       description =
-          "With --cacert: require the node's host name in its certificate. Without --cacert, it is always required.")
+          "Verifies that the node's certificate has its host name, even with --cacert."
+              + " Without --cacert, the host name is always verified.")
   private boolean verifiesHostname;
 
   @Option(
       names = "--cacert",
+      paramLabel = "FILE",
       defaultValue = "${env:RONDO_TLS_CA_CERT_FILE}",
       description =
-          "Certificates of the authorities that sign nodes' certificates. Default:"
-              + " RONDO_TLS_CA_CERT_FILE, or those that Java knows")
+          "CA certificates for verifying the nodes. Default: RONDO_TLS_CA_CERT_FILE, or"
+              + " Java's trust store")
   private @Nullable Path authorities;
 
   @Option(
       names = "--cert",
+      paramLabel = "FILE",
       defaultValue = "${env:RONDO_TLS_CERT_FILE}",
-      description = "Certificate to present. Default: RONDO_TLS_CERT_FILE, or none")
+      description = "Client certificate. Default: RONDO_TLS_CERT_FILE, or none")
   private @Nullable Path certificate;
 
   @Option(
       names = "--key",
+      paramLabel = "FILE",
       defaultValue = "${env:RONDO_TLS_KEY_FILE}",
-      description = "Its private key. Default: RONDO_TLS_KEY_FILE, or none")
+      description = "Private key of the client certificate. Default: RONDO_TLS_KEY_FILE, or none")
   private @Nullable Path key;
 
   @Option(
       names = "--timeout",
+      paramLabel = "MILLIS",
       description =
           "Timeout in milliseconds. Default: "
               + PATIENT_MILLIS

@@ -15,7 +15,9 @@ import picocli.CommandLine.Spec;
 /** {@code rondo nodes}: lists the members of the cluster. */
 @Command(
     name = "nodes",
-    description = "Lists the members of a node's cluster, with their own settings and states.",
+    description =
+        "Lists the nodes of the cluster with their ids, addresses, locations, weights"
+            + " and states.",
     sortOptions = false)
 final class NodesCommand implements Callable<Integer> {
   private static final List<String> COLUMNS =
@@ -23,7 +25,7 @@ final class NodesCommand implements Callable<Integer> {
 
   @Mixin private NodeOptions node = new NodeOptions();
 
-  @Option(names = "--json", description = "Prints JSON, on one line.")
+  @Option(names = "--json", description = "Prints the result as one line of JSON.")
   private boolean json;
 
   @Spec private CommandSpec spec = CommandSpec.create();

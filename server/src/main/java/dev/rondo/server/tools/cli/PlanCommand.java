@@ -22,9 +22,9 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
     name = "plan",
     description = {
-      "Computes how many nodes a load needs, and their memory, disk and network.",
-      "It uses measured costs, and needs no server. Amounts may end in k, m or g, and sizes in",
-      "kb, mb or gb."
+      "Estimates the nodes, memory, disk and network that a workload needs.",
+      "This capacity planning uses measured costs and needs no running server."
+          + " Numbers may end in k, m or g, and sizes in kb, mb or gb."
     },
     sortOptions = false)
 final class PlanCommand implements Callable<Integer> {
@@ -32,34 +32,39 @@ final class PlanCommand implements Callable<Integer> {
 
   @Option(
       names = "--sessions",
+      paramLabel = "N",
       required = true,
       converter = Amount.class,
-      description = "How many sessions there are at once.")
+      description = "Number of concurrent sessions.")
   private long sessions;
 
   @Option(
       names = "--session-size",
+      paramLabel = "SIZE",
       defaultValue = "2kb",
       converter = Amount.class,
-      description = "The size of a session. Default: ${DEFAULT-VALUE}")
+      description = "Size of a session. Default: ${DEFAULT-VALUE}")
   private long sessionBytes;
 
   @Option(
       names = "--session-minutes",
+      paramLabel = "MINUTES",
       defaultValue = "30",
       description =
-          "How long a session lasts until it expires; 0 for ever. Default: ${DEFAULT-VALUE}")
+          "Lifetime of a session until it expires; 0 means no expiry. Default: ${DEFAULT-VALUE}")
   private double sessionMinutes;
 
   @Option(
       names = "--reads",
+      paramLabel = "N",
       required = true,
       converter = Amount.class,
-      description = "Reads per second, at the busiest time.")
+      description = "Reads per second at peak load.")
   private long reads;
 
   @Option(
       names = "--writes",
+      paramLabel = "N",
       required = true,
       converter = Amount.class,
       description = "Writes per second.")
@@ -67,83 +72,101 @@ final class PlanCommand implements Callable<Integer> {
 
   @Option(
       names = "--clients",
+      paramLabel = "TYPE",
       defaultValue = "plain",
-      description = "plain, whose requests are forwarded, or cluster. Default: ${DEFAULT-VALUE}")
+      description =
+          "Type of the clients: plain (nodes forward their requests) or cluster. Default:"
+              + " ${DEFAULT-VALUE}")
   private String clients = "plain";
 
   @Option(
       names = "--copies",
+      paramLabel = "N",
       defaultValue = "3",
-      description = "Copies of each session: cluster-replicas. Default: ${DEFAULT-VALUE}")
+      description =
+          "Replication factor, as in the setting cluster-replicas. Default: ${DEFAULT-VALUE}")
   private int copies;
 
   @Option(
       names = "--failures",
+      paramLabel = "N",
       defaultValue = "1",
-      description = "How many nodes may fail at once. Default: ${DEFAULT-VALUE}")
+      description = "Number of simultaneous node failures to tolerate. Default: ${DEFAULT-VALUE}")
   private int failures;
 
   @Option(
       names = "--cores",
+      paramLabel = "N",
       defaultValue = "8",
-      description = "Processors of each node. Default: ${DEFAULT-VALUE}")
+      description = "CPU cores per node. Default: ${DEFAULT-VALUE}")
   private int cores;
 
   @Option(
       names = "--nodes",
-      description = "Predicts the load of so many nodes. Default: the fewest that suffice")
+      paramLabel = "N",
+      description =
+          "Predicts the load for this number of nodes. Default: the smallest sufficient number")
   private @Nullable Integer nodes;
 
   @Option(
       names = "--costs",
       paramLabel = "FILE",
-      description = "The output of rondo bench --json for a few nodes on your machines.")
+      description = "Output of 'rondo bench --json' for a small cluster on your hardware.")
   private @Nullable Path costsFile;
 
   @Option(
       names = "--read-cost",
-      description = {
-        "Microseconds of CPU time that a read takes on one busy node without a cluster.",
-        "Default: derived from --costs, or from a built-in run"
-      })
+      paramLabel = "MICROS",
+      description =
+          "CPU time of a read on a busy standalone node, in microseconds. Default:"
+              + " derived from --costs, or from built-in measurements")
   private @Nullable Double readMicros;
 
-  @Option(names = "--write-cost", description = "The same for a write.")
+  @Option(
+      names = "--write-cost",
+      paramLabel = "MICROS",
+      description = "CPU time of a write, in microseconds, measured like --read-cost.")
   private @Nullable Double writeMicros;
 
   @Option(
       names = "--expiry-cost",
+      paramLabel = "MICROS",
       defaultValue = "50",
       description =
-          "The same for the expiry and purge of a session on one replica. Default: ${DEFAULT-VALUE}")
+          "CPU time to expire and purge a session on one replica, in microseconds."
+              + " Default: ${DEFAULT-VALUE}")
   private double endMicros;
 
   @Option(
       names = "--disk-read-cost",
+      paramLabel = "MICROS",
       defaultValue = "70",
-      description = "The same for a read from the disk. Default: ${DEFAULT-VALUE}")
+      description = "CPU time of a disk read, in microseconds. Default: ${DEFAULT-VALUE}")
   private double diskReadMicros;
 
   @Option(
       names = "--disk-reads",
+      paramLabel = "PERCENT",
       defaultValue = "5",
-      description = "Percent of the reads that need the disk. Default: ${DEFAULT-VALUE}")
+      description = "Percentage of reads that go to disk. Default: ${DEFAULT-VALUE}")
   private double diskPercent;
 
   @Option(
       names = "--disk-bandwidth",
+      paramLabel = "SIZE",
       defaultValue = "500mb",
       converter = Amount.class,
-      description = "What a node's disk reads and writes per second. Default: ${DEFAULT-VALUE}")
+      description = "Throughput of a node's disk, in bytes per second. Default: ${DEFAULT-VALUE}")
   private long diskBandwidth;
 
   @Option(
       names = "--disk-latency",
+      paramLabel = "MILLIS",
       defaultValue = "0.2",
-      description = "Milliseconds that a read from the disk takes. Default: ${DEFAULT-VALUE}")
+      description = "Latency of a disk read, in milliseconds. Default: ${DEFAULT-VALUE}")
   private double diskMillis;
 
-  @Option(names = "--json", description = "Prints JSON, on one line.")
+  @Option(names = "--json", description = "Prints the result as one line of JSON.")
   private boolean json;
 
   @Spec private CommandSpec spec = CommandSpec.create();

@@ -20,9 +20,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "rebalance",
     description = {
-      "Shows the ring that other weights would give.",
-      "The weights are given, or with --by-load fit the measured loads. Sizes are estimates.",
-      "'rondo weigh' changes a weight."
+      "Previews how different node weights would rebalance the cluster.",
+      "Give the weights with --weight, or derive them from the measured load with"
+          + " --by-load. Sizes are estimates. To apply a weight, use 'rondo weigh'."
     },
     sortOptions = false)
 final class RebalanceCommand implements Callable<Integer> {
@@ -43,21 +43,23 @@ final class RebalanceCommand implements Callable<Integer> {
 
   @Mixin private NodeOptions node = new NodeOptions();
 
-  @Option(names = "--dry-run", description = "Required: the command only shows the result.")
+  @Option(
+      names = "--dry-run",
+      description = "Required, because the command only previews the result.")
   private boolean dryRun;
 
   @Option(
       names = "--weight",
       paramLabel = "NODE=WEIGHT",
-      description = "A node's id or address and its weight, 1 to 1000; may be repeated.")
+      description = "Id or address of a node, and its weight from 1 to 1000. May be repeated.")
   private Map<String, Integer> weights = new LinkedHashMap<>();
 
   @Option(
       names = "--by-load",
-      description = "Uses the weights that would have made the nodes equally busy.")
+      description = "Uses the weights that would have balanced the measured load.")
   private boolean byLoad;
 
-  @Option(names = "--json", description = "Prints JSON, on one line.")
+  @Option(names = "--json", description = "Prints the result as one line of JSON.")
   private boolean json;
 
   @Spec private CommandSpec spec = CommandSpec.create();

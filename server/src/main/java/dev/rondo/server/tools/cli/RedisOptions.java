@@ -20,31 +20,33 @@ final class RedisOptions {
   @Option(
       names = "--askpass",
       description =
-          "Ask for the password of the redis:// address. Without a password there,"
-              + " the environment variable REDISCLI_AUTH is used.")
+          "Prompts for the password of the redis:// URL. Otherwise, a URL without a"
+              + " password uses the environment variable REDISCLI_AUTH.")
   private boolean asksPassword;
 
   @Option(
       names = "--redis-cacert",
       paramLabel = "FILE",
-      description =
-          "For rediss://: certificates of the authorities that sign the server's certificate."
-              + " Default: those that Java knows")
+      description = "CA certificates for verifying a rediss:// server. Default: Java's trust store")
   private @Nullable Path authorities;
 
   @Option(
       names = "--redis-verify-hostname",
       description =
-          "With --redis-cacert: require the server's host name in its certificate. Without --redis-cacert, it is always required.")
+          "Verifies that the server's certificate has its host name, even with"
+              + " --redis-cacert. Without --redis-cacert, the host name is always verified.")
   private boolean verifiesHostname;
 
   @Option(
       names = "--redis-cert",
       paramLabel = "FILE",
-      description = "For rediss://: certificate to present.")
+      description = "Client certificate for a rediss:// server.")
   private @Nullable Path certificate;
 
-  @Option(names = "--redis-key", paramLabel = "FILE", description = "Its private key.")
+  @Option(
+      names = "--redis-key",
+      paramLabel = "FILE",
+      description = "Private key of the certificate in --redis-cert.")
   private @Nullable Path key;
 
   @Option(
@@ -52,13 +54,16 @@ final class RedisOptions {
       paramLabel = "NAME",
       defaultValue = "",
       description =
-          "The address is that of a Sentinel, and its credentials are those of this master.")
+          "Treats the URL as a Sentinel, and uses the master with this name. The"
+              + " credentials in the URL are those of the master.")
   private String sentinelMaster = "";
 
   @Option(
       names = "--sentinel-password",
+      paramLabel = "PASSWORD",
       description =
-          "With --sentinel-master: the Sentinels' password. Default: REDIS_SENTINEL_AUTH, or none")
+          "Password of the Sentinels, used with --sentinel-master. Default:"
+              + " REDIS_SENTINEL_AUTH, or none")
   private @Nullable String sentinelPassword;
 
   /** The server that a URL names, directly or through a Sentinel. */

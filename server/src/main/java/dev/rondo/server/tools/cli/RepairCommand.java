@@ -20,8 +20,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "repair",
     description = {
-      "Makes all nodes of a cluster compare their replicas now, and repair differences.",
-      "They do this regularly; this command starts it at once."
+      "Starts anti-entropy repair on all nodes.",
+      "The nodes compare their replicas and repair any differences. They also do this"
+          + " periodically in the background; this command starts it immediately."
     },
     sortOptions = false)
 final class RepairCommand implements Callable<Integer> {
@@ -42,13 +43,15 @@ final class RepairCommand implements Callable<Integer> {
 
   @Mixin private NodeOptions node = new NodeOptions();
 
-  @Option(names = "--wait", description = "Waits for the end and shows the progress.")
+  @Option(
+      names = "--wait",
+      description = "Shows the progress and waits until the repair has finished.")
   private boolean waits;
 
-  @Option(names = "--status", description = "Starts nothing, only shows the progress.")
+  @Option(names = "--status", description = "Shows the progress without starting a repair.")
   private boolean onlyStatus;
 
-  @Option(names = "--json", description = "Prints JSON, one line for each state.")
+  @Option(names = "--json", description = "Prints JSON, one line per progress report.")
   private boolean json;
 
   @Spec private CommandSpec spec = CommandSpec.create();

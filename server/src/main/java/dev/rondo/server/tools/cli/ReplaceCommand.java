@@ -12,17 +12,19 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "replace",
     description = {
-      "Replaces a node that is down and will not come back.",
-      "The new node must have been started with the cluster's seeds and an empty data directory."
+      "Replaces a permanently failed node with a new one.",
+      "Start the new node first, with the cluster's seeds and an empty data directory."
     },
     sortOptions = false)
 final class ReplaceCommand implements Callable<Integer> {
   @Mixin private RingChangeOptions change = new RingChangeOptions();
 
-  @Parameters(paramLabel = "LOST-NODE-ID", description = "The node that is down.")
+  @Parameters(paramLabel = "LOST-NODE-ID", description = "Id of the failed node.")
   private String lost = "";
 
-  @Parameters(paramLabel = "NEW-NODE-ID", description = "The node that waits to join.")
+  @Parameters(
+      paramLabel = "NEW-NODE-ID",
+      description = "Id of the new node, which is waiting to join.")
   private String fresh = "";
 
   @Spec private CommandSpec spec = CommandSpec.create();

@@ -22,24 +22,24 @@ final class RepositoryOptions {
   @Option(
       names = "--from",
       paramLabel = "DIR",
-      description = {
-        "Directory with backups, or s3://BUCKET/PREFIX.",
-        "May be repeated if the parts are in several places."
-      })
+      description =
+          "Directory that contains the backups, or s3://BUCKET/PREFIX. May be repeated if"
+              + " the parts of a backup are in different locations.")
   private List<String> from = new ArrayList<>();
 
   @Option(
       names = "--s3-endpoint",
       paramLabel = "URL",
       defaultValue = "${env:RONDO_BACKUP_S3_ENDPOINT:-}",
-      description = "S3-compatible server. Default: RONDO_BACKUP_S3_ENDPOINT, or Amazon S3")
+      description =
+          "URL of an S3-compatible server. Default: RONDO_BACKUP_S3_ENDPOINT, or Amazon S3")
   private String endpoint = "";
 
   @Option(
       names = "--s3-region",
       paramLabel = "REGION",
       defaultValue = "${env:RONDO_BACKUP_S3_REGION:-}",
-      description = "Its region. Default: RONDO_BACKUP_S3_REGION, or that of the AWS SDK")
+      description = "S3 region. Default: RONDO_BACKUP_S3_REGION, or the AWS SDK's default")
   private String region = "";
 
   boolean isGiven() {

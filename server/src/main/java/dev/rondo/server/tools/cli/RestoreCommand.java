@@ -29,9 +29,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "restore",
     description = {
-      "Writes a backup to a running node or cluster of any size.",
-      "The parts of all nodes are merged; deleted and expired keys are omitted. May be repeated:",
-      "keys that the target has in a later version do not change."
+      "Restores a backup into a running node or a cluster of any size.",
+      "The parts of all nodes are merged, and deleted and expired keys are skipped."
+          + " It is safe to run the command again: keys that have a newer version in the"
+          + " target are not changed."
     },
     sortOptions = false)
 final class RestoreCommand implements Callable<Integer> {
@@ -42,47 +43,58 @@ final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description = {
-        "Instead of --from: the data directory of a stopped node, for data that no other node",
-        "has. Keys that were deleted since the node stopped return."
-      })
+      description =
+          "Restores from the data directory of a stopped node instead of --from. Use it"
+              + " for data that no other node has. Keys that were deleted after the node stopped"
+              + " reappear.")
   private List<Path> dataDirectories = new ArrayList<>();
 
   @Option(
       names = "--to",
       paramLabel = "HOST:PORT",
       defaultValue = "",
-      description = "Any node of the target. Default: --host and --port")
+      description = "Any node of the target cluster. Default: --host and --port")
   private String to = "";
 
-  @Option(names = "--merge", description = "Allows a target with keys; later versions stay.")
+  @Option(
+      names = "--merge",
+      description = "Allows a target that is not empty, and keeps its newer versions of keys.")
   private boolean merge;
 
-  @Option(names = "--replace", description = "Allows a target with keys; the backup replaces them.")
+  @Option(
+      names = "--replace",
+      description =
+          "Allows a target that is not empty, and overwrites its keys with those in the backup.")
   private boolean replace;
 
-  @Option(names = "--users", description = "Also restores the users, with their passwords.")
+  @Option(names = "--users", description = "Also restores the users and their passwords.")
   private boolean users;
 
   @Option(names = "--settings", description = "Also restores the cluster-wide settings.")
   private boolean settings;
 
-  @Option(names = "--check", description = "Only verifies the backup and counts its keys.")
+  @Option(
+      names = "--check",
+      description = "Verifies the backup and counts its keys without restoring it.")
   private boolean check;
 
   @Option(
       names = "--bytes-per-second",
+      paramLabel = "BYTES",
       defaultValue = "0",
-      description = "Limit of the bandwidth. Default: none")
+      description = "Bandwidth limit. Default: none")
   private long bytesPerSecond;
 
   @Option(
       names = "--batch-timeout",
+      paramLabel = "MILLIS",
       defaultValue = "60000",
-      description = "Milliseconds to wait for a reply, and to retry. Default: ${DEFAULT-VALUE}")
+      description =
+          "How long to wait for a reply and to keep retrying, in milliseconds. Default:"
+              + " ${DEFAULT-VALUE}")
   private long batchTimeoutMillis;
 
-  @Option(names = "--json", description = "Prints the result as JSON, on one line.")
+  @Option(names = "--json", description = "Prints the result as one line of JSON.")
   private boolean json;
 
   @Spec private CommandSpec spec = CommandSpec.create();

@@ -20,7 +20,9 @@ final class RingChangeOptions {
 
   @Mixin private NodeOptions node = new NodeOptions();
 
-  @Option(names = "--wait", description = "Shows the progress, and ends when the change is done.")
+  @Option(
+      names = "--wait",
+      description = "Shows the progress and waits until the change is complete.")
   private boolean wait;
 
   /** A node's id; {@value #MYSELF} is the node that is asked. */

@@ -18,8 +18,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "ring",
     description = {
-      "Shows ranges of slots, each with its nodes.",
-      "The first one coordinates the writes now; the others are replicas."
+      "Shows the slot ranges and the nodes that store each of them.",
+      "The first node of a range currently coordinates its writes; the others are replicas."
     },
     sortOptions = false)
 final class RingCommand implements Callable<Integer> {
@@ -28,7 +28,7 @@ final class RingCommand implements Callable<Integer> {
 
   @Mixin private NodeOptions node = new NodeOptions();
 
-  @Option(names = "--json", description = "Prints JSON, on one line.")
+  @Option(names = "--json", description = "Prints the result as one line of JSON.")
   private boolean json;
 
   @Spec private CommandSpec spec = CommandSpec.create();

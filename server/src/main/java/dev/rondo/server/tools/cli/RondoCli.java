@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "rondo",
-    description = "A session store that works like Redis, without a single point of failure.",
+    description = "A Redis-compatible session store with no single point of failure.",
     synopsisSubcommandLabel = "COMMAND")
 public final class RondoCli implements Runnable {
   private static final int HELP_WIDTH = 100;
@@ -99,7 +99,7 @@ public final class RondoCli implements Runnable {
             OptionSpec.builder("--help")
                 .usageHelp(true)
                 .arity("0")
-                .description("Shows this text.")
+                .description("Shows this help.")
                 .build());
     return line;
   }

@@ -17,9 +17,11 @@ final class SettingsText {
   static String help() {
     List<String> lines = new ArrayList<>();
     lines.add(
-        "Settings, each also a line of the config file (port 7000) and an environment variable");
+        "Each setting is a flag, a line of the config file (port 7000) or an"
+            + " environment variable");
     lines.add(
-        "(RONDO_PORT=7000); flags take precedence over the environment, and that over the file:");
+        "(RONDO_PORT=7000). Flags override the environment, which overrides the file."
+            + " The defaults are:");
     lines.add("");
     for (Setting<?> setting : Settings.all()) {
       if (doesSomething(setting)) {
@@ -29,10 +31,10 @@ final class SettingsText {
       }
     }
     lines.add("");
-    lines.add("Settings of Redis that are accepted and have no effect:");
+    lines.add("Redis settings that are accepted but have no effect:");
     lines.addAll(names(setting -> setting.ignoredBecause() != null));
     lines.add("");
-    lines.add("Settings of Redis that are refused, because Rondo does not support them:");
+    lines.add("Redis settings that are rejected because Rondo does not support them:");
     lines.addAll(names(Settings.refused()::contains));
     return String.join("\n", lines) + "\n";
   }

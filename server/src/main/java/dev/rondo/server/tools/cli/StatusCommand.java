@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 /** {@code rondo status}: shows the state of the cluster and of each node. */
 @Command(
     name = "status",
-    description = "Shows the state of a cluster, and what each of its nodes stores.",
+    description = "Shows the state of the cluster, and the slots and keys of each node.",
     sortOptions = false)
 final class StatusCommand implements Callable<Integer> {
   private static final String CLOCK_OFFSET = "clock-offset-ms";
@@ -44,7 +44,7 @@ final class StatusCommand implements Callable<Integer> {
 
   @Mixin private NodeOptions node = new NodeOptions();
 
-  @Option(names = "--json", description = "Prints JSON, on one line.")
+  @Option(names = "--json", description = "Prints the result as one line of JSON.")
   private boolean json;
 
   @Spec private CommandSpec spec = CommandSpec.create();

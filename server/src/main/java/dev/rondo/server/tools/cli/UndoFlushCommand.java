@@ -29,8 +29,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "undo-flush",
     description = {
-      "Restores the keys that the latest FLUSHALL or FLUSHDB has removed, within flush-undo-time.",
-      "Later writes and deletions win. It is safe to run this command again."
+      "Restores the keys that the latest FLUSHALL or FLUSHDB removed.",
+      "This is possible for flush-undo-time seconds after the flush. Writes and"
+          + " deletions made after the flush take precedence. It is safe to run the command"
+          + " again."
     },
     sortOptions = false)
 final class UndoFlushCommand implements Callable<Integer> {
@@ -55,21 +57,21 @@ final class UndoFlushCommand implements Callable<Integer> {
 
   @Mixin private NodeOptions node = new NodeOptions();
 
-  @Option(names = "--list", description = "Restores nothing, only lists the flushes.")
+  @Option(names = "--list", description = "Lists the flushes without restoring anything.")
   private boolean onlyLists;
 
   @Option(
       names = "--flush",
       paramLabel = "ID",
       description =
-          "Undoes this flush, and all later ones of the same databases. Default: the latest flush"
-              + " that removed keys")
+          "Undoes this flush and all later flushes of the same databases. Default: the"
+              + " latest flush that removed keys")
   private @Nullable Long id;
 
   @Option(
       names = "--force",
       description =
-          "Also restores keys and elements of which it is unknown whether they were deleted.")
+          "Also restores keys and elements for which it is unknown whether they were deleted.")
   private boolean isForced;
 
   @Spec private CommandSpec spec = CommandSpec.create();

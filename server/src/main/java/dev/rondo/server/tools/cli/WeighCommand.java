@@ -11,15 +11,17 @@ import picocli.CommandLine.Spec;
 /** {@code rondo weigh}. */
 @Command(
     name = "weigh",
-    description = {"Gives a node another weight, and so another share of the data."},
+    description = "Changes the weight of a node, which determines its share of the data.",
     sortOptions = false)
 final class WeighCommand implements Callable<Integer> {
   @Mixin private RingChangeOptions change = new RingChangeOptions();
 
-  @Parameters(paramLabel = "NODE-ID", description = "The id, as 'rondo nodes' shows it.")
+  @Parameters(paramLabel = "NODE-ID", description = "Id of the node, as shown by 'rondo nodes'.")
   private String id = "";
 
-  @Parameters(paramLabel = "WEIGHT", description = "1 to 1000; the default is 100.")
+  @Parameters(
+      paramLabel = "WEIGHT",
+      description = "New weight, from 1 to 1000. The default weight of a node is 100.")
   private String weight = "";
 
   @Spec private CommandSpec spec = CommandSpec.create();
