@@ -6,7 +6,7 @@
 
   <groupId>dev.rondo</groupId>
   <artifactId>rondo</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.2.0</version>
   <packaging>pom</packaging>
 
   <name>Rondo</name>
@@ -42,15 +42,13 @@
     <rondo.slow>false</rondo.slow>
     <!-- set by other build steps (coverage and the like) when they need a word with the test JVM -->
     <argLine></argLine>
-    <!-- what scripts/test adds for this machine; Surefire would ignore -DargLine here -->
-    <rondo.machine.jvm></rondo.machine.jvm>
     <!-- lets the test classes of a process run side by side; several may block in the common pool -->
     <rondo.side.by.side>-Djunit.jupiter.execution.parallel.enabled=true -Djunit.jupiter.execution.parallel.mode.classes.default=concurrent -Djava.util.concurrent.ForkJoinPool.common.parallelism=16</rondo.side.by.side>
     <!-- tests are too short for the optimizing compiler and a concurrent collector to pay off -->
-    <rondo.short.jvm>-XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=12 -XX:C1MaxInlineLevel=3 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -Xmn256m -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</rondo.short.jvm>
+    <rondo.short.jvm>-Xms1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MetaspaceSize=256m</rondo.short.jvm>
     <rondo.test.jvm>${rondo.short.jvm}</rondo.test.jvm>
-    <!-- simulations run long enough for the optimizing compiler, if it takes only the hottest code and inlines little -->
-    <rondo.simulation.jvm>-XX:+UseParallelGC -Xmn512m -Xms1g -XX:MetaspaceSize=256m -XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:LoopOptsCount=5 -XX:TypeProfileLevel=0 -XX:Tier4InvocationThreshold=40000 -XX:Tier4MinInvocationThreshold=2000 -XX:Tier4CompileThreshold=100000 -XX:Tier4BackEdgeThreshold=200000</rondo.simulation.jvm>
+    <!-- simulations need throughput, and pauses do not matter in virtual time -->
+    <rondo.simulation.jvm>-Xms1g -XX:+UseParallelGC</rondo.simulation.jvm>
 
     <!-- libraries -->
     <aws-sdk.version>2.59.7</aws-sdk.version>
@@ -89,40 +87,6 @@
     <error-prone.version>2.42.0</error-prone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <!-- Off are checks for what Rondo does not use, because each looks at all code: Android, AutoValue,
-         Flogger, Guava, Guice, GWT, JNDI, Joda-Time, JUnit 3 and 4, Mockito, Protobuf, RxJava, Truth,
-         comments that name arguments, and the annotations and APIs of Error Prone and javac. -->
-    <rondo.error.prone>
-      -Xplugin:ErrorProne
-      -Xep:ASTHelpersSuggestions:OFF -Xep:AndroidInjectionBeforeSuper:OFF -Xep:AssertEqualsArgumentOrderChecker:OFF
-      -Xep:AssertThrowsMultipleStatements:OFF -Xep:AutoValueSubclassLeaked:OFF -Xep:BanJNDI:OFF -Xep:ChainedAssertionLosesContext:OFF
-      -Xep:CheckNotNullMultipleTimes:OFF -Xep:CompileTimeConstant:OFF -Xep:DirectInvocationOnMock:OFF -Xep:DoNotMock:OFF
-      -Xep:DoNotMockAutoValue:OFF -Xep:ExpensiveLenientFormatString:OFF -Xep:FloatingPointAssertionWithinEpsilon:OFF
-      -Xep:FloggerArgumentToString:OFF -Xep:FloggerFormatString:OFF -Xep:FloggerLogString:OFF -Xep:FloggerLogVarargs:OFF
-      -Xep:FloggerPerWithoutRateLimit:OFF -Xep:FloggerSplitLogStatement:OFF -Xep:FloggerStringConcatenation:OFF -Xep:ForOverride:OFF
-      -Xep:FormatStringAnnotation:OFF -Xep:FutureTransformAsync:OFF -Xep:FuturesGetCheckedIllegalExceptionType:OFF
-      -Xep:FuzzyEqualsShouldNotBeUsedInEqualsMethod:OFF -Xep:GuardedBy:OFF -Xep:GuiceNestedCombine:OFF -Xep:IgnoredPureGetter:OFF
-      -Xep:Immutable:OFF -Xep:IncompatibleArgumentType:OFF -Xep:InlineMeInliner:OFF -Xep:InlineMeValidator:OFF -Xep:IsLoggableTagLength:OFF
-      -Xep:JUnit3FloatingPointComparisonWithoutDelta:OFF -Xep:JUnit3TestNotRun:OFF -Xep:JUnit4ClassUsedInJUnit3:OFF
-      -Xep:JUnit4SetUpNotRun:OFF -Xep:JUnit4TestNotRun:OFF -Xep:JUnit4TestsNotRunWithinEnclosed:OFF -Xep:JUnitAssertSameCheck:OFF
-      -Xep:JUnitIncompatibleType:OFF -Xep:JodaConstructors:OFF -Xep:JodaDateTimeConstants:OFF -Xep:JodaDurationWithMillis:OFF
-      -Xep:JodaInstantWithMillis:OFF -Xep:JodaNewPeriod:OFF -Xep:JodaPlusMinusLong:OFF -Xep:JodaTimeConverterManager:OFF -Xep:JodaToSelf:OFF
-      -Xep:JodaWithDurationAddedLong:OFF -Xep:LenientFormatStringValidation:OFF -Xep:LiteByteStringUtf8:OFF -Xep:LiteEnumValueOf:OFF
-      -Xep:LiteProtoToString:OFF -Xep:MemoizeConstantVisitorStateLookups:OFF -Xep:MisformattedTestData:OFF -Xep:MislabeledAndroidString:OFF
-      -Xep:MisplacedScopeAnnotations:OFF -Xep:MissingRefasterAnnotation:OFF -Xep:MissingSuperCall:OFF -Xep:MissingTestCall:OFF
-      -Xep:MixedDescriptors:OFF -Xep:MockIllegalThrows:OFF -Xep:MockNotUsedInProduction:OFF -Xep:MockitoUsage:OFF -Xep:MultimapKeys:OFF
-      -Xep:MustBeClosedChecker:OFF -Xep:NonFinalCompileTimeConstant:OFF -Xep:OutlineNone:OFF -Xep:OverridesGuiceInjectableMethod:OFF
-      -Xep:OverridesJavaxInjectableMethod:OFF -Xep:ParameterName:OFF -Xep:PreconditionsCheckNotNullRepeated:OFF
-      -Xep:PreconditionsInvalidPlaceholder:OFF -Xep:PreferInstanceofOverGetKind:OFF -Xep:PrivateSecurityContractProtoAccess:OFF
-      -Xep:ProtoBuilderReturnValueIgnored:OFF -Xep:ProtoDurationGetSecondsGetNano:OFF -Xep:ProtoTimestampGetSecondsGetNano:OFF
-      -Xep:ProtoTruthMixedDescriptors:OFF -Xep:ProtocolBufferOrdinal:OFF -Xep:QualifierOrScopeOnInjectMethod:OFF
-      -Xep:RectIntersectReturnValueIgnored:OFF -Xep:RedundantSetterCall:OFF -Xep:RestrictedApi:OFF -Xep:RobolectricShadowDirectlyOn:OFF
-      -Xep:RuleNotRun:OFF -Xep:RxReturnValueIgnored:OFF -Xep:SelfSet:OFF -Xep:SetUnrecognized:OFF -Xep:ShouldHaveEvenArgs:OFF
-      -Xep:ThrowIfUncheckedKnownChecked:OFF -Xep:ThrowIfUncheckedKnownUnchecked:OFF -Xep:TreeToString:OFF
-      -Xep:TruthAssertExpected:OFF -Xep:TruthConstantAsserts:OFF -Xep:TruthGetOrDefault:OFF -Xep:TruthIncompatibleType:OFF
-      -Xep:TypeEquals:OFF -Xep:UnnecessaryAssignment:OFF -Xep:UnnecessaryCopy:OFF -Xep:UnnecessaryMethodInvocationMatcher:OFF
-      -Xep:UnnecessaryQualifier:OFF -Xep:WakelockReleasedDangerously:OFF -Xep:WithSignatureDiscouraged:OFF
-    </rondo.error.prone>
 
     <!-- build plugins -->
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
@@ -197,6 +161,11 @@
         <groupId>com.moilioncircle</groupId>
         <artifactId>redis-replicator</artifactId>
         <version>${redis-replicator.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.errorprone</groupId>
+        <artifactId>error_prone_annotations</artifactId>
+        <version>${error-prone.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.code.gson</groupId>
@@ -322,8 +291,13 @@
     </dependencies>
   </dependencyManagement>
 
-  <!-- every module: null annotations, and the same tools to test with -->
+  <!-- every module: annotations for nulls and locks, and the same tools to test with -->
   <dependencies>
+    <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
@@ -406,8 +380,8 @@
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
           </compilerArgs>
           <!-- null checks are for main code: JUnit sets the fields of a test after its construction -->
-          <compilerArgument>${rondo.error.prone} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.rondo</compilerArgument>
-          <testCompilerArgument>${rondo.error.prone} -Xep:NullAway:OFF</testCompilerArgument>
+          <compilerArgument>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.rondo</compilerArgument>
+          <testCompilerArgument>-Xplugin:ErrorProne -Xep:NullAway:OFF</testCompilerArgument>
           <annotationProcessorPaths>
             <path>
               <groupId>com.google.errorprone</groupId>
@@ -478,7 +452,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${maven-surefire-plugin.version}</version>
         <configuration>
-          <argLine>@{argLine} ${rondo.machine.jvm} ${rondo.test.jvm} -Djava.awt.headless=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</argLine>
+          <argLine>@{argLine} ${rondo.test.jvm} -Djava.awt.headless=true --enable-native-access=ALL-UNNAMED -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</argLine>
           <excludedGroups>${rondo.excluded.tags}</excludedGroups>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <reportsDirectory>${project.basedir}/target/surefire-reports</reportsDirectory>
@@ -492,7 +466,7 @@
   </build>
 
   <profiles>
-    <!-- quick local builds and scripts/start: compile and package, no checks -->
+    <!-- builds without the checks of scripts/lint; scripts/start and scripts/test use it -->
     <profile>
       <id>fast</id>
       <properties>
@@ -519,23 +493,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-
-    <!-- lets scripts/lint ask for the class path of the checks -->
-    <profile>
-      <id>lint-tools</id>
-      <dependencies>
-        <dependency>
-          <groupId>com.google.errorprone</groupId>
-          <artifactId>error_prone_core</artifactId>
-          <version>${error-prone.version}</version>
-        </dependency>
-        <dependency>
-          <groupId>com.uber.nullaway</groupId>
-          <artifactId>nullaway</artifactId>
-          <version>${nullaway.version}</version>
-        </dependency>
-      </dependencies>
     </profile>
 
     <!-- the chosen google-java-format does not run on these JDKs; the code is the same, and JDK 17

@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.rondo</groupId>
     <artifactId>rondo</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
 
   <artifactId>rondo-cluster</artifactId>
@@ -15,8 +15,7 @@
   <description>Ring, membership, coordinator, repair, and the transport between nodes.</description>
 
   <properties>
-    <!-- rings and models spend their time in a few loops, where inlining pays off -->
-    <rondo.test.jvm>${rondo.short.jvm} -XX:C1MaxInlineSize=35 -XX:C1MaxInlineLevel=9 -Xms1g -Xmn512m ${rondo.side.by.side}</rondo.test.jvm>
+    <rondo.test.jvm>${rondo.short.jvm} ${rondo.side.by.side}</rondo.test.jvm>
   </properties>
 
   <dependencies>
@@ -61,7 +60,7 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
 
-    <!-- how long tests search -->
+    <!-- what the tests of all modules share -->
     <dependency>
       <groupId>dev.rondo</groupId>
       <artifactId>rondo-storage</artifactId>

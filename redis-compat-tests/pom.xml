@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.rondo</groupId>
     <artifactId>rondo</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
 
   <artifactId>rondo-redis-compat-tests</artifactId>
@@ -84,7 +84,7 @@
       <scope>test</scope>
     </dependency>
 
-    <!-- how long tests search -->
+    <!-- what the tests of all modules share -->
     <dependency>
       <groupId>dev.rondo</groupId>
       <artifactId>rondo-storage</artifactId>
@@ -102,26 +102,6 @@
 
   <build>
     <plugins>
-      <!-- the drills of failover use the example's SilenceLimit, which the docs recommend -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <compileSourceRoots>
-                <root>${project.basedir}/src/test/java</root>
-                <root>${project.basedir}/../examples/social/src/main/java</root>
-              </compileSourceRoots>
-              <testIncludes>
-                <include>dev/rondo/compat/**/*.java</include>
-                <include>**/SilenceLimit.java</include>
-              </testIncludes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- there is nothing to package, and the tests need the packaged server: they run later than
            the test phase, so that `mvn test` does without them -->
       <plugin>
@@ -142,7 +122,7 @@
         </executions>
         <configuration>
           <!-- no search for leaks in the client libraries' own Netty: it takes most of the time -->
-          <argLine>@{argLine} ${rondo.machine.jvm} ${rondo.test.jvm} -Xms1g -Djava.awt.headless=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED</argLine>
+          <argLine>@{argLine} ${rondo.test.jvm} -Djava.awt.headless=true --enable-native-access=ALL-UNNAMED</argLine>
           <!-- the same order on every machine -->
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>

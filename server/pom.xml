@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.rondo</groupId>
     <artifactId>rondo</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
 
   <artifactId>rondo-server</artifactId>
@@ -19,7 +19,7 @@
     <rondo.lib.directory>${project.basedir}/target/rondo/lib</rondo.lib.directory>
     <rondo.simulations>**/simulation/*Test</rondo.simulations>
     <!-- whole nodes often wait, and a second process would compile the same code again -->
-    <rondo.test.jvm>${rondo.short.jvm} -Xms1g -Xmn512m ${rondo.side.by.side}</rondo.test.jvm>
+    <rondo.test.jvm>${rondo.short.jvm} ${rondo.side.by.side}</rondo.test.jvm>
   </properties>
 
   <dependencies>
@@ -212,7 +212,7 @@
       <scope>test</scope>
     </dependency>
 
-    <!-- how long tests search -->
+    <!-- what the tests of all modules share -->
     <dependency>
       <groupId>dev.rondo</groupId>
       <artifactId>rondo-storage</artifactId>
@@ -255,7 +255,7 @@
               <!-- not -Dtest, which would run the chosen tests in both executions -->
               <test>${rondo.simulations}</test>
               <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
-              <argLine>@{argLine} ${rondo.machine.jvm} ${rondo.simulation.jvm} ${rondo.side.by.side}</argLine>
+              <argLine>@{argLine} ${rondo.simulation.jvm} ${rondo.side.by.side}</argLine>
             </configuration>
           </execution>
         </executions>

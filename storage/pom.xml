@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.rondo</groupId>
     <artifactId>rondo</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
 
   <artifactId>rondo-storage</artifactId>
@@ -16,7 +16,7 @@
 
   <properties>
     <!-- these tests often wait for the disk, and a second process would compile the same code again -->
-    <rondo.test.jvm>${rondo.short.jvm} -Xms768m ${rondo.side.by.side} -Djunit.jupiter.execution.parallel.config.dynamic.factor=2 -Djunit.jupiter.execution.parallel.config.dynamic.max-pool-size-factor=1</rondo.test.jvm>
+    <rondo.test.jvm>${rondo.short.jvm} ${rondo.side.by.side} -Djunit.jupiter.execution.parallel.config.dynamic.factor=2 -Djunit.jupiter.execution.parallel.config.dynamic.max-pool-size-factor=1</rondo.test.jvm>
   </properties>
 
   <dependencies>
@@ -45,6 +45,7 @@
               <includes>
                 <include>dev/rondo/storage/Effort.class</include>
                 <include>dev/rondo/storage/Patience.class</include>
+                <include>dev/rondo/storage/Prerequisites.class</include>
               </includes>
             </configuration>
           </execution>

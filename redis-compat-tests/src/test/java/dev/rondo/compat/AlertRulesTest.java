@@ -1,9 +1,9 @@
 package dev.rondo.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.rondo.compat.support.Program;
+import dev.rondo.storage.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,9 +21,7 @@ class AlertRulesTest {
   private static final Path TESTS = MonitoringFiles.DIRECTORY.resolve("alerts-test.yaml");
 
   private static void promtool(String command, Path file) {
-    assumeTrue(
-        Program.run(LIMIT, "", List.of("sh", "-c", "command -v promtool")).exitCode() == 0,
-        "promtool is not installed (Debian: prometheus)");
+    Prerequisites.requireProgram("promtool");
     Program.Result result =
         Program.run(LIMIT, "", List.of("promtool", command, "rules", file.toString()));
     assertThat(result.exitCode()).as(result.output()).isZero();

@@ -2,17 +2,16 @@ package dev.rondo.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static redis.clients.jedis.params.SetParams.setParams;
 
 import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RawClient;
-import dev.rondo.compat.support.RedisProcess;
 import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.ServerKind;
 import dev.rondo.compat.support.SharedServers;
 import dev.rondo.compat.support.SharesServers;
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.Prerequisites;
 import io.lettuce.core.KeyValue;
 import io.lettuce.core.LettuceFutures;
 import io.lettuce.core.RedisFuture;
@@ -258,7 +257,7 @@ class ClusterClientsTest {
 
   @Test
   void redisCliFollowsTheCluster() {
-    assumeTrue(RedisProcess.find("redis-cli").isPresent(), "redis-cli is not installed");
+    Prerequisites.requireProgram("redis-cli");
     Program.Result result =
         cli("SET a 1\nSET b 2\nMGET a b\nMSET {t}a 3 {t}b 4\nMGET {t}a {t}b\nDEL a b\n", "-c");
 
@@ -268,7 +267,7 @@ class ClusterClientsTest {
 
   @Test
   void redisCliChecksTheCluster() {
-    assumeTrue(RedisProcess.find("redis-cli").isPresent(), "redis-cli is not installed");
+    Prerequisites.requireProgram("redis-cli");
     Program.Result result =
         Program.run(
             LIMIT, "", List.of("redis-cli", "--cluster", "check", "127.0.0.1:" + cluster.port()));

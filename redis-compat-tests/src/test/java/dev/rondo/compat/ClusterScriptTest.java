@@ -7,6 +7,7 @@ import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.Prerequisites;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -30,6 +31,7 @@ final class ClusterScriptTest {
   @BeforeAll
   static void isPackaged() {
     RondoProcess.requirePackaged();
+    Prerequisites.requireProgram("ps");
   }
 
   private static Program.Result script(String... words) {
@@ -63,6 +65,7 @@ final class ClusterScriptTest {
 
   @Test
   void startsAndAsksNodesThatAcceptOnlyTls() {
+    List.of("openssl", "redis-cli").forEach(Prerequisites::requireProgram);
     String port = RondoCluster.freePorts(1).get(0).toString();
     String dir = directory.toString();
     try {

@@ -2,16 +2,15 @@ package dev.rondo.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RawClient;
-import dev.rondo.compat.support.RedisProcess;
 import dev.rondo.compat.support.ReusedCluster;
 import dev.rondo.compat.support.ReusesCluster;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.Prerequisites;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
@@ -333,7 +332,7 @@ class ClusterTest {
 
   /** What {@code redis-cli -c} prints for a command a number, through the first node. */
   private List<String> redisCli(IntFunction<String> command) {
-    assumeTrue(RedisProcess.find("redis-cli").isPresent(), "redis-cli is not installed");
+    Prerequisites.requireProgram("redis-cli");
     String input =
         IntStream.range(0, MANY).mapToObj(command).collect(Collectors.joining("\n", "", "\n"));
     String port = Integer.toString(cluster().node(0).port());

@@ -7,6 +7,7 @@ import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.storage.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,9 +19,12 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node on a host that gives it little, and what a killed node leaves there. */
+@EnabledOnOs(OS.LINUX)
 class HostLimitsTest {
 
   private static final int MAX_OPEN_FILES = 600;
@@ -86,6 +90,11 @@ class HostLimitsTest {
 
   @Test
   void saysWhatIsMissingWhenNoLibraryCanBeLoaded(@TempDir Path temporary) {
+    Prerequisites.requireProgram("unshare");
+    Prerequisites.requireProgram("mount");
+    Prerequisites.require(
+        Program.run(Duration.ofSeconds(60), "", List.of("unshare", "-rm", "true")).exitCode() == 0,
+        "this user may not create mount namespaces");
     String node =
         "mount -t tmpfs -o noexec none \"$0\" && "
             + "RONDO_JAVA_OPTS=-Djava.io.tmpdir=\"$0\" ../scripts/rondo server --port 0 --dir \"$0\"";
@@ -132,6 +141,7 @@ class HostLimitsTest {
   /** An unusual heap forces a new process, so no later node inherits the limit on files. */
   @Test
   void theDoctorFindsAStoreThatCannotWrite() {
+    Prerequisites.requireProgram("prlimit");
     try (RondoProcess node =
             RondoProcess.start(RondoProcess.jvmOptions("256m"), "--min-free-disk", "1mb");
         RawClient writer = node.connect()) {

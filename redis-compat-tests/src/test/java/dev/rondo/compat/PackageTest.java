@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.Prerequisites;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystem;
@@ -79,6 +80,7 @@ class PackageTest {
             "rondo-backup.timer",
             "rondo.conf",
             "rondo.service");
+    assertThat(directory.resolve("rondo/doc/docs/reference/restart-crash.svg")).exists();
 
     String started =
         shell(
@@ -100,12 +102,14 @@ class PackageTest {
 
   @Test
   void theDebianPackageHasTheServiceAndKeepsItsConfiguration() {
+    Prerequisites.requireProgram("dpkg-deb");
     assertThat(shell("dpkg-deb --contents rondo_*.deb"))
         .contains(
             " ./usr/bin/rondo -> ../lib/rondo/bin/rondo\n",
             " ./usr/lib/systemd/system/rondo.service\n",
             " ./usr/lib/systemd/system/rondo-backup.service\n",
             " ./usr/lib/systemd/system/rondo-backup.timer\n",
+            " ./usr/lib/rondo/lib/licenses/README.md\n",
             " ./var/lib/rondo/\n");
     assertThat(shell("dpkg-deb --info rondo_*.deb conffiles")).isEqualTo("/etc/rondo/rondo.conf\n");
     assertThat(shell("dpkg-deb --fsys-tarfile rondo_*.deb | tar -xO ./etc/rondo/rondo.conf"))
@@ -116,9 +120,7 @@ class PackageTest {
   void everyDependencyComesWithItsLicense() throws IOException {
     assertThat(shell("tar -tzf rondo-*.tar.gz"))
         .contains("/lib/licenses/Apache-2.0.txt", "/lib/licenses/EPL-2.0.txt");
-    String index =
-        shell(
-            "dpkg-deb --fsys-tarfile rondo_*.deb | tar -xO ./usr/lib/rondo/lib/licenses/README.md");
+    String index = shell("tar -xzOf rondo-*.tar.gz --wildcards '*/lib/licenses/README.md'");
     List<String> listed =
         Pattern.compile("`([\\w-]+)\\*`")
             .matcher(index)

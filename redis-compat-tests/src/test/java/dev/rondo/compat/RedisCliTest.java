@@ -1,14 +1,13 @@
 package dev.rondo.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.rondo.compat.support.AgainstEachServer;
 import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RawClient;
-import dev.rondo.compat.support.RedisProcess;
 import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -201,8 +200,7 @@ class RedisCliTest extends AgainstEachServer {
 
   @Test
   void benchmark() {
-    assumeTrue(
-        RedisProcess.find("redis-benchmark").isPresent(), "redis-benchmark is not installed");
+    Prerequisites.requireProgram("redis-benchmark");
     List<String> command = new ArrayList<>();
     command.addAll(List.of("redis-benchmark", "-p", Integer.toString(server().port())));
     command.addAll(List.of("-t", "ping,set,get,incr,mset", "-d", "2048", "-P", "16", "-c", "10"));
@@ -238,7 +236,7 @@ class RedisCliTest extends AgainstEachServer {
   }
 
   private static List<String> cliCommand(RedisUnderTest asked, String... arguments) {
-    assumeTrue(RedisProcess.find("redis-cli").isPresent(), "redis-cli is not installed");
+    Prerequisites.requireProgram("redis-cli");
     List<String> command = new ArrayList<>();
     command.addAll(List.of("redis-cli", "-p", Integer.toString(asked.port())));
     command.addAll(List.of(arguments));

@@ -30,11 +30,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * A node with little memory and clients that want much: another client is served all the time, and
  * the process never holds more than {@code node-memory} allows it.
  */
+@EnabledOnOs(OS.LINUX)
 class SmallMemoryTest {
 
   private static final long NODE_BYTES = 512L << 20;

@@ -8,6 +8,7 @@ import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.compat.support.ThinkTime;
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.Prerequisites;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
@@ -44,6 +45,7 @@ class TlsClientsTest {
   @BeforeAll
   static void start() {
     RondoProcess.requirePackaged();
+    Prerequisites.requireProgram("openssl");
     certify("node", "app", "stranger");
     List<Integer> ports = RondoCluster.freePorts(2);
     port = ports.get(0);
@@ -87,6 +89,7 @@ class TlsClientsTest {
   }
 
   private static Program.Result redisCli(String... words) {
+    Prerequisites.requireProgram("redis-cli");
     List<String> command =
         new ArrayList<>(
             List.of(

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks our tables against a real redis-server 7.0, if one is installed. */
-@EnabledIf("dev.rondo.resp.RedisServer#isInstalled")
+@EnabledIf(value = "canOrMustRun", disabledReason = "redis-server 7.0 is not installed")
 class RedisServerTest {
 
   private static final String AUTH = "AUTH secret\r\n";
@@ -26,6 +26,10 @@ class RedisServerTest {
 
   @TempDir private static Path directory;
   private static RedisServer redis;
+
+  static boolean canOrMustRun() throws IOException, InterruptedException {
+    return Boolean.getBoolean("rondo.required") || RedisServer.isInstalled();
+  }
 
   @BeforeAll
   static void start() throws IOException {

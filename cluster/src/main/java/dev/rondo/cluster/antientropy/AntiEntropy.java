@@ -1,5 +1,6 @@
 package dev.rondo.cluster.antientropy;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
@@ -68,18 +69,38 @@ public final class AntiEntropy {
   private final RepairCounts total = new RepairCounts();
   private final AtomicLongArray comparedMillis = new AtomicLongArray(Slots.COUNT);
 
-  /** The present pass; guarded by this, as are all fields below. */
+  /** The present pass. */
+  @GuardedBy("this")
   private @Nullable Pass pass;
 
+  @GuardedBy("this")
   private List<SlotRange> lastPlan = List.of();
+
+  @GuardedBy("this")
   private boolean asked;
+
+  @GuardedBy("this")
   private boolean fillsReplicas;
+
+  @GuardedBy("this")
   private boolean roundUnderWay;
+
+  @GuardedBy("this")
   private int busyTurns;
+
+  @GuardedBy("this")
   private long nextPassNanos;
+
+  @GuardedBy("this")
   private long lastBehindNanos;
+
+  @GuardedBy("this")
   private long passes;
+
+  @GuardedBy("this")
   private long lastPassMillis;
+
+  @GuardedBy("this")
   private int lastIncomplete;
 
   /** One comparison of all slots. */
@@ -246,6 +267,7 @@ public final class AntiEntropy {
     return () -> settleIfWorthwhile(offered);
   }
 
+  @GuardedBy("this")
   private @Nullable Pass currentPass(long now) {
     if (pass != null && pass.epoch == state.epoch()) {
       return pass;
@@ -287,6 +309,7 @@ public final class AntiEntropy {
     return current.urgent || nanoClock.getAsLong() - current.beganNanos >= dueNanos;
   }
 
+  @GuardedBy("this")
   private boolean waitsForClients() {
     if (requests.inFlight() > BUSY_REQUESTS && busyTurns < MAX_BUSY_TURNS) {
       busyTurns++;
@@ -381,6 +404,7 @@ public final class AntiEntropy {
     }
   }
 
+  @GuardedBy("this")
   private void finish(Pass ended) {
     pass = null;
     asked = false;
@@ -425,6 +449,7 @@ public final class AntiEntropy {
         : elapsedMillis * (now.slots - now.slotsDone) / now.slotsDone;
   }
 
+  @GuardedBy("this")
   private List<RepairStatus.Range> ranges() {
     List<RepairStatus.Range> ranges = new ArrayList<>(lastPlan.size());
     for (SlotRange range : lastPlan) {

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.antientropy;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
@@ -30,7 +31,7 @@ final class RangeRound {
   private final Goal goal;
   private final RepairCounts tally = new RepairCounts();
 
-  /** Guarded by this. */
+  @GuardedBy("this")
   private final BitSet unequal = new BitSet();
 
   RangeRound(RepairParts parts, Purge purge, SlotRange range, Goal goal) {

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.antientropy;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
@@ -82,8 +83,10 @@ public final class SlotSync {
     private final boolean isRecovery;
     private final long epoch = state.epoch();
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final BitSet synced = new BitSet();
+
+    @GuardedBy("this")
     private long rows;
 
     Run(NodeId peer, Purpose purpose, SyncRule rule, Bandwidth bandwidth, int slotsAtOnce) {

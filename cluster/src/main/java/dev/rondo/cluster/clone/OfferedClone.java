@@ -1,5 +1,6 @@
 package dev.rondo.cluster.clone;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.replica.Replica;
@@ -36,7 +37,8 @@ final class OfferedClone implements CloneOffer.RangeReading {
   /** The open reads, and one more until it is closed. */
   private final AtomicInteger users = new AtomicInteger(1);
 
-  /** The latest answers by their encoded questions, the oldest first; guarded by itself. */
+  /** The latest answers by their encoded questions, the oldest first. */
+  @GuardedBy("itself")
   private final Map<ByteBuffer, CompletableFuture<List<ElementRange>>> answers =
       new LinkedHashMap<>();
 

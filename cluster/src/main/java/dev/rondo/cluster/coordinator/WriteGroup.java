@@ -1,5 +1,6 @@
 package dev.rondo.cluster.coordinator;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
@@ -42,10 +43,11 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
   private final List<AppliedWrite<?>> writes = new ArrayList<>();
   private final RecordRun records;
 
-  // Guarded by this.
+  @GuardedBy("this")
   private final WriteProgress progress;
 
   /** The groups that have taken over, one for each write. */
+  @GuardedBy("this")
   private List<WriteGroup> successors = List.of();
 
   /**
@@ -92,7 +94,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
    */
   void start(List<Shipment> shipments) {
     List<NodeId> live = liveTargets();
-    boolean areAllLive = live.size() == progress.targets().size();
+    boolean areAllLive = live.size() == targets().size();
     if (!areAllLive && writes.size() > 1) {
       split().forEach(single -> single.start(shipments));
       return;
@@ -102,9 +104,14 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
     shipments.add(new Shipment(this, live, awaited));
   }
 
+  @SuppressWarnings("GuardedBy") // the targets never change
+  private List<NodeId> targets() {
+    return progress.targets();
+  }
+
   /** Makes no list in the usual case. */
   private List<NodeId> liveTargets() {
-    List<NodeId> targets = progress.targets();
+    List<NodeId> targets = targets();
     for (NodeId target : targets) {
       if (!node.state.isLive(target)) {
         return node.state.live(targets);
@@ -146,6 +153,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
     return successors;
   }
 
+  @SuppressWarnings("GuardedBy") // the lambda runs at once, while split holds the lock
   private WriteGroup successor(int write) {
     WriteGroup single =
         new WriteGroup(

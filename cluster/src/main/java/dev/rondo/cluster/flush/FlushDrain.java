@@ -1,5 +1,6 @@
 package dev.rondo.cluster.flush;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.keyspace.OpenCommits;
 import java.util.HashMap;
@@ -30,7 +31,8 @@ public final class FlushDrain {
   private final BooleanSupplier hasNoWrites;
   private final Timers timers;
 
-  /** When the pause of each flush runs out. Guarded by this. */
+  /** When the pause of each flush runs out. */
+  @GuardedBy("this")
   private final Map<FlushMember.Flush, Long> pauses = new HashMap<>();
 
   /**

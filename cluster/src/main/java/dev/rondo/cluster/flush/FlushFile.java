@@ -1,5 +1,6 @@
 package dev.rondo.cluster.flush;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.StateFile;
 import dev.rondo.storage.Done;
@@ -22,10 +23,16 @@ final class FlushFile {
   private final StateFile file;
   private final Store store;
 
-  // Guarded by this.
+  @GuardedBy("this")
   private long wanted;
+
+  @GuardedBy("this")
   private long saved;
+
+  @GuardedBy("this")
   private boolean isSaving;
+
+  @GuardedBy("this")
   private final List<Runnable> waiting = new ArrayList<>();
 
   /**

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.forward;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
@@ -57,10 +58,12 @@ final class CommandBatch implements Requests.Outcome {
   /** Null in the place of each that has ended. Guarded by this, once the batch is sent. */
   private final List<@Nullable Command> open = new ArrayList<>();
 
-  // On the monotonic clock. Guarded by this.
+  /** On the monotonic clock. */
+  @GuardedBy("this")
   private long deadlineMillis;
 
   /** The receiver's fence is certain to be closed by then, unless it is renewed. */
+  @GuardedBy("this")
   private long fencedMillis;
 
   CommandBatch(

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.forward;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
@@ -113,7 +114,8 @@ public final class Fences {
     private volatile boolean isClosed;
     private BooleanSupplier isAnswered = () -> true;
 
-    /** Those that wait for the renewal in flight; null without one. Guarded by this. */
+    /** Those that wait for the renewal in flight; null without one. */
+    @GuardedBy("this")
     private @Nullable List<Completion<Done>> waiting;
 
     BatchFence(NodeId sender, long batchId, Grant grant) {

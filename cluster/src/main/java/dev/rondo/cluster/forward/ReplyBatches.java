@@ -1,5 +1,6 @@
 package dev.rondo.cluster.forward;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.transport.ForwardMessages;
 import dev.rondo.cluster.transport.ForwardMessages.ForwardReply;
 import dev.rondo.cluster.transport.Iterations;
@@ -20,14 +21,19 @@ final class ReplyBatches implements Consumer<ForwardReply> {
   private final Iterations iterations;
   private final Consumer<Message.Reply> out;
 
-  // Guarded by this.
+  @GuardedBy("this")
   private List<ForwardReply> ready = new ArrayList<>();
+
+  @GuardedBy("this")
   private long bytes;
+
+  @GuardedBy("this")
   private int unanswered;
 
   /**
    * Whether {@link #send} is about to be called: at first by the thread that starts the commands.
    */
+  @GuardedBy("this")
   private boolean isScheduled = true;
 
   ReplyBatches(
@@ -73,6 +79,7 @@ final class ReplyBatches implements Consumer<ForwardReply> {
     send(replies);
   }
 
+  @GuardedBy("this")
   private List<ForwardReply> take() {
     List<ForwardReply> taken = ready;
     ready = new ArrayList<>(0);

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.keyspace;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
@@ -11,16 +12,19 @@ import org.jspecify.annotations.Nullable;
 public final class WriteOrder {
   private final Runnable whenIdle;
 
-  // Guarded by this.
   /** Whether a turn is open that was due from the beginning. Most are, and need no queue. */
+  @GuardedBy("this")
   private boolean hasLeader;
 
   /** The open turns that follow others. */
+  @GuardedBy("this")
   private final Queue<Turn> open = new ArrayDeque<>(1);
 
+  @GuardedBy("this")
   private boolean isAdvancing;
 
   /** How many turns were given; may overflow. */
+  @GuardedBy("this")
   private int given;
 
   /**
@@ -54,6 +58,7 @@ public final class WriteOrder {
     }
 
     /** Whether no other write follows. Only the thread that takes the turns can rely on that. */
+    @SuppressWarnings("GuardedBy") // only that thread changes the number
     public boolean isLast() {
       return number == given;
     }

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.lease;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Invariants;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
@@ -68,20 +69,25 @@ public final class Leases implements SlotLeases {
   private final GrantedLeases granted;
   private final LeaseStates states;
 
-  // Guarded by this.
-
+  @GuardedBy("this")
   private final TermLog log;
 
   /** The slots that this node gave to itself in the last round, and those with open writes. */
+  @GuardedBy("this")
   private BitSet requested = new BitSet(Slots.COUNT);
 
   /** The encoded slots for each replica, as in the last round; empty to find them anew. */
+  @GuardedBy("this")
   private Map<NodeId, byte[]> openRequests = Map.of();
 
   /** The replicas that may have granted something. */
+  @GuardedBy("this")
   private final Set<NodeId> asked = new HashSet<>();
 
+  @GuardedBy("this")
   private long lastNumber;
+
+  @GuardedBy("this")
   private long rounds;
 
   private volatile long lastRoundNanos;
@@ -366,6 +372,7 @@ public final class Leases implements SlotLeases {
   }
 
   /** This node's own vote; the others are asked only for slots that it gives to itself. */
+  @GuardedBy("this")
   private GrantedLeases.Answer grantToSelf(BitSet slots, Terms terms, long now) {
     local.observe(hybridTime.floorFor(local.nextHybridTime()));
     while (true) {
@@ -388,6 +395,7 @@ public final class Leases implements SlotLeases {
     return state.isSwitching() ? state::isSwitching : null;
   }
 
+  @GuardedBy("this")
   private List<Runnable> requestsTo(BitSet slots, byte[] terms, HeldLeases.Round round) {
     if (openRequests.isEmpty()) {
       openRequests = bySlotsOfNodes(slots);
@@ -403,6 +411,7 @@ public final class Leases implements SlotLeases {
   }
 
   /** For each replica the slots that it has. */
+  @GuardedBy("this")
   private Map<NodeId, byte[]> bySlotsOfNodes(BitSet slots) {
     Map<NodeId, BitSet> byNode = new HashMap<>();
     asked.forEach(node -> byNode.put(node, new BitSet())); // returns what it had granted

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.movement;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.ring.SlotRun;
@@ -21,10 +22,12 @@ final class SlotClearing {
   private final Store store;
   private final Scheduler scheduler;
 
-  /** The runs to drop; the first one is being dropped. Guarded by this. */
+  /** The runs to drop; the first one is being dropped. */
+  @GuardedBy("this")
   private final Deque<SlotRun> runs = new ArrayDeque<>();
 
-  /** Rows that were dropped since the queue was last empty. Guarded by this. */
+  /** Rows that were dropped since the queue was last empty. */
+  @GuardedBy("this")
   private long droppedRows;
 
   /** Whether the queue is empty; read with every write. */

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.movement;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.StateFile;
@@ -39,22 +40,25 @@ public final class SlotReceiver {
   private final Leftovers leftovers;
   private final EarlyWrites earlyWrites;
 
-  /** The fetch under way; null when there is none. Guarded by this. */
+  /** The fetch under way; null when there is none. */
+  @GuardedBy("this")
   private @Nullable SlotFetch fetching;
 
   /**
    * Of the last topology that was applied. Other threads see a topology before this object does.
-   * Guarded by this.
    */
+  @GuardedBy("this")
   private long epoch;
 
-  /** The result of the last fetch; guarded by this. */
+  /** The result of the last fetch. */
+  @GuardedBy("this")
   private MoveProgress last = MoveProgress.NONE;
 
   /**
    * The slots that this node is to gain, until their old rows may be dropped: a hint may still need
-   * them, as after two rings have merged. Guarded by this.
+   * them, as after two rings have merged.
    */
+  @GuardedBy("this")
   private List<SlotRun> toBeCleared = List.of();
 
   /**

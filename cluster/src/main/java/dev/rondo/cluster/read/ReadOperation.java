@@ -43,7 +43,9 @@ final class ReadOperation implements ReadProgress.Facts, ReadProgress.Actions {
   private final ExtraReads extraReads;
   private final Ended done;
 
-  // Guarded by this.
+  /**
+   * Guarded by this. Its events are lambdas that {@link #on} runs, which Error Prone cannot check.
+   */
   private final ReadProgress progress;
 
   /**

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.read;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
@@ -59,13 +60,20 @@ final class TermCheck {
   private final ReplicaClient client;
   private final Reads.Request request;
 
-  // Guarded by this.
+  @GuardedBy("this")
   private final Set<NodeId> answered = new TreeSet<>();
+
+  @GuardedBy("this")
   private Scope scope = Scope.NONE;
+
+  @GuardedBy("this")
   private long lastTerm;
+
+  @GuardedBy("this")
   private boolean isDisputed;
 
   /** What the holder has answered since the read began; null for nothing. */
+  @GuardedBy("this")
   private @Nullable VectorClock confirmed;
 
   TermCheck(ClusterState state, SlotLeases leases, ReplicaClient client, Reads.Request request) {

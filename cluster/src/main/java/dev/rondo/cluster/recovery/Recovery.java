@@ -1,5 +1,6 @@
 package dev.rondo.cluster.recovery;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
@@ -76,21 +77,31 @@ public final class Recovery {
   private volatile boolean isChecking = true;
   private volatile long savedMillis;
 
-  // Guarded by this.
+  @GuardedBy("this")
   private @Nullable StartCheck check;
+
+  @GuardedBy("this")
   private final Map<NodeId, PeerMerge> merges = new TreeMap<>();
+
+  @GuardedBy("this")
   private long beganMillis;
+
+  @GuardedBy("this")
   private boolean isEnding;
 
   /** The slots that this node has to merge from each member, in the ring of {@link #epoch}. */
+  @GuardedBy("this")
   private Map<NodeId, BitSet> shared = Map.of();
 
+  @GuardedBy("this")
   private long epoch = -1;
 
   /** The latest event up to which any member has settled a slot. */
+  @GuardedBy("this")
   private long settledUpTo;
 
   /** The same for the flushes of each database. */
+  @GuardedBy("this")
   private final long[] flushedUpTo;
 
   public Recovery(Dependencies uses) {
@@ -144,6 +155,7 @@ public final class Recovery {
   }
 
   /** The members whose copies this node has yet to merge. */
+  @SuppressWarnings("GuardedBy") // the stream ends inside the lock
   public synchronized List<NodeId> unmerged() {
     return merges.keySet().stream().filter(member -> !missing(member).isEmpty()).toList();
   }
@@ -225,6 +237,7 @@ public final class Recovery {
     }
   }
 
+  @GuardedBy("this")
   private void begin() {
     LOG.warn("this node may have lost writes: it counts when it has merged the other replicas");
     isMerging = true;
@@ -275,6 +288,7 @@ public final class Recovery {
   }
 
   /** A fallback node may have the only copy of a write that this node has lost. */
+  @GuardedBy("this")
   private boolean awaitsHints(List<NodeId> others) {
     return others.size() >= state.replicas(0).size()
         && now() - beganMillis < DRAINS_FOR_HINTS * uses.drainMillis()
@@ -283,6 +297,7 @@ public final class Recovery {
             .anyMatch(answer -> answer != null && answer.deliversHints());
   }
 
+  @GuardedBy("this")
   private PullRule ruleFor(NodeId member) {
     RecoveryMessages.MarkReply answer = exchange.answerOf(member);
     uses.local().observe(settledUpTo);
@@ -294,6 +309,7 @@ public final class Recovery {
     return new PullRule(flushes, answer != null && answer.wentBack() ? settledUpTo : 0);
   }
 
+  @GuardedBy("this")
   private BitSet missing(NodeId member) {
     if (epoch != state.epoch()) {
       epoch = state.epoch();

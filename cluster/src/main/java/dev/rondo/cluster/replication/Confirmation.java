@@ -1,5 +1,6 @@
 package dev.rondo.cluster.replication;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message.Status;
@@ -23,9 +24,13 @@ final class Confirmation {
   private final long id;
   private final ReplyTo replyTo;
 
-  // Guarded by this.
+  @GuardedBy("this")
   private final Status[] statuses;
+
+  @GuardedBy("this")
   private int open;
+
+  @GuardedBy("this")
   private boolean isSent;
 
   Confirmation(WriteMessages.Batch batch, ReplyTo replyTo) {
@@ -60,6 +65,7 @@ final class Confirmation {
     timers.later(isCongested ? CONGESTED_SLOW_MILLIS : SLOW_MILLIS, this::send);
   }
 
+  @SuppressWarnings("GuardedBy") // the statuses are final by then
   private void send() {
     synchronized (this) {
       if (isSent) {

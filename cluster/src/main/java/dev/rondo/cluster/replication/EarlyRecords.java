@@ -1,5 +1,6 @@
 package dev.rondo.cluster.replication;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.replica.IncomingRow;
@@ -99,11 +100,14 @@ final class EarlyRecords {
     /** Null for a transaction. */
     final @Nullable EntryDelta delta;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private boolean waits;
+
+    @GuardedBy("this")
     private boolean hasEnded;
 
     /** The first tick that found it waiting; null before that. */
+    @GuardedBy("this")
     private @Nullable Long sinceNanos;
 
     Arrival(IncomingRecord record, Completion<Boolean> done) {

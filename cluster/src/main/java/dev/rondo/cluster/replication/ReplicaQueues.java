@@ -1,5 +1,6 @@
 package dev.rondo.cluster.replication;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
@@ -54,13 +55,17 @@ public final class ReplicaQueues {
   private final int busyWrites;
   private final Map<NodeId, ReplicaQueue> byNode = new ConcurrentHashMap<>();
 
-  // Guarded by this.
-
   /** Those with an open batch. */
+  @GuardedBy("this")
   private final List<ReplicaQueue> open = new ArrayList<>();
 
+  @GuardedBy("this")
   private long periodBeganNanos;
+
+  @GuardedBy("this")
   private long concurrentWrites;
+
+  @GuardedBy("this")
   private boolean isBusy;
 
   /**
@@ -126,6 +131,7 @@ public final class ReplicaQueues {
         : byNode.computeIfAbsent(node, id -> new ReplicaQueue(id, state.isNear(id)));
   }
 
+  @GuardedBy("this")
   private void add(Outgoing group, ReplicaQueue stream, long now, List<OutgoingBatch> leaving) {
     stream.shipments++;
     if (stream.tryAdd(group)) {

@@ -44,7 +44,10 @@ public final class UnconfirmedKeys {
 
   private record Waiting(long time, long deadlineNanos, Runnable task, Runnable tooLate) {}
 
-  /** The state of one key; guarded by itself. */
+  /**
+   * The state of one key. {@link #change} holds its lock around a lambda, which Error Prone cannot
+   * check.
+   */
   private static final class Progress {
     int openWrites;
     boolean isAwaited;

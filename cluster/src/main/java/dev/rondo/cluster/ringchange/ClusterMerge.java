@@ -1,5 +1,6 @@
 package dev.rondo.cluster.ringchange;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
@@ -62,11 +63,15 @@ public final class ClusterMerge {
   private final Dependencies node;
   private final NodeId self;
 
-  // Guarded by this. A run ends when `pending` is another object.
+  /** A run ends when this is another object. */
+  @GuardedBy("this")
   private FormerSlots pending;
+
+  @GuardedBy("this")
   private @Nullable FormerSlots running;
 
   /** The cluster whose ring is being adopted; null if none was since the start. */
+  @GuardedBy("this")
   private @Nullable ClusterIdentity entered;
 
   /** Must be created before the node receives a ring. */
@@ -99,6 +104,7 @@ public final class ClusterMerge {
     return topology.ring().nodes().size() == 1 && topology.ring().contains(self);
   }
 
+  @GuardedBy("this")
   private void save(FormerSlots slots) {
     node.file().save(slots.encode());
     pending = slots;

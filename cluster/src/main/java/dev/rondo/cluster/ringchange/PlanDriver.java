@@ -1,5 +1,6 @@
 package dev.rondo.cluster.ringchange;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.gossip.Membership;
@@ -46,12 +47,15 @@ public final class PlanDriver {
   private final Predicate<Topology> isReadyHere;
   private final long joinTimeoutNanos;
 
-  /** The nodes that are ready for the next phase; guarded by this. */
+  /** The nodes that are ready for the next phase. */
+  @GuardedBy("this")
   private final Set<NodeId> ready = new HashSet<>();
 
+  @GuardedBy("this")
   private final Set<NodeId> asked = new HashSet<>();
 
-  /** The unreachable nodes that the end of the plan does not wait for; guarded by this. */
+  /** The unreachable nodes that the end of the plan does not wait for. */
+  @GuardedBy("this")
   private SkippedNodes leftBehind = new SkippedNodes(0, Set.of());
 
   /**
@@ -151,6 +155,7 @@ public final class PlanDriver {
    * The next topology, or null while a node is to be waited for. Writes to moving slots wait in
    * SWITCH, so unreachable nodes are not waited for then, if most nodes are reachable.
    */
+  @GuardedBy("this")
   private @Nullable Topology next(Topology topology) {
     List<NodeId> participants = topology.participants();
     Set<NodeId> missing = new HashSet<>(participants);

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.time;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.StateFile;
 import dev.rondo.storage.Done;
@@ -59,9 +60,13 @@ public final class HybridTime implements InstantSource {
 
   private volatile @Nullable Lead lead;
 
-  // Guarded by this.
+  @GuardedBy("this")
   private @Nullable TimeBound saved;
+
+  @GuardedBy("this")
   private boolean isSaving;
+
+  @GuardedBy("this")
   private long retryNanos;
 
   private HybridTime(
@@ -159,6 +164,7 @@ public final class HybridTime implements InstantSource {
     }
   }
 
+  @GuardedBy("this")
   private void save(TimeBound bound) {
     if (isSaving || nanoClock.getAsLong() - retryNanos < 0) {
       return;

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.transaction;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.storage.Completion;
 import java.util.ArrayDeque;
@@ -18,9 +19,13 @@ public final class Admission {
 
   private final int maxKeys;
 
-  // Guarded by this.
+  @GuardedBy("this")
   private final Queue<Waiting> queue = new ArrayDeque<>();
+
+  @GuardedBy("this")
   private int openKeys;
+
+  @GuardedBy("this")
   private boolean isStarting;
 
   public Admission(int maxKeys) {

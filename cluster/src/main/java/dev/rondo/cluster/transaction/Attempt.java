@@ -1,5 +1,6 @@
 package dev.rondo.cluster.transaction;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
@@ -30,12 +31,17 @@ final class Attempt implements AutoCloseable {
   private final Holders holders;
   private final Runnable closed;
 
-  // Guarded by this.
   /** The keys that it may have claimed, marked or exported on each node. */
+  @GuardedBy("this")
   private final Map<NodeId, Set<Key>> holdings = new TreeMap<>();
 
+  @GuardedBy("this")
   private int users = 1;
+
+  @GuardedBy("this")
   private boolean isClosed;
+
+  @GuardedBy("this")
   private long renewalNanos;
 
   /**

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.transaction;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.keyspace.Claims;
@@ -62,10 +63,16 @@ final class Holdings {
     private final Id id;
     private volatile long endNanos;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final Set<Key> keys = new HashSet<>();
+
+    @GuardedBy("this")
     private final Map<Key, Export> exports = new HashMap<>(0);
+
+    @GuardedBy("this")
     private final Map<Key, Mark> marks = new LinkedHashMap<>(0);
+
+    @GuardedBy("this")
     private boolean isClosed;
 
     private Holding(Claimant claimant) {

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.transaction;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Level;
@@ -50,20 +51,33 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   private final Way way;
   private final OpenTransaction.Host host;
 
-  // Guarded by this.
+  @GuardedBy("this")
   private final Map<Key, Held> rows = new LinkedHashMap<>();
+
+  @GuardedBy("this")
   private final Map<Key, VectorClock> versions = new LinkedHashMap<>();
 
   /** The keys that were read without a lease. */
+  @GuardedBy("this")
   private final Set<Key> unleased = new HashSet<>(0);
 
   /** At how many moments keys were read; any number above 1 stands for more. */
+  @GuardedBy("this")
   private int moments;
 
+  @GuardedBy("this")
   private long firstEndMillis = Entry.NO_EXPIRY;
+
+  @GuardedBy("this")
   private boolean isConfirmed = true;
+
+  @GuardedBy("this")
   private boolean hasAsked;
+
+  @GuardedBy("this")
   private boolean hasLoaded;
+
+  @GuardedBy("this")
   private boolean isClosed;
 
   /** EXEC and {@code redis.pcall} swallow exceptions, so the first is kept. */
@@ -85,6 +99,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   }
 
   /** Reads those of some keys that were not read yet. */
+  @SuppressWarnings("GuardedBy") // the predicate runs inside the lock
   void fetch(Collection<Key> keys, Completion<Done> done) {
     List<Key> missing = new ArrayList<>(keys);
     synchronized (this) {

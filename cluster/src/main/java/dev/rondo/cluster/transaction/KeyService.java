@@ -1,5 +1,6 @@
 package dev.rondo.cluster.transaction;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
@@ -111,9 +112,13 @@ final class KeyService {
     private final HolderRequest.Read read;
     private final long deadlineNanos;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final Map<Key, Held> rows = new HashMap<>();
+
+    @GuardedBy("this")
     private boolean isLeased = true;
+
+    @GuardedBy("this")
     private boolean hasFailed;
 
     Reading(HolderRequest.Read read) {
@@ -192,6 +197,7 @@ final class KeyService {
       rows.values().forEach(Held::close);
     }
 
+    @SuppressWarnings("GuardedBy") // the stream ends inside the lock
     private synchronized Rows result(boolean isSnapshot) {
       return new Rows(read.keys().stream().map(rows::get).toList(), isLeased, isSnapshot);
     }

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.transaction;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.coordinator.CoordinatedWrites;
@@ -36,8 +37,10 @@ final class LedgerService {
   private final Deadlines deadlines;
   private final CoordinatedWrites coordinated;
 
-  // Guarded by this.
+  @GuardedBy("this")
   private final Map<Integer, List<Mark>> finished = new LinkedHashMap<>();
+
+  @GuardedBy("this")
   private long dueNanos;
 
   LedgerService(Timers timers, Deadlines deadlines, CoordinatedWrites coordinated) {

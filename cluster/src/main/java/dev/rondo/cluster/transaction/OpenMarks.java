@@ -1,5 +1,6 @@
 package dev.rondo.cluster.transaction;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.keyspace.MarkedException;
@@ -32,7 +33,7 @@ final class OpenMarks {
   private final Deadlines deadlines;
   private final Resolving resolver;
 
-  /** Guarded by this. */
+  @GuardedBy("this")
   private final Map<Place, List<Waiter>> open = new LinkedHashMap<>();
 
   OpenMarks(Timers timers, Deadlines deadlines, Resolving resolver) {

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.transaction;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,9 +15,13 @@ import java.util.TreeSet;
 final class PendingEffects {
   private record Waiter(long upTo, Runnable task) {}
 
-  // Guarded by this.
+  @GuardedBy("this")
   private final NavigableSet<Long> open = new TreeSet<>();
+
+  @GuardedBy("this")
   private final Queue<Waiter> waiters = new ArrayDeque<>();
+
+  @GuardedBy("this")
   private long last;
 
   /** Returns the number for {@link #end}. */

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.transaction;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.keyspace.Level;
@@ -59,9 +60,8 @@ final class Resolver {
   /** The committed transactions that this node is finishing. */
   private final Set<Mark> finishing = ConcurrentHashMap.newKeySet();
 
-  /**
-   * The marks whose ledgers are being asked, with those that wait for the answer. Guarded by this.
-   */
+  /** The marks whose ledgers are being asked, with those that wait for the answer. */
+  @GuardedBy("this")
   private final Map<Mark, List<Completion<Optional<LedgerEntry>>>> deciding = new HashMap<>();
 
   private final AtomicReference<@Nullable Failure> lastFailure = new AtomicReference<>();

@@ -3,8 +3,7 @@ package dev.rondo.compat.apps;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.compat.support.RedisProcess;
-import dev.rondo.compat.support.ServerKind;
+import dev.rondo.storage.Prerequisites;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -22,14 +21,14 @@ final class Browser implements AutoCloseable {
   private final PrintWriter commands;
   private final BufferedReader answers;
 
-  /** Skips the test without Chromium, unless {@code -Drondo.required=true} lets it fail. */
+  /** Skips the test without Node.js or Chromium. */
   Browser(int consolePort) throws IOException {
     ExpressApplication.requireNode();
     Optional<Path> chromium =
         Stream.of("chromium", "chromium-browser", "google-chrome")
-            .flatMap(name -> RedisProcess.find(name).stream())
+            .flatMap(name -> Prerequisites.findProgram(name).stream())
             .findFirst();
-    ServerKind.demand(chromium.isPresent(), "rondo.required", "chromium is not on the PATH");
+    Prerequisites.require(chromium.isPresent(), "chromium is not installed");
     process =
         new ProcessBuilder(
                 "node",

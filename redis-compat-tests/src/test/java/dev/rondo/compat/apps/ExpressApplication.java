@@ -3,8 +3,7 @@ package dev.rondo.compat.apps;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.compat.support.Program;
-import dev.rondo.compat.support.RedisProcess;
-import dev.rondo.compat.support.ServerKind;
+import dev.rondo.storage.Prerequisites;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -39,17 +38,9 @@ public final class ExpressApplication implements AutoCloseable {
     this.address = address;
   }
 
-  /**
-   * Skips a test without Node.js or npm, unless {@code -Drondo.required=true} demands that they
-   * exist: then it fails.
-   */
+  /** Skips a test without Node.js or npm. */
   public static void requireNode() {
-    for (String program : List.of("node", "npm")) {
-      ServerKind.demand(
-          RedisProcess.find(program).isPresent(),
-          "rondo.required",
-          program + " is not on the PATH, so applications for it cannot run");
-    }
+    List.of("node", "npm").forEach(Prerequisites::requireProgram);
   }
 
   /**

@@ -1,16 +1,15 @@
 package dev.rondo.compat.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RawClient;
-import dev.rondo.compat.support.RedisProcess;
 import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.ServerKind;
 import dev.rondo.compat.support.SharedServers;
 import dev.rondo.compat.support.SharesServers;
+import dev.rondo.storage.Prerequisites;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +52,7 @@ class RedisCliScriptTest {
   private final Script script;
 
   RedisCliScriptTest(SharedServers shared) {
-    assumeTrue(RedisProcess.find("redis-cli").isPresent(), "redis-cli is not installed");
+    Prerequisites.requireProgram("redis-cli");
     cluster = shared.get(ServerKind.CLUSTER);
     redis = ServerKind.REDIS.start();
     rondo = shared.get(ServerKind.RONDO);

@@ -1,11 +1,10 @@
 package dev.rondo.compat.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.rondo.compat.support.RedisProcess;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.storage.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,16 +41,13 @@ final class ManualExamplesTest {
   @BeforeAll
   static void hasTheTools() {
     RondoProcess.requirePackaged();
-    require("redis-cli");
-  }
-
-  private static void require(String program) {
-    assumeTrue(RedisProcess.find(program).isPresent(), program + " is not installed");
+    Prerequisites.requireProgram("redis-cli");
   }
 
   @Test
   void theTutorialShowsTheRealOutput() throws IOException {
-    require("curl");
+    Prerequisites.requireProgram("curl");
+    Prerequisites.requireProgram("ps");
     int first = RondoCluster.freePortRange(4);
 
     follow("TUTORIAL.md", Map.of(7001, first, 7002, first + 1, 7003, first + 2, 8080, first + 3));

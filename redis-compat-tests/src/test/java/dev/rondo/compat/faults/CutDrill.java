@@ -99,7 +99,7 @@ final class CutDrill implements AutoCloseable {
 
   private void oneIsCutOffUnderLoad() throws InterruptedException {
     Survival.of(
-        "cut off",
+        Survival.Kind.PARTITIONED,
         addresses(),
         () -> namespaces.cutOff(CUT),
         () -> {

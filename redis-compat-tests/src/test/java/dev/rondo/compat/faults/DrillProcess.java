@@ -2,16 +2,15 @@ package dev.rondo.compat.faults;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.QuickStart;
 import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.compat.support.ThinkTime;
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.Prerequisites;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,8 +55,8 @@ final class DrillProcess implements AutoCloseable {
 
   private static Process start() throws IOException {
     RondoProcess.requirePackaged();
-    assumeTrue(
-        mayMakeNamespaces(), "no network namespaces here: needs unshare, iproute2 and the right");
+    List.of("unshare", "nsenter", "ip").forEach(Prerequisites::requireProgram);
+    Prerequisites.require(mayMakeNamespaces(), "this user may not create network namespaces");
     List<String> line = new ArrayList<>(UNSHARE);
     line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     line.addAll(QuickStart.ANY_PROGRAM);
@@ -77,12 +76,7 @@ final class DrillProcess implements AutoCloseable {
   private static boolean mayMakeNamespaces() {
     List<String> probe = new ArrayList<>(UNSHARE);
     probe.addAll(List.of("ip", "link", "add", "probe", "type", "bridge"));
-    try {
-      return Program.run(Duration.ofSeconds(10), "", probe).exitCode() == 0;
-    } catch (UncheckedIOException missing) {
-      System.out.println("cannot make network namespaces: " + missing);
-      return false;
-    }
+    return Program.run(Duration.ofSeconds(10), "", probe).exitCode() == 0;
   }
 
   @Override

@@ -1,10 +1,9 @@
 package dev.rondo.compat.faults;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import dev.rondo.compat.apps.ExpressApplication;
-import dev.rondo.compat.support.RedisProcess;
+import dev.rondo.storage.Prerequisites;
 import java.io.IOException;
+import java.nio.file.Files;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -29,10 +28,7 @@ class DrillsTest {
 
   @Test
   void twoDataCentresServeOnTheirOwn() throws IOException {
-    for (String program : DelayLine.PROGRAMS) {
-      assumeTrue(
-          RedisProcess.find(program).isPresent(), "no " + program + " here, which delays packets");
-    }
+    DelayLine.PROGRAMS.forEach(Prerequisites::requireProgram);
     PROCESS.run(Drill.CENTRES);
   }
 
@@ -48,6 +44,9 @@ class DrillsTest {
   void rollingRestartFailsNoRequestAndClientsOfSentinelLeaveAFailedNode() throws IOException {
     installClients();
     PROCESS.run(Drill.FAILOVER);
+    // the drill has run without the applications behind a proxy that this machine lacks
+    Prerequisites.require(Files.exists(RollingRestart.HAPROXY), "haproxy is not installed");
+    Prerequisites.require(Files.exists(RollingRestart.PHP), "php is not installed");
   }
 
   private static void installClients() throws IOException {

@@ -2,8 +2,10 @@ package dev.rondo.compat.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
+import dev.rondo.compat.support.RondoProcess;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -17,9 +19,10 @@ import org.awaitility.Awaitility;
 /** Whether every node itself has what was acknowledged. */
 final class Equality {
   private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final Duration REPAIR_LIMIT = Duration.ofMinutes(3);
 
   /** About two writes of each client. */
-  private static final int MOST_UNDER_WAY = 8;
+  private static final int MOST_IN_FLIGHT = 8;
 
   private Equality() {}
 
@@ -43,24 +46,20 @@ final class Equality {
 
   /**
    * A killed coordinator leaves no hint for a replica that its last writes have not reached. This
-   * demands that few keys differ, each on one node, and lets a read of all replicas repair them.
+   * demands that few keys differ, each on one node, and lets anti-entropy repair them.
    */
   static void repairAfterKill(List<InetSocketAddress> nodes, Map<String, String> expected) {
-
-    List<String> missed =
-        Awaitility.await("a majority has each value")
-            .atMost(LIMIT)
-            .until(
-                () ->
-                    nodes.stream()
-                        .flatMap(node -> differences(node, expected).keySet().stream())
-                        .toList(),
-                keys -> keys.size() <= MOST_UNDER_WAY && Set.copyOf(keys).size() == keys.size());
-    try (RawClient client = RawClient.connect(nodes.get(0))) {
-      for (String key : missed) {
-        assertThat(client.call("AT", "ALL", "GET", key)).isEqualTo(Reply.bulk(expected.get(key)));
-      }
-    }
+    Awaitility.await("a majority has each value")
+        .atMost(LIMIT)
+        .until(
+            () ->
+                nodes.stream()
+                    .flatMap(node -> differences(node, expected).keySet().stream())
+                    .toList(),
+            keys -> keys.size() <= MOST_IN_FLIGHT && Set.copyOf(keys).size() == keys.size());
+    String port = Integer.toString(nodes.get(0).getPort());
+    Program.Result repair = RondoProcess.command(REPAIR_LIMIT, "repair", "--wait", "--port", port);
+    assertThat(repair.exitCode()).as(repair.output()).isZero();
   }
 
   /** The keys of which a node has another value, with that value. */

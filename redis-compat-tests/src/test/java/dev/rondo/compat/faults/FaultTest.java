@@ -24,13 +24,13 @@ class FaultTest {
     void happen(RondoCluster cluster, int node);
   }
 
-  private void survive(String what, Fault fault, Fault end) throws InterruptedException {
+  private void survive(Survival.Kind kind, Fault fault, Fault end) throws InterruptedException {
     RondoCluster cluster = started;
     if (cluster == null) {
       throw new IllegalStateException("the cluster was not started");
     }
     Survival.of(
-        what,
+        kind,
         cluster.nodes().stream().map(RondoProcess::address).toList(),
         () -> fault.happen(cluster, 2),
         () -> {
@@ -42,7 +42,7 @@ class FaultTest {
   @Test
   void aNodeIsKilled() throws InterruptedException {
     survive(
-        Survival.KILL,
+        Survival.Kind.KILLED,
         (cluster, node) -> cluster.node(node).kill9(),
         (cluster, node) -> cluster.node(node).restart());
   }
@@ -50,7 +50,7 @@ class FaultTest {
   @Test
   void aNodeHangs() throws InterruptedException {
     survive(
-        "SIGSTOP",
+        Survival.Kind.PAUSED,
         (cluster, node) -> cluster.signal(node, "STOP"),
         (cluster, node) -> cluster.signal(node, "CONT"));
   }

@@ -1,7 +1,6 @@
 package dev.rondo.compat.faults;
 
 import dev.rondo.compat.faults.Application.Library;
-import dev.rondo.examples.social.SilenceLimit;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.MaintNotificationsConfig;
 import io.lettuce.core.RedisClient;

@@ -19,8 +19,8 @@ import org.awaitility.Awaitility;
 final class RollingRestart {
   private static final String ROUND = "restart";
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
-  private static final Path HAPROXY = Path.of("/usr/sbin/haproxy");
-  private static final Path PHP = Path.of("/usr/bin/php");
+  static final Path HAPROXY = Path.of("/usr/sbin/haproxy");
+  static final Path PHP = Path.of("/usr/bin/php");
 
   private RollingRestart() {}
 
@@ -72,7 +72,6 @@ final class RollingRestart {
   /** Runs the packaged configuration. HAProxy ends with this process's namespace. */
   private static List<Application> behindHaproxy() throws IOException {
     if (!Files.exists(HAPROXY)) {
-      System.out.println("HAProxy is not installed, so no application uses it");
       return List.of();
     }
     String packaged = Files.readString(Path.of("..", "deploy", "haproxy.cfg"));

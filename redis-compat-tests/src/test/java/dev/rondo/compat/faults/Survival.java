@@ -12,8 +12,12 @@ import java.util.List;
  * equal. Prints how long requests took.
  */
 final class Survival {
-  /** The name of the fault after which a replica may lack the last writes. */
-  static final String KILL = "kill -9";
+  enum Kind {
+    /** A replica may lack the last writes afterwards, and no node has a hint for them. */
+    KILLED,
+    PAUSED,
+    PARTITIONED
+  }
 
   private static final Duration FAULT =
       Duration.ofSeconds(Integer.getInteger("rondo.faults.seconds", Effort.of(2, 4)));
@@ -29,13 +33,12 @@ final class Survival {
   private Survival() {}
 
   /**
-   * Lets it happen.
+   * Causes the fault under load, ends it, and checks the outcome.
    *
-   * @param what to call it in the report
    * @param nodes all of them; the last one has the fault
    * @param end ends the fault, and returns when the node is in service again
    */
-  static void of(String what, List<InetSocketAddress> nodes, Runnable fault, Runnable end)
+  static void of(Kind kind, List<InetSocketAddress> nodes, Runnable fault, Runnable end)
       throws InterruptedException {
     SteadyLoad load = SteadyLoad.on(nodes.subList(0, nodes.size() - 1));
     load.addReader(nodes.get(0));
@@ -45,20 +48,20 @@ final class Survival {
     fault.run();
     load.keepFor(FAULT);
     load.awaitEachClient(); // no request waits for the end of the fault
-    System.out.printf("%s: longest ms meanwhile %s%n", what, load.takeLongest());
+    System.out.printf("%s: longest ms meanwhile %s%n", kind, load.takeLongest());
     end.run();
     load.awaitMore(WARM_UP_REQUESTS);
     load.stop();
     System.out.printf(
         "%s for %d s: %d requests through the others, %d failed%n%s",
-        what,
+        kind,
         FAULT.toSeconds(),
         load.latencies().count(),
         load.failures().size(),
         load.latencies().report());
     assertThat(load.failures()).isEmpty();
     long equalMillis = Equality.await(List.of(nodes.get(nodes.size() - 1)), load.acknowledged());
-    if (what.equals(KILL)) {
+    if (kind == Kind.KILLED) {
       Equality.repairAfterKill(nodes, load.acknowledged());
     }
     equalMillis += Equality.await(nodes, load.acknowledged());

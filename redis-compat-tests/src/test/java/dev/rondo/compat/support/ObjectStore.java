@@ -3,6 +3,7 @@ package dev.rondo.compat.support;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.rondo.storage.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -84,9 +85,8 @@ public final class ObjectStore implements AutoCloseable {
     Path executable =
         Path.of(Objects.requireNonNullElse(System.getenv("WEED"), "../.seaweedfs/bin/weed"))
             .toAbsolutePath();
-    ServerKind.demand(
+    Prerequisites.require(
         Files.isExecutable(executable),
-        "seaweedfs.required",
         "SeaweedFS is not installed, see scripts/install-seaweedfs");
     ObjectStore store = new ObjectStore(executable, directory);
     try {

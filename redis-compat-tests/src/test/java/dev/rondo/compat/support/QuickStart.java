@@ -17,9 +17,9 @@ import java.util.List;
 import org.awaitility.Awaitility;
 
 /**
- * Lets a node start with less than half the processor time, because the tests start hundreds: its
- * classes are mapped from an archive, RocksDB's library is unpacked already, and only the quick
- * compiler runs, and early. The first test process after a build makes the files.
+ * Lets a node start with less than half the CPU time, because the tests start hundreds: its classes
+ * are mapped from an archive, RocksDB's library is unpacked already, and only the quick compiler
+ * runs. The first test process after a build makes the files.
  */
 public final class QuickStart {
 
@@ -41,18 +41,8 @@ public final class QuickStart {
   public static final List<String> ANY_PROGRAM =
       List.of(
           QUICK_COMPILER,
-          "-XX:CICompilerCount=1",
-          "-XX:CompileThresholdScaling=0.5",
-          // otherwise compiling takes a quarter of a short life
-          "-XX:C1MaxInlineSize=12",
-          "-XX:C1MaxInlineLevel=2",
-          "-XX:-RangeCheckElimination",
           "-XX:MetaspaceSize=128m", // no full collection, during which others would suspect a node
-          "-XX:+UnlockDiagnosticVMOptions",
-          "-XX:-BytecodeVerificationRemote",
-          "-XX:ArchiveRelocationMode=0",
-          "-Dio.netty.jfr.enabled=false",
-          "-XX:-UsePerfData");
+          "-Dio.netty.jfr.enabled=false");
 
   private static volatile boolean isPrepared;
 

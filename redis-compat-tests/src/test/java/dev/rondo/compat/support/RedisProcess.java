@@ -1,6 +1,6 @@
 package dev.rondo.compat.support;
 
-import java.io.File;
+import dev.rondo.storage.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -28,15 +28,13 @@ public final class RedisProcess extends ServerProcess {
   }
 
   /**
-   * Starts {@code redis-server} on a free port.
+   * Starts {@code redis-server} on a free port. Skips the test if there is none.
    *
    * @param options further options, as on its command line
-   * @throws IllegalStateException if it isn't installed or doesn't start
+   * @throws IllegalStateException if it does not start
    */
   public static RedisProcess start(String... options) {
-    Path executable =
-        find("redis-server")
-            .orElseThrow(() -> new IllegalStateException("redis-server is not on the PATH"));
+    Path executable = Prerequisites.requireProgram("redis-server");
     RedisProcess redis = new RedisProcess(executable, List.of(options));
     redis.start();
     return redis;
@@ -70,15 +68,13 @@ public final class RedisProcess extends ServerProcess {
         Stream.of(
                 Optional.ofNullable(System.getenv("REDIS8_SERVER")).map(Path::of),
                 Optional.of(Path.of("../.redis8/bin/redis-server").toAbsolutePath()),
-                find("redis-server"))
+                Prerequisites.findProgram("redis-server"))
             .flatMap(Optional::stream)
             .filter(Files::isExecutable)
             .filter(RedisProcess::isVersion8)
             .findFirst();
-    ServerKind.demand(
-        executable.isPresent(),
-        "redis8.required",
-        "Redis 8 is not installed, see scripts/install-redis");
+    Prerequisites.require(
+        executable.isPresent(), "Redis 8 is not installed, see scripts/install-redis");
     return executable.orElseThrow();
   }
 
@@ -86,16 +82,6 @@ public final class RedisProcess extends ServerProcess {
     return Program.run(Duration.ofSeconds(30), "", List.of(executable.toString(), "--version"))
         .output()
         .contains(" v=8.");
-  }
-
-  /** Where a program is on the {@code PATH}, for instance {@code redis-cli}. */
-  public static Optional<Path> find(String program) {
-    String path = Optional.ofNullable(System.getenv("PATH")).orElse("");
-    return Stream.of(path.split(File.pathSeparator))
-        .filter(directory -> !directory.isEmpty())
-        .map(directory -> Path.of(directory, program))
-        .filter(Files::isExecutable)
-        .findFirst();
   }
 
   @Override

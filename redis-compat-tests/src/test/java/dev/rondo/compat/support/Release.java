@@ -1,10 +1,10 @@
 package dev.rondo.compat.support;
 
+import dev.rondo.storage.Prerequisites;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Assumptions;
 
 /**
  * The jars of an earlier version. They never change, so they are built once from the repository's
@@ -27,7 +27,7 @@ public enum Release {
       mkdir -p "$2" && work="$(mktemp -d "$2/build-XXXXXX")" && trap 'rm -rf "$work"' EXIT &&
         trap 'exit 130' INT TERM HUP &&
         git -C .. archive "$1" | tar -x -C "$work" &&
-        cp ../.mvn/jvm.config "$work/.mvn" && cd "$work" && rm -r ./*/src/test &&
+        cd "$work" && rm -r ./*/src/test &&
         ./mvnw -B -ntp -q -Pfast -DskipTests -pl server -am package &&
         { mv server/target/rondo/lib "$2" || test -d "$2/lib"; }
       """;
@@ -46,8 +46,9 @@ public enum Release {
     }
     Path home = Path.of(System.getProperty("user.home"), ".cache", "rondo", "release-" + commit);
     if (!Files.isDirectory(home.resolve("lib"))) {
-      Assumptions.assumeTrue(
-          shell("git cat-file -e \"$1\"", home).exitCode() == 0, "needs git and commit " + commit);
+      Prerequisites.require(
+          shell("git cat-file -e \"$1\"", home).exitCode() == 0,
+          "the Git history with commit " + commit + " is missing");
       Program.Result built = shell(BUILD, home);
       if (built.exitCode() != 0) {
         throw new IllegalStateException(built.output());

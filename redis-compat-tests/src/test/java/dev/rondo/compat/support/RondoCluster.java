@@ -208,7 +208,7 @@ public final class RondoCluster implements AutoCloseable {
   public void signal(int i, String signal) {
     try {
       Process kill =
-          new ProcessBuilder("kill", "-" + signal, Long.toString(nodes.get(i).pid())).start();
+          new ProcessBuilder("sh", "-c", "kill -" + signal + " " + nodes.get(i).pid()).start();
       if (kill.waitFor() != 0) {
         throw new IllegalStateException("kill -" + signal + " failed");
       }

@@ -3,6 +3,7 @@ package dev.rondo.compat.support;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -255,13 +256,9 @@ public final class RondoProcess extends ServerProcess {
     return Files.isDirectory(libDirectory());
   }
 
-  /**
-   * Skips a test when there is nothing to run, unless {@code -Drondo.required=true} demands that it
-   * exists: then it fails.
-   */
+  /** Skips a test when there is nothing to run. */
   public static void requirePackaged() {
-    ServerKind.demand(
-        isPackaged(), "rondo.required", "no packaged Rondo server in " + libDirectory());
+    Prerequisites.require(isPackaged(), "no packaged Rondo server in " + libDirectory());
   }
 
   /** Where the packaged server's jars are expected. */

@@ -2,6 +2,7 @@ package dev.rondo.compat.support;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.rondo.storage.Prerequisites;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * A server that runs as a child process of the tests.
@@ -180,6 +182,7 @@ abstract class ServerProcess implements RedisUnderTest {
   }
 
   private long memoryFigure(String name) {
+    Prerequisites.require(OS.LINUX.isCurrentOs(), "only Linux has /proc");
     try (Stream<String> lines = Files.lines(Path.of("/proc", Long.toString(pid), "status"))) {
       return lines
           .filter(line -> line.startsWith(name))

@@ -1,5 +1,6 @@
 package dev.rondo.server.routing;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
@@ -23,9 +24,13 @@ final class ForwardedRead implements Completion<byte[]> {
   private final NodeId first;
   private final ReplyTarget target;
 
-  // Guarded by this.
+  @GuardedBy("this")
   private boolean isAnswered;
+
+  @GuardedBy("this")
   private boolean hasSecondSource;
+
+  @GuardedBy("this")
   private boolean hasFirstFailed;
 
   ForwardedRead(Peers peers, Router router, RoutedCall call, NodeId first, ReplyTarget target) {

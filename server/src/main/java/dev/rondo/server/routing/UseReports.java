@@ -1,5 +1,6 @@
 package dev.rondo.server.routing;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ClusterState;
@@ -27,7 +28,7 @@ final class UseReports {
   private final ClusterState state;
   private final Set<NodeId> awaited = ConcurrentHashMap.newKeySet();
 
-  /** Guarded by this. */
+  @GuardedBy("this")
   private Set<Key> keys = new LinkedHashSet<>();
 
   private volatile boolean isFull;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.server.admin.status.ClusterWarnings;
+import dev.rondo.server.edge.tls.TestCertificates;
 import dev.rondo.server.edge.tls.TlsContexts;
 import dev.rondo.server.redis.client.RedisConnection;
 import dev.rondo.server.redis.client.ServerAddress;
@@ -43,8 +44,7 @@ class AnnouncedPortsTest {
   void theDirectPortHasTheEncryptionAndThePasswordOfTheClientPort(@TempDir Path directory)
       throws Exception {
     Path tls = directory.resolve("tls");
-    assertThat(new ProcessBuilder("../scripts/certificates", tls.toString()).start().waitFor())
-        .isZero();
+    new TestCertificates(tls).make("server", "client");
     int direct = LocalNode.freePort();
     int mapped = LocalNode.freePort();
     try (LocalNode node = new LocalNode(directory)) {

@@ -3,6 +3,7 @@ package dev.rondo.server.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.server.edge.tls.TestCertificates;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -199,8 +200,7 @@ class ConsoleAccessTest {
   @Test
   void takesAPasswordOnlyWithTlsWhereClientsUseTls() throws Exception {
     Path tls = directory.resolve("tls");
-    assertThat(new ProcessBuilder("../scripts/certificates", tls.toString()).start().waitFor())
-        .isZero();
+    new TestCertificates(tls).make("server", "client");
     int consolePort = LocalNode.freePort();
     node.start(
         "--requirepass",

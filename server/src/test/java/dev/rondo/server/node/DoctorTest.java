@@ -7,6 +7,7 @@ import dev.rondo.server.admin.doctor.Check;
 import dev.rondo.server.admin.doctor.Finding;
 import dev.rondo.server.admin.doctor.History;
 import dev.rondo.server.admin.doctor.Verdict;
+import dev.rondo.server.edge.tls.TestCertificates;
 import dev.rondo.server.node.LocalNode.Ran;
 import dev.rondo.server.support.json.Json;
 import dev.rondo.server.support.json.JsonReader;
@@ -325,8 +326,7 @@ class DoctorTest {
   @Test
   void backupsAndCertificatesGrowOld() throws Exception {
     Path tls = directory.resolve("tls");
-    assertThat(new ProcessBuilder("../scripts/certificates", tls.toString()).start().waitFor())
-        .isZero();
+    new TestCertificates(tls).make("server", "client");
     try (LocalNode node = new LocalNode(directory)) {
       node.with(
               "--backup-dir",

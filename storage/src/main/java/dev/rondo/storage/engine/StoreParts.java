@@ -1,5 +1,6 @@
 package dev.rondo.storage.engine;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.change.BatchOperation;
@@ -114,7 +115,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
 
   private final RowCounts loggedCounts = new RowCounts();
 
-  /** Guarded by this object. */
+  @GuardedBy("this")
   private Fsync wantedFsync;
 
   private StoreParts(

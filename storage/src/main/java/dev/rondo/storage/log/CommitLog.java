@@ -1,5 +1,6 @@
 package dev.rondo.storage.log;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.files.DurableFiles;
 import dev.rondo.storage.files.Inventory;
@@ -69,7 +70,8 @@ public final class CommitLog implements Log {
   /** Held while files are forced: one that was ended is forced and closed by one thread. */
   private final Object forcing = new Object();
 
-  /** Why the log could not be forced; guarded by {@link #forcing}. */
+  /** Why the log could not be forced. */
+  @GuardedBy("forcing")
   private @Nullable IOException forceFailure;
 
   /** Whether a failed append may have left a part of a frame behind {@link #end}. */
@@ -304,6 +306,7 @@ public final class CommitLog implements Log {
     }
   }
 
+  @GuardedBy("forcing")
   private void forceUpTo(long wanted) {
     List<LogFile> files;
     int endedFiles;

@@ -1,5 +1,6 @@
 package dev.rondo.storage.memory;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.lang.ref.SoftReference;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -28,7 +29,7 @@ final class Budget {
   private final AtomicLong keptBytes = new AtomicLong();
   private final AtomicLong lentBytes = new AtomicLong();
 
-  /** Guarded by itself. */
+  @GuardedBy("itself")
   private final Deque<SoftReference<byte[]>> spare = new ArrayDeque<>();
 
   private volatile long maxKeptBytes;

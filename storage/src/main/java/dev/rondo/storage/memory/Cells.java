@@ -1,5 +1,6 @@
 package dev.rondo.storage.memory;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -44,15 +45,17 @@ final class Cells {
   /** The emptiest page is looked for among so many. */
   private static final int CANDIDATES = 32;
 
-  /** The cells of one size. Guarded by itself. */
+  /** The cells of one size. */
   private static final class Size {
     final int cellBytes;
     final int cellsInPage;
 
     /** The pages with free cells that are not draining. */
+    @GuardedBy("this")
     final List<CellPage> open = new ArrayList<>(0);
 
     /** Of those pages; read without the lock as an estimate. */
+    @GuardedBy("this")
     int freeCells;
 
     Size(int cellBytes, int pageBytes) {
@@ -60,11 +63,13 @@ final class Cells {
       this.cellsInPage = pageBytes / cellBytes;
     }
 
+    @GuardedBy("this")
     void open(CellPage page) {
       page.place = open.size();
       open.add(page);
     }
 
+    @GuardedBy("this")
     void close(CellPage page) {
       CellPage last = open.remove(open.size() - 1);
       if (last != page) {
@@ -301,6 +306,7 @@ final class Cells {
   }
 
   /** About how many bytes of the pages are in free cells. */
+  @SuppressWarnings("GuardedBy") // a stale count is good enough for an estimate
   long freeBytes() {
     long bytes = 0;
     for (Size size : sizes) {
@@ -349,6 +355,7 @@ final class Cells {
    * @param owner must move its cells that are in draining pages
    * @return false if there is no such page
    */
+  @SuppressWarnings("GuardedBy") // stale counts only choose a worse size
   boolean compact(IntConsumer owner) {
     Size best = sizes[0];
     for (Size size : sizes) {
@@ -382,10 +389,11 @@ final class Cells {
   }
 
   private void beginDraining(CellPage page) {
-    synchronized (sizes[page.size]) {
+    Size size = sizes[page.size];
+    synchronized (size) {
       page.isDraining = true;
       if (page.place >= 0) {
-        sizes[page.size].close(page);
+        size.close(page);
       }
     }
   }

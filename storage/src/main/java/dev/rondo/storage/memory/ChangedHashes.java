@@ -1,5 +1,6 @@
 package dev.rondo.storage.memory;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.ScanPage;
 import java.util.ArrayList;
@@ -39,10 +40,11 @@ final class ChangedHashes {
     int addedCount;
   }
 
-  /** Guarded by itself. */
+  @GuardedBy("itself")
   private final @Nullable Range[] ranges = new Range[RANGES];
 
-  /** Readers put these into ranges, which mostly waits for memory. Guarded by this. */
+  /** Readers put these into ranges, which mostly waits for memory. */
+  @GuardedBy("this")
   private List<Chunk> fresh = new ArrayList<>();
 
   /** The range of a position, see {@link ScanPage#cursorAt}. */
@@ -78,6 +80,7 @@ final class ChangedHashes {
     return taken;
   }
 
+  @GuardedBy("ranges")
   private void distribute(Chunk chunk) {
     for (int i = 0; i < chunk.count; i++) {
       int index = rangeOf(chunk.positions[i]);

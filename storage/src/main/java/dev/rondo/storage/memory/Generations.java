@@ -1,5 +1,6 @@
 package dev.rondo.storage.memory;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.change.BatchOperation;
 import dev.rondo.storage.change.PageSources;
 import dev.rondo.storage.change.StripedLocks;
@@ -23,7 +24,8 @@ public final class Generations {
   private volatile Generation current;
   private volatile @Nullable EndedGeneration beingWritten;
 
-  /** The generations that removals have replaced, until the log has these. Guarded by this. */
+  /** The generations that removals have replaced, until the log has these. */
+  @GuardedBy("this")
   private final List<Generation> removed = new ArrayList<>();
 
   Generations(Budget budget, Watermark watermark, long seed, boolean isTableEmpty) {

@@ -1,5 +1,6 @@
 package dev.rondo.storage.tree;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
 import java.util.Map;
@@ -31,10 +32,16 @@ public final class PageImport implements PageSource {
   private final Fetcher fetcher;
   private final Map<Long, Page> pages = new ConcurrentHashMap<>();
 
-  // Guarded by this.
+  @GuardedBy("this")
   private long bytes;
+
+  @GuardedBy("this")
   private int misses;
+
+  @GuardedBy("this")
   private int ahead;
+
+  @GuardedBy("this")
   private long lastId;
 
   public PageImport(Fetcher fetcher) {

@@ -19,10 +19,14 @@ import org.springframework.test.context.DynamicPropertyRegistrar;
 /** Uses the application as people do, with a browser and three nodes of Rondo. */
 @SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT)
 @EnabledIf(
-    value = "dev.rondo.examples.social.Browser#isInstalled",
+    value = "canOrMustRun",
     disabledReason = "Chromium or ChromeDriver is not installed (Debian: chromium-driver)")
 class SocialTest {
   private static final String PASSWORD = "correct horse";
+
+  static boolean canOrMustRun() {
+    return Boolean.getBoolean("rondo.required") || Browser.isInstalled();
+  }
 
   /** The nodes outlive the application, which is closed first. */
   @TestConfiguration(proxyBeanMethods = false)

@@ -1,5 +1,6 @@
 package dev.rondo.server.admin.backup;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.engine.CheckpointMoment;
 import java.util.Optional;
@@ -37,7 +38,7 @@ public final class SnapshotSteps implements CheckpointMoment {
   private final String name;
   private final BlockingQueue<Request> requests = new ArrayBlockingQueue<>(1);
 
-  /** Guarded by this. */
+  @GuardedBy("this")
   private boolean hasEnded;
 
   /** The request that is being worked on. Used only by the thread that writes the part. */

@@ -1,5 +1,6 @@
 package dev.rondo.server.admin.capacity;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -26,9 +27,13 @@ public final class SpreadScripts {
 
   private final LongSupplier nanoClock;
 
-  // Guarded by this.
+  @GuardedBy("this")
   private Map<String, Long> thisMinute = new HashMap<>();
+
+  @GuardedBy("this")
   private Map<String, Long> lastMinute = Map.of();
+
+  @GuardedBy("this")
   private long beganNanos;
 
   public SpreadScripts(LongSupplier nanoClock) {
@@ -51,6 +56,7 @@ public final class SpreadScripts {
         .map(most -> new Runs(most.getKey(), most.getValue()));
   }
 
+  @GuardedBy("this")
   private void advance() {
     long minutes = (nanoClock.getAsLong() - beganNanos) / MINUTE_NANOS;
     if (minutes > 0) {

@@ -1,5 +1,6 @@
 package dev.rondo.server.admin.metrics;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.ArrayDeque;
@@ -17,7 +18,8 @@ public final class ForwardedShare {
   private final LongSupplier local;
   private final LongSupplier forwarded;
 
-  /** The totals at the last ticks, the oldest first. Guarded by this. */
+  /** The totals at the last ticks, the oldest first. */
+  @GuardedBy("this")
   private final Deque<Counts> totals = new ArrayDeque<>();
 
   /** Both suppliers return totals since the start. */

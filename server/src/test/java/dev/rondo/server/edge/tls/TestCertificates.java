@@ -1,5 +1,6 @@
 package dev.rondo.server.edge.tls;
 
+import dev.rondo.storage.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -8,13 +9,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A directory with certificates, made as administrators make them. */
-final class TestCertificates {
+/** A directory with certificates, made as administrators make them. Needs openssl. */
+public final class TestCertificates {
   private static final Path SCRIPT = Path.of("../scripts/certificates").toAbsolutePath();
 
   private final Path directory;
 
-  TestCertificates(Path directory) {
+  public TestCertificates(Path directory) {
     this.directory = directory;
   }
 
@@ -22,20 +23,26 @@ final class TestCertificates {
     return directory.resolve(name);
   }
 
-  /** Makes {@code NAME.crt} and {@code NAME.key}, and an authority if there is none. */
-  void make(String name) {
-    run(SCRIPT.toString(), directory.toString(), name);
+  /**
+   * Makes {@code NAME.crt} and {@code NAME.key} for each name, and an authority if there is none.
+   */
+  public void make(String... names) {
+    List<String> command = new ArrayList<>(List.of(SCRIPT.toString(), directory.toString()));
+    command.addAll(List.of(names));
+    run(command);
   }
 
   /** Runs openssl in the directory. */
   void openssl(String arguments) {
     List<String> command = new ArrayList<>(List.of("openssl"));
     command.addAll(List.of(arguments.split(" ")));
-    run(command.toArray(String[]::new));
+    run(command);
   }
 
-  private void run(String... command) {
+  private void run(List<String> command) {
+    Prerequisites.requireProgram("openssl");
     try {
+      Files.createDirectories(directory);
       Process process =
           new ProcessBuilder(command)
               .directory(directory.toFile())

@@ -3,6 +3,7 @@ package dev.rondo.server.tools.cli;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.server.edge.tls.TestCertificates;
 import dev.rondo.server.redis.client.ServerAddress;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,11 +23,7 @@ final class NodeOptionsTest {
   @Test
   void hostNamesAreVerifiedWithPublicAuthoritiesOrOnRequest(@TempDir Path directory)
       throws Exception {
-    assertThat(
-            new ProcessBuilder("../scripts/certificates", directory.toString(), "node")
-                .start()
-                .waitFor())
-        .isZero();
+    new TestCertificates(directory).make("node");
     String authority = directory.resolve("ca.crt").toString();
 
     assertThat(identification("--tls")).isEqualTo("HTTPS");

@@ -1,5 +1,6 @@
 package dev.rondo.server.command.scripting.runtime;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.scripting.runtime.ScriptQueue.Task;
 import dev.rondo.server.redis.lua.Dialect;
@@ -44,10 +45,16 @@ public final class ScriptThreads implements AutoCloseable {
   private final List<ScriptThread> scriptThreads = new CopyOnWriteArrayList<>();
   private final Set<Execution> executions = ConcurrentHashMap.newKeySet();
 
-  // Guarded by this.
+  @GuardedBy("this")
   private final ScriptQueue queue = new ScriptQueue(task -> isSlow(task.execution()));
+
+  @GuardedBy("this")
   private int started;
+
+  @GuardedBy("this")
   private int idle;
+
+  @GuardedBy("this")
   private boolean closed;
 
   /**
@@ -117,6 +124,7 @@ public final class ScriptThreads implements AutoCloseable {
     return Objects.requireNonNull(current()).runAs(execution, work);
   }
 
+  @GuardedBy("this")
   private @Nullable Execution obstacle(Task task) {
     Task running = queue.obstacle(task);
     if (running != null) {
@@ -129,6 +137,7 @@ public final class ScriptThreads implements AutoCloseable {
   }
 
   /** Wakes or starts a thread for the tasks that can run now. */
+  @GuardedBy("this")
   private void useThreads() {
     if (!queue.hasNext()) {
       return;
@@ -180,6 +189,7 @@ public final class ScriptThreads implements AutoCloseable {
    * To be called regularly while a task runs: if it is slow, others get a thread of their own, or
    * BUSY if they have to wait for it.
    */
+  @SuppressWarnings("GuardedBy") // the predicate runs inside the lock
   void checkIfSlow(Task task) {
     if (!isSlow(task.execution())) {
       return;
