@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Durations counted by a {@link LatencyHistogram}, immutable. */
+/**
+ * An immutable snapshot of a {@link LatencyHistogram}. It is a separate class so that all figures
+ * of a report come from the same counts while recording continues.
+ */
 public final class LatencyDistribution {
   /** Durations shorter than 2^7 ns share a bucket. */
   private static final int MIN_EXPONENT = 7;

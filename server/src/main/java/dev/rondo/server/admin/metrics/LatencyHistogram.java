@@ -10,6 +10,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  *
  * <p>Any thread may record. Threads write to different arrays, by their number, so that event loops
  * do not fight for cache lines: a recording is two uncontended atomic additions.
+ *
+ * <p>HdrHistogram is not used, because every command is recorded here and its thread-safe
+ * histograms need at least 1.6 times the CPU time, even without contention.
  */
 final class LatencyHistogram {
   private static final int STRIPES = 16;

@@ -8,6 +8,9 @@ import java.nio.ByteOrder;
  * The 64-bit cyclic redundancy check of RDB files: Jones's polynomial {@code 0xad93d23594c935a9},
  * bits reflected, starting from 0, with no final exclusive-or. The check value of "123456789" is
  * {@code e9c6d914c4b8d9ca}.
+ *
+ * <p>The CRC64 class of redis-replicator gives the same values, but needs at least twice the CPU
+ * time.
  */
 public final class Crc64 {
   private static final long POLYNOMIAL_REFLECTED = Long.reverse(0xad93d23594c935a9L);

@@ -2,7 +2,10 @@ package dev.rondo.server.tools.bench;
 
 import dev.rondo.server.redis.client.RedisValue;
 
-/** Adds up the results of a period. Percentiles are rounded up by less than 2%. */
+/**
+ * Adds up the results of a period. Percentiles are rounded up by less than 2%. The server's latency
+ * histogram is too coarse for a benchmark: it rounds up by as much as 12.5%.
+ */
 final class Tally {
   private static final int PRECISION_BITS = 6;
 
