@@ -89,9 +89,16 @@ final class BackupCommand implements Callable<Integer> {
     } else {
       TextTable.of(COLUMNS, result.nodes()).forEach(out::println);
       out.println();
-      out.println(
-          "backup " + result.name() + (result.complete() ? " is complete" : " is NOT complete"));
+      out.println("backup " + result.name() + " " + verdict(result));
     }
     return result.complete() ? 0 : 1;
+  }
+
+  private String verdict(BackupRun.Result result) {
+    if (!result.complete()) {
+      return "is NOT complete";
+    }
+    // the part of one member is not a snapshot of its cluster
+    return allNodes || result.consistent() ? "is complete" : "is complete for this node only";
   }
 }

@@ -67,7 +67,9 @@ final class BackupRun {
     if (isSingleNode()) {
       return ofAllNodes();
     }
-    warnings.accept("this backs up one node; --all-nodes takes a snapshot of the cluster");
+    warnings.accept(
+        "this backs up one node; --all-nodes takes a snapshot of the cluster. 'rondo backup list'"
+            + " shows a backup that lacks the parts of other nodes as incomplete");
     try (ClusterSnapshot part = connect(List.of(node.address()))) {
       List<Map<String, Object>> rows = rowsOf(part, part.writeIndependently(keep));
       return new Result(

@@ -252,6 +252,17 @@ class ClusterViewsTest {
   }
 
   @Test
+  void thePartOfOneMemberIsNotReportedAsABackupOfTheCluster() {
+    answerBackups(2);
+    assertThat(run("backup")).isZero();
+    assertThat(out.toString()).endsWith("is complete for this node only\n");
+    assertThat(err.toString()).contains("--all-nodes", "as incomplete");
+
+    assertThat(run("backup", "--json")).isZero();
+    assertThat(out.toString()).contains("\"complete\":true,\"consistent\":false,\"nodes\":");
+  }
+
+  @Test
   void aSnapshotThatIsMissedAgainAndAgainWritesNothing() {
     answerBackups(2);
     answers.put("BACKUP STEP CUT", "-ERR its time has run out\r\n");
