@@ -153,6 +153,14 @@ final class ConsistencyOfRequestsTest {
     assertThat(run("consistency for")).startsWith("-ERR unknown consistency level 'for'");
   }
 
+  @Test
+  void theErrorForAnUnknownLevelNamesEveryLevel() {
+    assertThat(run("consistency most"))
+        .startsWith(
+            "-ERR unknown consistency level 'most', use ONE, TWO, THREE, QUORUM, ALL, LOCAL_ONE,"
+                + " LOCAL_QUORUM, EACH_QUORUM, SERIAL or a number of replicas");
+  }
+
   /** The words of a reply. */
   private String shown(String... lines) {
     return String.join(

@@ -167,11 +167,10 @@ public final class ConsistencyCommands {
     try {
       level = Level.parse(text);
     } catch (IllegalArgumentException e) {
+      List<String> names = Arrays.stream(Level.Named.values()).map(Level.Named::name).toList();
       throw new CommandException(
-          "ERR unknown consistency level '"
-              + text
-              + "', use ONE, TWO, THREE, QUORUM, ALL, LOCAL_ONE, LOCAL_QUORUM, EACH_QUORUM or a"
-              + " number of replicas");
+          "ERR unknown consistency level '%s', use %s or a number of replicas"
+              .formatted(text, String.join(", ", names)));
     }
     int replicas = call.keyspace().replicas();
     if (level.required(replicas) > replicas) {
