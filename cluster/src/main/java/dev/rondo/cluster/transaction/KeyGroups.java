@@ -18,7 +18,7 @@ final class KeyGroups {
 
   /** Whether one write can take all the keys. */
   static boolean haveOneCoordinator(ClusterState state, List<Key> keys) {
-    return state.keepsTogether() || keys.stream().allMatch(key -> key.slot() == keys.get(0).slot());
+    return state.keepsTogether() || !Key.areCrossSlot(keys);
   }
 
   /** Divides items by their keys into those that one write can take. */

@@ -151,10 +151,8 @@ public final class ClusterRouting implements CommandRouting {
 
   /** Keys of several slots are written to a majority at least, possibly that of one data centre. */
   private static Level writeLevel(List<Key> keys, Consistency consistency) {
-    for (int i = 1; i < keys.size(); i++) {
-      if (keys.get(i).slot() != keys.get(0).slot()) {
-        return consistency.write().isLocal() ? Level.Named.LOCAL_QUORUM : Level.Named.QUORUM;
-      }
+    if (Key.areCrossSlot(keys)) {
+      return consistency.write().isLocal() ? Level.Named.LOCAL_QUORUM : Level.Named.QUORUM;
     }
     return consistency.write();
   }

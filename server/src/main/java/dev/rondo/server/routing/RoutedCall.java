@@ -45,10 +45,7 @@ sealed class RoutedCall permits RoutedScripts, RoutedTransaction {
   /** Notes the keys of a write. */
   final void uses(List<Key> keys) {
     isMultiKeyWrite = keys.size() > 1;
-    mayReplyAtCommit =
-        isMultiKeyWrite
-            && !runsScripts()
-            && keys.stream().anyMatch(key -> key.slot() != keys.get(0).slot());
+    mayReplyAtCommit = isMultiKeyWrite && !runsScripts() && Key.areCrossSlot(keys);
   }
 
   /** Whether it may wait in the queue of a busy key. */

@@ -236,15 +236,10 @@ final class Router {
 
   /** The slot of some keys; that of the first if a single node coordinates all slots. */
   private int slotOf(Collection<Key> keys) {
-    int slot = NO_SLOT;
-    for (Key key : keys) {
-      if (slot == NO_SLOT) {
-        slot = key.slot();
-      } else if (slot != key.slot() && !state.keepsTogether()) {
-        return SEVERAL_SLOTS;
-      }
+    if (Key.areCrossSlot(keys) && !state.keepsTogether()) {
+      return SEVERAL_SLOTS;
     }
-    return slot;
+    return firstSlot(keys, false);
   }
 
   /** Redis Cluster's error message (Redis source, db.c). */

@@ -141,10 +141,8 @@ final class BackgroundWork {
   }
 
   private long tombstones() {
-    DatabaseMap map = parts.databases.current();
-    return IntStream.range(0, map.databases())
-        .mapToLong(database -> parts.counts.tombstones(map.physical(database)))
-        .sum();
+    int databases = parts.databases.current().databases();
+    return IntStream.range(0, databases).mapToLong(parts::tombstones).sum();
   }
 
   boolean isWritable() {

@@ -527,7 +527,7 @@ public final class DiskStore implements Store {
 
   @Override
   public long tombstones(int database) {
-    return parts.counts.tombstones(parts.databases.current().physical(database));
+    return parts.tombstones(database);
   }
 
   @Override

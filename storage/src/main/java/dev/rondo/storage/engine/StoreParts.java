@@ -365,6 +365,11 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
     }
   }
 
+  /** The number of tombstones in a database. */
+  long tombstones(int database) {
+    return counts.tombstones(databases.current().physical(database));
+  }
+
   /** Forces the log to disk, unless the disk has failed. */
   void sync() {
     if (commits.failure() == null) {

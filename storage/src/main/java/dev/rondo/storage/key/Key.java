@@ -3,6 +3,7 @@ package dev.rondo.storage.key;
 import dev.rondo.storage.bytes.Murmur3;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +75,20 @@ public final class Key {
       slotPlusOne = known;
     }
     return known - 1;
+  }
+
+  /** Whether the keys are in more than one slot. */
+  public static boolean areCrossSlot(Collection<Key> keys) {
+    if (keys.size() < 2) {
+      return false;
+    }
+    int first = keys.iterator().next().slot();
+    for (Key key : keys) {
+      if (key.slot() != first) {
+        return true;
+      }
+    }
+    return false;
   }
 
   long seededHash() {

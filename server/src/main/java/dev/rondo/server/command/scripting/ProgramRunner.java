@@ -78,7 +78,7 @@ final class ProgramRunner {
     }
     boolean oneSlot = needsOneSlot.getAsBoolean();
     boolean isTogether = call.context().keyspace().canLockAll();
-    if (!isTogether && keys.stream().anyMatch(key -> key.slot() != keys.get(0).slot())) {
+    if (!isTogether && Key.areCrossSlot(keys)) {
       if (oneSlot) {
         throw new CommandException(ErrorReplies.CROSS_SLOT);
       }
