@@ -30,7 +30,7 @@ public final class ClusterRouting implements CommandRouting {
   private final Router router;
   private final UseReports uses;
   private final Replica local;
-  private final ScriptLines scripts;
+  private final ScriptPipelines scripts;
   private final TimedOutSlots timedOut;
   private final LongAdder localCommands = new LongAdder();
   private final LongAdder forwardedCommands = new LongAdder();
@@ -53,7 +53,7 @@ public final class ClusterRouting implements CommandRouting {
     this.local = local;
     this.timedOut = new TimedOutSlots(peers::nanoTime);
     this.scripts =
-        new ScriptLines(
+        new ScriptPipelines(
             this::start,
             (first, next, nanos) -> !needsOneSlot.getAsBoolean() && mayShareCommit(first, next));
   }

@@ -12,7 +12,7 @@ import dev.rondo.storage.key.Key;
 import java.util.List;
 
 /**
- * Several scripts of one client as one transaction; see {@link ScriptLines}. It runs where the
+ * Several scripts of one client as one transaction; see {@link ScriptPipelines}. It runs where the
  * first would.
  */
 final class RoutedScripts extends RoutedCall {

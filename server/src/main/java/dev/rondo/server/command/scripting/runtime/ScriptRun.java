@@ -28,7 +28,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One transaction with scripts, with all its attempts. A script may run in a {@link Convoy}. */
+/**
+ * One transaction with scripts, with all its attempts. A script may run in a {@link ScriptGroup}.
+ */
 final class ScriptRun<T extends @Nullable Object>
     implements ScriptQueue.Task, OpenTransaction.Host {
   private static final Logger LOG = LoggerFactory.getLogger(ScriptRun.class);
@@ -57,7 +59,7 @@ final class ScriptRun<T extends @Nullable Object>
   private final Set<Key> declared;
   private final Completion<T> done;
   private final Execution execution;
-  private final Convoy convoy;
+  private final ScriptGroup group;
 
   /** Null until it has an attempt of its own. From then on it may have claims. */
   private volatile @Nullable OpenTransaction open;
@@ -87,7 +89,7 @@ final class ScriptRun<T extends @Nullable Object>
     this.request = request;
     this.declared = new LinkedHashSet<>(request.keys());
     this.done = done;
-    this.convoy = new Convoy(scriptThreads);
+    this.group = new ScriptGroup(scriptThreads);
     this.isAlone =
         !request.isOneScript() || declared.isEmpty() || request.work().kind().onlyReads();
     this.execution =
@@ -153,7 +155,7 @@ final class ScriptRun<T extends @Nullable Object>
     Consistency levels = execution.consistency();
     OpenTransaction transaction = transaction();
     if (!isAlone) {
-      convoy.choose(this);
+      group.choose(this);
     }
     var unused = this.<Done>await(transaction::begin);
     ScratchView view = transaction.newView();
@@ -174,7 +176,7 @@ final class ScriptRun<T extends @Nullable Object>
       throw stop.failure(); // the other commands' replies describe changes that are discarded
     } else if (stop != null) {
       succeed(result);
-    } else if (convoy.run(this, view, begunNanos) || transaction.isDoomed()) {
+    } else if (group.run(this, view, begunNanos) || transaction.isDoomed()) {
       commit(transaction, result); // that of a doomed attempt only leads to the next one
     } else {
       repeatAlone();
@@ -182,12 +184,12 @@ final class ScriptRun<T extends @Nullable Object>
   }
 
   /**
-   * A convoy keeps its turn until it is committed: the next one would only conflict with it. But
-   * the commit may wait for the claim of a script that waits for that turn.
+   * A group keeps its turn until it is committed: the next one would only conflict with it. But the
+   * commit may wait for the claim of a script that waits for that turn.
    */
   private void commit(OpenTransaction transaction, T result) {
     Completion<OpenTransaction.Outcome> committed = unlessRepeated(() -> succeed(result));
-    if (convoy.isEmpty()) {
+    if (group.isEmpty()) {
       transaction.commit(committed);
       return;
     }
@@ -224,7 +226,7 @@ final class ScriptRun<T extends @Nullable Object>
 
   private void repeat() {
     execution.applying(false);
-    convoy.disband();
+    group.disband();
     scriptThreads.repeat(this);
   }
 
@@ -236,7 +238,7 @@ final class ScriptRun<T extends @Nullable Object>
   }
 
   private void succeed(T result) {
-    List<ScriptRun<?>> followers = convoy.take();
+    List<ScriptRun<?>> followers = group.take();
     try {
       end(() -> execution.done(() -> done.success(result)));
     } finally {
@@ -246,12 +248,12 @@ final class ScriptRun<T extends @Nullable Object>
 
   /** One member may be the cause. So if nothing was done, each gets the result of its own run. */
   private void failTogether(Throwable cause) {
-    if (!convoy.isEmpty() && Convoy.didNothing(cause)) {
-      convoy.followers().forEach(follower -> follower.isAlone = true);
+    if (!group.isEmpty() && ScriptGroup.didNothing(cause)) {
+      group.followers().forEach(follower -> follower.isAlone = true);
       repeatAlone();
     } else {
       fail(cause);
-      convoy.take().forEach(follower -> follower.fail(cause));
+      group.take().forEach(follower -> follower.fail(cause));
     }
   }
 
@@ -278,7 +280,7 @@ final class ScriptRun<T extends @Nullable Object>
     }
   }
 
-  // As a follower in a convoy.
+  // As a follower in a group.
 
   /** Whether one commit is right for both. */
   boolean mayFollow(ScriptRun<?> other) {
@@ -303,7 +305,7 @@ final class ScriptRun<T extends @Nullable Object>
       reply = () -> succeed(result);
       isAlone = wasTooSlow || execution.stopped() != null || other.transaction().isDoomed();
     } catch (RuntimeException | Error failure) {
-      LOG.debug("a script failed in a convoy, and will run alone", failure);
+      LOG.debug("a script failed in a group, and will run alone", failure);
       isAlone = true;
     }
     return !isAlone;
@@ -334,13 +336,13 @@ final class ScriptRun<T extends @Nullable Object>
   @Override
   public void committing() {
     execution.applying(true);
-    convoy.followers().forEach(follower -> follower.execution.applying(true));
+    group.followers().forEach(follower -> follower.execution.applying(true));
   }
 
   @Override
   public Fence fence(Fence own) {
     List<Fence> all = new ArrayList<>(List.of(own));
-    convoy.followers().forEach(follower -> all.add(follower.request.work().fence()));
+    group.followers().forEach(follower -> all.add(follower.request.work().fence()));
     return Fence.allOf(all);
   }
 

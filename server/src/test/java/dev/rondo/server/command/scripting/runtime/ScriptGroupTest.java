@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Scripts that wait for one key. Each appends a letter to it, and returns the new value. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-class ConvoyTest {
+class ScriptGroupTest {
   private static final Key KEY = new Key(0, "{tag}k".getBytes(UTF_8));
   private static final Key OTHER = new Key(0, "{tag}other".getBytes(UTF_8));
 
@@ -180,12 +180,13 @@ class ConvoyTest {
 
   private String stored() {
     return text(
-        ConvoyTest.<Entry>future(done -> replica.keyspace().read(KEY, true, Consistency.ONE, done))
+        ScriptGroupTest.<Entry>future(
+                done -> replica.keyspace().read(KEY, true, Consistency.ONE, done))
             .join());
   }
 
   private void set(String value) {
-    ConvoyTest.<Boolean>future(
+    ScriptGroupTest.<Boolean>future(
             done ->
                 replica
                     .keyspace()
@@ -211,7 +212,7 @@ class ConvoyTest {
 
   @Test
   @Timeout(value = 25, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // a deadlock lasts 30 s
-  void aConvoyLetsAScriptRunThatHasClaimedItsKey() {
+  void aGroupLetsAScriptRunThatHasClaimedItsKey() {
     CompletableFuture<Runnable> delayed = new CompletableFuture<>();
     delayedCommits.add(delayed);
     CompletableFuture<String> earlier = start(KEY, append("a"));

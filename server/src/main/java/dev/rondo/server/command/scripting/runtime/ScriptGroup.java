@@ -9,9 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The scripts that follow another one, the leader, in one of its attempts. They waited with the
- * same first key, run in turn on its view, and share its commit. If that is not made, they return
- * to the queue as if they had not run.
+ * Group commit for the scripts of different clients on a busy key. The group is the scripts that
+ * follow another one, the leader, in one of its attempts. They waited with the same first key, run
+ * in turn on its view, and share its commit. If that is not made, they return to the queue as if
+ * they had not run.
  *
  * <p>A client has only one script under way for a key, so all members are of different clients, and
  * any order of them is right. One thread at a time.
@@ -20,7 +21,7 @@ import java.util.List;
  * have written 1 MB. If one of them is slow, is killed or fails, the view is discarded, and that
  * script runs alone. Scripts that only read, and MULTI, always run alone.
  */
-final class Convoy {
+final class ScriptGroup {
   private static final int MAX_FOLLOWERS = 64;
 
   /** No further script joins after this time, because the earlier ones wait for their replies. */
@@ -33,7 +34,7 @@ final class Convoy {
   private final List<ScriptRun<?>> candidates = new ArrayList<>();
   private final List<ScriptRun<?>> followers = new ArrayList<>();
 
-  Convoy(ScriptThreads scriptThreads) {
+  ScriptGroup(ScriptThreads scriptThreads) {
     this.scriptThreads = scriptThreads;
   }
 

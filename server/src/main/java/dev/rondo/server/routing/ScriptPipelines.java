@@ -21,9 +21,9 @@ import java.util.stream.IntStream;
 /**
  * Runs the pipelined scripts of each client in order, whatever their keys. One transaction is in
  * flight at a time. The scripts that have arrived meanwhile follow as one transaction, so that they
- * share its commit. Each line is used only on its client's event loop.
+ * share its commit. Each pipeline is used only on its client's event loop.
  */
-public final class ScriptLines {
+public final class ScriptPipelines {
   /** Decides whether a script may share the transaction of an earlier one. */
   interface JoinRule {
     /**
@@ -49,26 +49,26 @@ public final class ScriptLines {
 
   private final BiConsumer<RoutedCall, ReplyTarget> start;
   private final JoinRule rule;
-  private final Map<Session, Deque<Waiting>> lines = new ConcurrentHashMap<>();
+  private final Map<Session, Deque<Waiting>> pipelines = new ConcurrentHashMap<>();
 
   /**
    * @param start runs a call
    */
-  ScriptLines(BiConsumer<RoutedCall, ReplyTarget> start, JoinRule rule) {
+  ScriptPipelines(BiConsumer<RoutedCall, ReplyTarget> start, JoinRule rule) {
     this.start = start;
     this.rule = rule;
   }
 
   /** Runs the writing scripts of a node without a cluster. */
   public static CommandRouting ofSingleNode() {
-    ScriptLines lines =
-        new ScriptLines(RoutedCall::runHere, (first, next, nanos) -> nanos < QUICK_NANOS);
+    ScriptPipelines pipelines =
+        new ScriptPipelines(RoutedCall::runHere, (first, next, nanos) -> nanos < QUICK_NANOS);
     return (dispatcher, command, session, consistency, target) -> {
       RoutedCall call = new RoutedCall(dispatcher, command, session, consistency);
       if (call.keys().isEmpty()) {
         call.runHere(target);
       } else {
-        lines.run(call, target);
+        pipelines.run(call, target);
       }
     };
   }
@@ -76,30 +76,30 @@ public final class ScriptLines {
   /** Runs a script that declares keys, after the earlier ones of its client. */
   void run(RoutedCall script, ReplyTarget target) {
     Waiting waiting = new Waiting(script, target, false);
-    Deque<Waiting> line = lines.putIfAbsent(script.session, new ArrayDeque<>(0));
-    if (line == null) {
+    Deque<Waiting> pipeline = pipelines.putIfAbsent(script.session, new ArrayDeque<>(0));
+    if (pipeline == null) {
       start.accept(script, new Turn(List.of(waiting)));
     } else {
-      line.add(waiting);
+      pipeline.add(waiting);
     }
   }
 
-  private Deque<Waiting> lineOf(Session session) {
-    return Objects.requireNonNull(lines.get(session));
+  private Deque<Waiting> pipelineOf(Session session) {
+    return Objects.requireNonNull(pipelines.get(session));
   }
 
   private void startNext(Session session, long nanosPerScript) {
-    Deque<Waiting> line = lineOf(session);
-    if (line.isEmpty()) {
-      lines.remove(session);
+    Deque<Waiting> pipeline = pipelineOf(session);
+    if (pipeline.isEmpty()) {
+      pipelines.remove(session);
       return;
     }
-    ClientPause pause = line.element().call().dispatcher.checks().pause();
+    ClientPause pause = pipeline.element().call().dispatcher.checks().pause();
     if (pause.mode() != ClientPause.Mode.NONE) {
       pause.whenOver(() -> session.connection().execute(() -> startNext(session, nanosPerScript)));
       return;
     }
-    List<Waiting> next = take(line, nanosPerScript);
+    List<Waiting> next = take(pipeline, nanosPerScript);
     RoutedCall first = next.get(0).call();
     start.accept(
         next.size() == 1
@@ -108,19 +108,19 @@ public final class ScriptLines {
         new Turn(next));
   }
 
-  private List<Waiting> take(Deque<Waiting> line, long nanosPerScript) {
-    List<Waiting> taken = new ArrayList<>(List.of(line.remove()));
+  private List<Waiting> take(Deque<Waiting> pipeline, long nanosPerScript) {
+    List<Waiting> taken = new ArrayList<>(List.of(pipeline.remove()));
     RoutedCall first = taken.get(0).call();
     long bytes = first.command.sizeBytes();
-    while (!line.isEmpty() && !taken.get(0).runsAlone()) {
-      RoutedCall next = line.element().call();
+    while (!pipeline.isEmpty() && !taken.get(0).runsAlone()) {
+      RoutedCall next = pipeline.element().call();
       bytes += next.command.sizeBytes();
       if (bytes > MAX_BYTES
           || !next.consistency.equals(first.consistency)
           || !rule.mayJoin(first, next, nanosPerScript)) {
         break;
       }
-      taken.add(line.remove());
+      taken.add(pipeline.remove());
     }
     return taken;
   }
@@ -158,7 +158,7 @@ public final class ScriptLines {
 
     private void retrySeparately() {
       for (int i = scripts.size() - 1; i >= 0; i--) {
-        lineOf(session).addFirst(new Waiting(scripts.get(i).call(), target(i), true));
+        pipelineOf(session).addFirst(new Waiting(scripts.get(i).call(), target(i), true));
       }
       startNext(session, 0);
     }

@@ -20,14 +20,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The order of a client's scripts. INCR stands in for them. */
-final class ScriptLinesTest {
+final class ScriptPipelinesTest {
   private record Started(RoutedCall call, ReplyTarget target) {}
 
   private final CommandHarness node = CommandHarness.open(new StringCommands(() -> 100).rows());
   private final Queue<Started> inFlight = new ArrayDeque<>();
   private final List<String> replies = new ArrayList<>();
-  private final ScriptLines lines =
-      new ScriptLines(
+  private final ScriptPipelines pipelines =
+      new ScriptPipelines(
           (call, target) -> inFlight.add(new Started(call, target)), (first, next, nanos) -> true);
 
   @AfterEach
@@ -39,7 +39,7 @@ final class ScriptLinesTest {
     Dispatcher dispatcher = node.dispatcher();
     for (String key : keys) {
       Command command = dispatcher.table().command(new byte[][] {Bytes.of("incr"), Bytes.of(key)});
-      lines.run(
+      pipelines.run(
           new RoutedCall(dispatcher, command, node.session(), Consistency.ONE),
           reply -> replies.add(key + DirectClient.encode(reply, node.session()).strip()));
     }
