@@ -30,7 +30,7 @@ public final class ClusterRouting implements CommandRouting {
   private final Router router;
   private final UseReports uses;
   private final Replica local;
-  private final ScriptLines scripts;
+  private final ScriptPipelines scripts;
   private final TimedOutSlots timedOut;
   private final LongAdder localCommands = new LongAdder();
   private final LongAdder forwardedCommands = new LongAdder();
@@ -53,7 +53,7 @@ public final class ClusterRouting implements CommandRouting {
     this.local = local;
     this.timedOut = new TimedOutSlots(peers::nanoTime);
     this.scripts =
-        new ScriptLines(
+        new ScriptPipelines(
             this::start,
             (first, next, nanos) -> !needsOneSlot.getAsBoolean() && mayShareCommit(first, next));
   }
@@ -151,10 +151,8 @@ public final class ClusterRouting implements CommandRouting {
 
   /** Keys of several slots are written to a majority at least, possibly that of one data centre. */
   private static Level writeLevel(List<Key> keys, Consistency consistency) {
-    for (int i = 1; i < keys.size(); i++) {
-      if (keys.get(i).slot() != keys.get(0).slot()) {
-        return consistency.write().isLocal() ? Level.Named.LOCAL_QUORUM : Level.Named.QUORUM;
-      }
+    if (Key.areCrossSlot(keys)) {
+      return consistency.write().isLocal() ? Level.Named.LOCAL_QUORUM : Level.Named.QUORUM;
     }
     return consistency.write();
   }
