@@ -4,7 +4,7 @@
  *
  * <p>{@code key}, {@code version}, {@code entry} and {@code stream} define the data. {@code store}
  * is the interface that other modules use. {@code engine} implements it with the remaining
- * packages, and its page describes the life of a row. No package of this module uses the Redis
+ * packages, and its Javadoc describes the life of a row. No package of this module uses the Redis
  * protocol, the network or other nodes.
  */
 @NullMarked

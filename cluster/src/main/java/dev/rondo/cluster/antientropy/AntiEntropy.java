@@ -154,7 +154,7 @@ public final class AntiEntropy {
             settings.timeoutMillis(),
             RepairClient.Purpose.ANTI_ENTROPY);
     this.parts =
-        new RepairParts(store, local, new LeafPages(store), client, scheduler, settings, null);
+        new RepairParts(store, local, new LeafChunks(store), client, scheduler, settings, null);
     this.purge =
         new Purge(
             store,

@@ -8,8 +8,8 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
-import dev.rondo.storage.store.PurgedPage;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.PurgedChunk;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.version.HybridClock;
@@ -28,13 +28,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Purges tombstones that are no longer needed from this node's disk: of settled slots those that
  * have seen nothing later. Each replica does so independently; a comparison that finds a tombstone
- * on one side only knows the reason. One page at a time, with pauses for clients. Thread-safe.
+ * on one side only knows the reason. One chunk at a time, with pauses for clients. Thread-safe.
  */
 final class Purge {
   private static final Logger LOG = LoggerFactory.getLogger(Purge.class);
   private static final int MAX_SLOTS = 64;
 
-  /** A page is followed by a pause of so many times its duration, which grows with the load. */
+  /** A chunk is followed by a pause of so many times its duration, which grows with the load. */
   private static final int PAUSE_FACTOR = 3;
 
   private static final long MAX_PAUSE_MILLIS = 50;
@@ -133,28 +133,28 @@ final class Purge {
         begin = i + 1;
       }
     }
-    Loop.forEach(runs, (run, done) -> page(run, ScanPage.END, done), this::nextSoon);
+    Loop.forEach(runs, (run, done) -> chunk(run, ScanChunk.END, done), this::nextSoon);
   }
 
-  private void page(Run run, long cursor, Runnable done) {
+  private void chunk(Run run, long cursor, Runnable done) {
     long beganNanos = nanoClock.getAsLong();
-    Consumer<PurgedPage> pause =
-        page -> {
-          count(page);
-          long next = page.scanned().nextCursor();
+    Consumer<PurgedChunk> pause =
+        chunk -> {
+          count(chunk);
+          long next = chunk.scanned().nextCursor();
           long millis =
               TimeUnit.NANOSECONDS.toMillis(PAUSE_FACTOR * (nanoClock.getAsLong() - beganNanos));
           var unused =
               scheduler.schedule(
                   Math.min(millis, MAX_PAUSE_MILLIS),
-                  next == ScanPage.END ? done : () -> page(run, next, done));
+                  next == ScanChunk.END ? done : () -> chunk(run, next, done));
         };
     store.purgeTombstones(run.first(), run.last(), cursor, this::mayGo, orElse(done, pause));
   }
 
-  private void count(PurgedPage page) {
-    purged.add(page.purged());
-    page.scanned().rows().stream()
+  private void count(PurgedChunk chunk) {
+    purged.add(chunk.purged());
+    chunk.scanned().rows().stream()
         .filter(row -> row.entry().isMarked())
         .forEach(row -> marked.accept(row.key()));
   }

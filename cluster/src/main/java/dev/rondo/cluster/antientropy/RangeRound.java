@@ -92,14 +92,14 @@ final class RangeRound {
         ofSlot,
         () -> {
           if (!ofSlot.allowsSettling()) {
-            markUnequal(slot, slot);
+            noteUnequal(slot, slot);
           }
           tally.add(ofSlot);
           done.success(Done.DONE);
         });
   }
 
-  private synchronized void markUnequal(int firstSlot, int lastSlot) {
+  private synchronized void noteUnequal(int firstSlot, int lastSlot) {
     unequal.set(firstSlot, lastSlot + 1);
   }
 
@@ -117,7 +117,7 @@ final class RangeRound {
         next,
         cause -> {
           LOG.debug("slots {} to {} could not be compared", range.first(), range.last(), cause);
-          markUnequal(range.first(), range.last());
+          noteUnequal(range.first(), range.last());
           tally.failed();
           end.run();
         });

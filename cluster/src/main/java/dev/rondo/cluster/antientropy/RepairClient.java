@@ -22,7 +22,7 @@ import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -74,11 +74,11 @@ final class RepairClient {
   }
 
   /**
-   * A page of the other node's rows in a leaf.
+   * A chunk of the other node's rows in a leaf.
    *
-   * @param nextCursor {@link ScanPage#END} at the end
+   * @param nextCursor {@link ScanChunk#END} at the end
    */
-  record Versions(List<ScanPage.Row> rows, long nextCursor, long settledUpTo) {}
+  record Versions(List<ScanChunk.Row> rows, long nextCursor, long settledUpTo) {}
 
   /** Requests hashes: one for each slot, or the leaves of one slot. */
   void hashes(NodeId peer, boolean leaves, int firstSlot, int lastSlot, Completion<long[]> done) {
@@ -101,9 +101,9 @@ final class RepairClient {
         peer,
         id -> new RepairMessages.Versions(id, state.epoch(), slot, leaf, cursor),
         RepairMessages.VersionsReply.class,
-        page -> {
-          ReplyCallback.requireOk(page.status());
-          return new Versions(RowList.decode(page.rows()), page.nextCursor(), page.settledUpTo());
+        chunk -> {
+          ReplyCallback.requireOk(chunk.status());
+          return new Versions(RowList.decode(chunk.rows()), chunk.nextCursor(), chunk.settledUpTo());
         },
         done);
   }

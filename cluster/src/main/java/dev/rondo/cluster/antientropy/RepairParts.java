@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 record RepairParts(
     Store store,
     Replica local,
-    LeafPages pages,
+    LeafChunks chunks,
     RepairClient client,
     Scheduler scheduler,
     RepairSettings settings,

@@ -15,7 +15,7 @@ import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.Store;
 import java.util.BitSet;
@@ -31,7 +31,7 @@ final class RepairService {
   private final ClusterState state;
   private final Store store;
   private final RepairClient client;
-  private final LeafPages pages;
+  private final LeafChunks chunks;
   private final Promises promises;
   private final Purge purge;
 
@@ -40,7 +40,7 @@ final class RepairService {
     this.state = state;
     this.store = store;
     this.client = client;
-    this.pages = new LeafPages(store);
+    this.chunks = new LeafChunks(store);
     this.promises = promises;
     this.purge = purge;
   }
@@ -100,20 +100,20 @@ final class RepairService {
       refuse.accept(Status.NOT_MINE);
       return;
     }
-    pages.page(
+    chunks.chunk(
         asked.slot(),
         asked.leaf(),
         asked.cursor(),
         orFailing(
             refuse,
-            (ScanPage page) ->
+            (ScanChunk chunk) ->
                 replyTo.send(
                     new RepairMessages.VersionsReply(
                         asked.id(),
                         Status.OK,
-                        page.nextCursor(),
-                        pages.completeUpTo(asked.slot()),
-                        RowList.encode(page.rows())))));
+                        chunk.nextCursor(),
+                        chunks.completeUpTo(asked.slot()),
+                        RowList.encode(chunk.rows())))));
   }
 
   private void settle(RepairMessages.Settle settle, ReplyTo replyTo) {

@@ -6,7 +6,7 @@ import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.nio.BufferUnderflowException;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,10 +19,10 @@ import java.util.List;
 final class RowList {
   private RowList() {}
 
-  static byte[] encode(List<ScanPage.Row> rows) {
+  static byte[] encode(List<ScanChunk.Row> rows) {
     List<byte[]> versions = new ArrayList<>(rows.size());
     int size = 0;
-    for (ScanPage.Row row : rows) {
+    for (ScanChunk.Row row : rows) {
       byte[] key = row.key().bytes();
       byte[] version = EntryCodec.encodeVersion(row.entry());
       versions.add(version);
@@ -49,15 +49,15 @@ final class RowList {
    *
    * @throws StoreException CORRUPT when the bytes are malformed
    */
-  static List<ScanPage.Row> decode(byte[] bytes) {
+  static List<ScanChunk.Row> decode(byte[] bytes) {
     ByteCursor from = ByteCursor.wrap(bytes);
-    List<ScanPage.Row> rows = new ArrayList<>();
+    List<ScanChunk.Row> rows = new ArrayList<>();
     try {
       while (from.hasRemaining()) {
         int database = from.get() & 0xFF;
         Key key = new Key(database, get(from));
         Entry entry = EntryCodec.decodeVersion(ByteCursor.wrap(get(from))).entry();
-        rows.add(new ScanPage.Row(key, entry));
+        rows.add(new ScanChunk.Row(key, entry));
       }
     } catch (BufferUnderflowException tooShort) {
       throw StoreException.corrupt("a list of rows is truncated");

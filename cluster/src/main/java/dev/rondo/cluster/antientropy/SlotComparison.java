@@ -8,7 +8,7 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.version.HybridClock;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compares one slot whose hashes differ with one other replica: first the leaves, then the keys of
- * leaves that differ, page by page on both sides, and repairs differences. Keys that were written
+ * leaves that differ, chunk by chunk on both sides, and repairs differences. Keys that were written
  * just now are checked again a moment later. One step at a time.
  */
 final class SlotComparison {
@@ -127,33 +127,33 @@ final class SlotComparison {
   }
 
   private void leaf(int leaf, Runnable next) {
-    pages(leaf, ScanPage.END, next);
+    chunks(leaf, ScanChunk.END, next);
   }
 
-  /** Compares a page of each side, up to the end of the shorter one. */
-  private void pages(int leaf, long cursor, Runnable next) {
-    Consumer<ScanPage> askPeer =
+  /** Compares a chunk of each side, up to the end of the shorter one. */
+  private void chunks(int leaf, long cursor, Runnable next) {
+    Consumer<ScanChunk> askPeer =
         mine -> {
           Completion<RepairClient.Versions> compared =
               orFailing(next, theirs -> compare(leaf, mine, theirs, next));
           parts.client().versions(peer, slot, leaf, cursor, compared);
         };
-    parts.pages().page(slot, leaf, cursor, orFailing(next, askPeer));
+    parts.chunks().chunk(slot, leaf, cursor, orFailing(next, askPeer));
   }
 
-  private void compare(int leaf, ScanPage mine, RepairClient.Versions theirs, Runnable next) {
+  private void compare(int leaf, ScanChunk mine, RepairClient.Versions theirs, Runnable next) {
     long end = earlier(mine.nextCursor(), theirs.nextCursor());
     Map<Key, Entry> left = new LinkedHashMap<>();
     before(end, theirs.rows()).forEach(row -> left.put(row.key(), row.entry()));
-    long mySettledUpTo = parts.pages().completeUpTo(slot);
+    long mySettledUpTo = parts.chunks().completeUpTo(slot);
     RepairAction.Sides sides =
         new RepairAction.Sides(mySettledUpTo, theirs.settledUpTo(), parts.local().nowMillis());
     List<Difference> found = new ArrayList<>();
-    for (ScanPage.Row row : before(end, mine.rows())) {
+    for (ScanChunk.Row row : before(end, mine.rows())) {
       compareRow(leaf, row.key(), row.entry(), left.remove(row.key()), sides, found);
     }
     left.forEach((key, entry) -> compareRow(leaf, key, null, entry, sides, found));
-    Runnable goOn = end == ScanPage.END ? next : () -> pages(leaf, end, next);
+    Runnable goOn = end == ScanChunk.END ? next : () -> chunks(leaf, end, next);
     Loop.forEach(
         found,
         parts.sync() == null ? WIDTH : SYNC_WIDTH,
@@ -162,17 +162,17 @@ final class SlotComparison {
   }
 
   private static long earlier(long one, long other) {
-    if (one == ScanPage.END || other == ScanPage.END) {
+    if (one == ScanChunk.END || other == ScanChunk.END) {
       return Math.max(one, other);
     }
     return Math.min(one, other);
   }
 
-  private static List<ScanPage.Row> before(long end, List<ScanPage.Row> rows) {
-    return end == ScanPage.END
+  private static List<ScanChunk.Row> before(long end, List<ScanChunk.Row> rows) {
+    return end == ScanChunk.END
         ? rows
         : rows.stream()
-            .filter(row -> ScanPage.cursorAt(row.key().slot(), row.key().hash()) < end)
+            .filter(row -> ScanChunk.cursorAt(row.key().slot(), row.key().hash()) < end)
             .toList();
   }
 

@@ -97,7 +97,7 @@ public final class SlotSync {
           new RepairParts(
               local.store(),
               local,
-              new LeafPages(local.store()),
+              new LeafChunks(local.store()),
               client,
               scheduler,
               settings,

@@ -69,7 +69,7 @@ public final class CoordinatorTakeover {
       write.run(); // it has waited until this node has everything
     } else if (lease == null) {
       withoutLease.run(request, write, done);
-    } else if (request.isForAny(slot -> !leases.isSettled(slot))) {
+    } else if (request.isForAny(slot -> !leases.isUpToDate(slot))) {
       readAndRun(request, write, done);
     } else {
       write.run();

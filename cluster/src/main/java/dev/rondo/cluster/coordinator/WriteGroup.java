@@ -114,12 +114,12 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
   }
 
   /**
-   * Whether any majority will do, and nothing else needs the other replicas soon. A slot is settled
+   * Whether any majority will do, and nothing else needs the other replicas soon. A slot is up to date
    * by comparing its copies, and weaker levels have no second copy until a record has left.
    */
   private boolean needsOnlyMajority() {
     for (AppliedWrite<?> write : writes) {
-      if (write.lease() == null || !node.leases.isSettled(write.slot()) || write.isPrompt()) {
+      if (write.lease() == null || !node.leases.isUpToDate(write.slot()) || write.isPrompt()) {
         return false;
       }
     }

@@ -6,7 +6,7 @@ import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 final class FlushSweep {
   private static final Logger LOG = LoggerFactory.getLogger(FlushSweep.class);
-  private static final int PAGE_ROWS = 1000;
+  private static final int CHUNK_ROWS = 1000;
   private static final int ROWS_AT_ONCE = 16;
 
   private final Replica local;
@@ -66,9 +66,9 @@ final class FlushSweep {
       return; // the flush is still being applied
     }
     isRunning = true;
-    page(
+    chunk(
         database,
-        ScanPage.END,
+        ScanChunk.END,
         Completions.of(
             swept -> {
               due.remove(database, time);
@@ -80,25 +80,25 @@ final class FlushSweep {
             }));
   }
 
-  private void page(int database, long cursor, Completion<Done> done) {
+  private void chunk(int database, long cursor, Completion<Done> done) {
     local
         .store()
         .scan(
             database,
             cursor,
-            PAGE_ROWS,
-            Completions.then(done, page -> dropFlushed(database, page, done)));
+            CHUNK_ROWS,
+            Completions.then(done, chunk -> dropFlushed(database, chunk, done)));
   }
 
-  private void dropFlushed(int database, ScanPage page, Completion<Done> done) {
+  private void dropFlushed(int database, ScanChunk chunk, Completion<Done> done) {
     long time = local.store().flushedUpTo(database);
     drop(
-        page.rows().stream()
+        chunk.rows().stream()
             .filter(row -> row.entry().version().isFlushedBy(time))
-            .map(ScanPage.Row::key)
+            .map(ScanChunk.Row::key)
             .toList(),
-        page.nextCursor() == ScanPage.END
+        chunk.nextCursor() == ScanChunk.END
             ? done
-            : Completions.then(done, dropped -> page(database, page.nextCursor(), done)));
+            : Completions.then(done, dropped -> chunk(database, chunk.nextCursor(), done)));
   }
 }

@@ -90,7 +90,7 @@ final class Gossiper {
     table.replaceSelf(table.self().at(self.incarnation(), self.heartbeat() + 1));
     table.forgetLeft(nowNanos, TimeUnit.MILLISECONDS.toNanos(config.forgetLeftMillis()));
     detector.check(nowNanos);
-    settle(nowNanos);
+    applyChanges(nowNanos);
     List<NodeAddress> to = new ArrayList<>(peers.members());
     to.addAll(peers.suspects(1));
     to.addAll(peers.seed());
@@ -247,14 +247,14 @@ final class Gossiper {
 
   /** Ends an event, and returns its packets. */
   private List<Outgoing> finish(long nowNanos) {
-    settle(nowNanos);
+    applyChanges(nowNanos);
     List<Outgoing> packets = List.copyOf(out);
     out.clear();
     return packets;
   }
 
   /** Updates the view, the suspicions and this node's own report after a change. */
-  private void settle(long nowNanos) {
+  private void applyChanges(long nowNanos) {
     if (suspicionChangesWritten != detector.changes()) {
       suspicionChangesWritten = detector.changes();
       rewriteSelf(table.self().member());

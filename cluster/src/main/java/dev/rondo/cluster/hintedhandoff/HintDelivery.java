@@ -32,24 +32,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers hints to nodes that are live again, one page at a time for each node. The next page
- * follows when all of the page is acknowledged, as {@link Pacing} allows; hints are removed up to
+ * Delivers hints to nodes that are live again, one chunk at a time for each node. The next chunk
+ * follows when all of the chunk is acknowledged, as {@link Pacing} allows; hints are removed up to
  * the first one that failed. For a hint without contents this node sends its present row, or only
  * the latest changes if the target misses no others. Thread-safe.
  *
  * <p>A hint that its target refuses must not block later ones forever. After {@value #MAX_REFUSALS}
- * attempts with growing pauses it is dropped, and the target is marked as needing repair.
+ * attempts with growing pauses it is dropped, and the target is flagged as needing repair.
  */
 public final class HintDelivery {
   static final int MAX_REFUSALS = 10;
 
   private static final Logger LOG = LoggerFactory.getLogger(HintDelivery.class);
-  private static final int PAGE_HINTS = 256;
+  private static final int CHUNK_HINTS = 256;
 
-  /** A page occupies an event loop of its target, which a congested one notices. */
-  private static final int SMALL_PAGE_HINTS = 64;
+  /** A chunk occupies an event loop of its target, which a congested one notices. */
+  private static final int SMALL_CHUNK_HINTS = 64;
 
-  private static final int PAGE_BYTES = 1 << 20;
+  private static final int CHUNK_BYTES = 1 << 20;
   private static final long FIRST_WAIT_MILLIS = 250;
   private static final long MAX_WAIT_MILLIS = 8000;
 
@@ -105,7 +105,7 @@ public final class HintDelivery {
           && state.isLive(target)
           && state.addressOf(target) != null
           && underWay.add(target)) {
-        page(target);
+        chunk(target);
       }
     }
   }
@@ -114,18 +114,18 @@ public final class HintDelivery {
     return new Pacing(state, timers, target);
   }
 
-  private void page(NodeId target) {
+  private void chunk(NodeId target) {
     hints.next(
         target.actor(),
         0,
-        pacing(target).yields() ? SMALL_PAGE_HINTS : PAGE_HINTS,
-        PAGE_BYTES,
+        pacing(target).yields() ? SMALL_CHUNK_HINTS : CHUNK_HINTS,
+        CHUNK_BYTES,
         Completions.of(
-            page -> {
-              if (page.isEmpty()) {
+            chunk -> {
+              if (chunk.isEmpty()) {
                 underWay.remove(target);
               } else {
-                deliver(target, page);
+                deliver(target, chunk);
               }
             },
             cause -> {
@@ -135,7 +135,7 @@ public final class HintDelivery {
             }));
   }
 
-  /** A page ended at a hint that failed although the target is live. */
+  /** A chunk ended at a hint that failed although the target is live. */
   private void refused(NodeId target, long sequence) {
     Refusals before = refusals.get(target);
     int times = before != null && before.sequence() == sequence ? before.times() + 1 : 1;
@@ -149,11 +149,11 @@ public final class HintDelivery {
     }
   }
 
-  private void deliver(NodeId target, List<Hint> page) {
+  private void deliver(NodeId target, List<Hint> chunk) {
     long beganMillis = timers.monotonicMillis();
     Map<Long, Outcome> failures = new ConcurrentHashMap<>();
     AllOf.each(
-        page,
+        chunk,
         (hint, ended) ->
             deliver(
                 target,
@@ -165,16 +165,16 @@ public final class HintDelivery {
                   ended.success(Done.DONE);
                 }),
         Completions.always(
-            () -> pacing(target).next(beganMillis, () -> delivered(target, page, failures))));
+            () -> pacing(target).next(beganMillis, () -> delivered(target, chunk, failures))));
   }
 
   /**
    * @param failures by the sequence numbers of their hints
    */
-  private void delivered(NodeId target, List<Hint> page, Map<Long, Outcome> failures) {
+  private void delivered(NodeId target, List<Hint> chunk, Map<Long, Outcome> failures) {
     if (failures.isEmpty()) {
-      hints.remove(target.actor(), page.get(page.size() - 1).sequence());
-      page(target);
+      hints.remove(target.actor(), chunk.get(chunk.size() - 1).sequence());
+      chunk(target);
       return;
     }
     long firstFailed = Collections.min(failures.keySet());

@@ -6,7 +6,7 @@ import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.StoreTransaction;
 import dev.rondo.storage.version.VectorClock;
 import java.util.List;
@@ -166,10 +166,10 @@ public interface Keyspace {
   }
 
   /**
-   * Returns a page of live keys after a cursor; see {@link dev.rondo.storage.store.Store#scan}. The
+   * Returns a chunk of live keys after a cursor; see {@link dev.rondo.storage.store.Store#scan}. The
    * entries are unloaded.
    */
-  void scan(int database, long cursor, int maxKeys, Completion<ScanPage> done);
+  void scan(int database, long cursor, int maxKeys, Completion<ScanChunk> done);
 
   /** The number of keys of a database on this node, with expired ones that were not removed yet. */
   long size(int database);

@@ -2,7 +2,7 @@ package dev.rondo.cluster.keyspace;
 
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.StoreTransaction;
 import org.jspecify.annotations.Nullable;
 
@@ -183,7 +183,7 @@ public interface Transaction<T extends @Nullable Object> {
     /** The number of keys of a database with an expiry. */
     long sizeWithExpiry(int database);
 
-    /** A page of live keys; only in an exclusive transaction. See {@link Keyspace#scan}. */
-    ScanPage scan(int database, long cursor, int maxKeys);
+    /** A chunk of live keys; only in an exclusive transaction. See {@link Keyspace#scan}. */
+    ScanChunk scan(int database, long cursor, int maxKeys);
   }
 }

@@ -145,7 +145,7 @@ public final class CleanSlots {
         RUNS_AT_ONCE,
         equal -> {
           if (state.epoch() == epoch) {
-            leases.markClean(equal, terms);
+            leases.setClean(equal, terms);
           }
         },
         () -> isInFlight = false);

@@ -68,7 +68,7 @@ public final class CopyComparison {
     this.nextPassNanos = timers.nowNanos();
   }
 
-  /** Begins a pass over the unsettled slots when it is due. */
+  /** When it is due, begins a pass over the slots that are not up to date. */
   public void tick() {
     Terms terms = leases.terms();
     if (isInFlight || (terms == compared && timers.nowNanos() - nextPassNanos < 0)) {
@@ -77,10 +77,10 @@ public final class CopyComparison {
     compared = terms;
     isInFlight = true;
     compare(
-        leases.unsettled(),
+        leases.notUpToDate(),
         Level.Named.QUORUM,
         MAX_RUNS,
-        equal -> leases.settle(equal, terms),
+        equal -> leases.setUpToDate(equal, terms),
         () -> {
           nextPassNanos = timers.deadlineIn(PAUSE_MILLIS);
           isInFlight = false;

@@ -18,22 +18,22 @@ import org.jspecify.annotations.Nullable;
  * times, and has no clock, store or network. Each slot goes through these states:
  *
  * <pre>
- *   NONE      -> REQUESTED  this node should coordinate the slot; see {@link WantedSlots}
- *   REQUESTED -> HELD       a majority granted the lease: writes run here
- *   HELD      -> SETTLED    this node's copy has every acknowledged write: no key has to be
- *                           read from other replicas
- *   HELD, SETTLED -> RETURNING  another node should coordinate it, its slots move, or this node
- *                           stops: no request uses the lease any more, but open writes end first
- *   RETURNING -> NONE       the next request does not name the slot, which returns the lease
- *   HELD, SETTLED -> REQUESTED  it was not renewed in time; if no other node wrote to the slot
- *                           meanwhile, it has its former state again as soon as it is renewed
+ *   NONE      -> REQUESTED   this node should coordinate the slot; see {@link WantedSlots}
+ *   REQUESTED -> HELD        a majority granted the lease: writes run here
+ *   HELD      -> UP_TO_DATE  this node's copy has every acknowledged write: no key has to be
+ *                            read from other replicas
+ *   HELD, UP_TO_DATE -> RETURNING  another node should coordinate it, its slots move, or this node
+ *                            stops: no request uses the lease any more, but open writes end first
+ *   RETURNING -> NONE        the next request does not name the slot, which returns the lease
+ *   HELD, UP_TO_DATE -> REQUESTED  it was not renewed in time; if no other node wrote to the slot
+ *                            meanwhile, it has its former state again as soon as it is renewed
  * </pre>
  *
  * <p>A slot's <i>term</i> begins when it becomes HELD. It ends when the slot is returned, or when
  * the lease has run out and a replica reports that another node may have written.
  *
  * <p>One thread at a time sends events. {@link #round}, {@link #missingSinceNanos}, {@link
- * #isSettled} and {@link #terms} may be called on any thread.
+ * #isUpToDate} and {@link #terms} may be called on any thread.
  */
 final class LeaseStates {
   private final IntFunction<List<NodeId>> replicas;
@@ -55,7 +55,7 @@ final class LeaseStates {
   private long lowestTerm;
 
   /** Replaced, never changed. */
-  private volatile BitSet settled = new BitSet();
+  private volatile BitSet upToDate = new BitSet();
 
   /** The present terms of the clean slots. A term and its state are so read in one step. */
   private volatile Terms clean = Terms.NONE;
@@ -157,19 +157,19 @@ final class LeaseStates {
 
   /**
    * This node's copies of some slots have every acknowledged write, as a comparison found: they are
-   * SETTLED.
+   * UP_TO_DATE.
    *
    * @param before the terms when it began; it is void for a slot whose term has ended
    */
-  void settle(BitSet slots, Terms before) {
+  void setUpToDate(BitSet slots, Terms before) {
     BitSet more = inSameTerm(slots, before);
-    more.or(settled);
-    settled = more;
+    more.or(upToDate);
+    upToDate = more;
   }
 
-  /** As {@link #settle}, for slots that were found clean. */
-  void markClean(BitSet slots, Terms before) {
-    settle(slots, before);
+  /** As {@link #setUpToDate}, for slots that were found clean. */
+  void setClean(BitSet slots, Terms before) {
+    setUpToDate(slots, before);
     BitSet unclean = clean.missing(wanted);
     unclean.andNot(inSameTerm(slots, before));
     clean = terms.without(unclean);
@@ -192,10 +192,10 @@ final class LeaseStates {
   private void endTerms(BitSet slots) {
     terms = terms.without(slots);
     clean = clean.without(slots);
-    if (settled.intersects(slots)) {
-      BitSet rest = (BitSet) settled.clone();
+    if (upToDate.intersects(slots)) {
+      BitSet rest = (BitSet) upToDate.clone();
       rest.andNot(slots);
-      settled = rest;
+      upToDate = rest;
     }
   }
 
@@ -216,8 +216,8 @@ final class LeaseStates {
     return missingSinceNanos.get(slot);
   }
 
-  boolean isSettled(int slot) {
-    return settled.get(slot);
+  boolean isUpToDate(int slot) {
+    return upToDate.get(slot);
   }
 
   /** Whether a slot is clean in a term. On any thread. */
@@ -225,9 +225,9 @@ final class LeaseStates {
     return term != SlotLeases.NO_TERM && clean.of(slot) == term;
   }
 
-  /** The slots that are SETTLED, and not clean. */
+  /** The slots that are UP_TO_DATE, and not clean. */
   BitSet unclean() {
-    return clean.missing(settled);
+    return clean.missing(upToDate);
   }
 
   Terms terms() {
@@ -251,20 +251,20 @@ final class LeaseStates {
     return held.lastGranted(replica, slot) >= terms.of(slot);
   }
 
-  /** A copy of the slots that are REQUESTED, HELD or SETTLED. */
+  /** A copy of the slots that are REQUESTED, HELD or UP_TO_DATE. */
   BitSet wanted() {
     return (BitSet) wanted.clone();
   }
 
-  /** The slots that have a term, and are not SETTLED. */
-  BitSet unsettled() {
+  /** The slots that have a term, and are not UP_TO_DATE. */
+  BitSet notUpToDate() {
     BitSet open = wanted();
     open.andNot(terms.missing(wanted));
-    open.andNot(settled);
+    open.andNot(upToDate);
     return open;
   }
 
-  /** How many slots are HELD or SETTLED. */
+  /** How many slots are HELD or UP_TO_DATE. */
   int count() {
     BitSet slots = wanted();
     slots.andNot(missing);

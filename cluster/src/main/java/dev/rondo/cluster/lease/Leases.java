@@ -193,8 +193,8 @@ public final class Leases implements SlotLeases {
   }
 
   @Override
-  public boolean isSettled(int slot) {
-    return states.isSettled(slot);
+  public boolean isUpToDate(int slot) {
+    return states.isUpToDate(slot);
   }
 
   @Override
@@ -207,14 +207,14 @@ public final class Leases implements SlotLeases {
     return states.isClean(slot, term) ? 1 : term;
   }
 
-  /** The settled slots that are not clean. */
+  /** The up-to-date slots that are not clean. */
   synchronized BitSet unclean() {
     return states.unclean();
   }
 
-  /** See {@link LeaseStates#markClean}. */
-  synchronized void markClean(BitSet slots, Terms before) {
-    states.markClean(slots, before);
+  /** See {@link LeaseStates#setClean}. */
+  synchronized void setClean(BitSet slots, Terms before) {
+    states.setClean(slots, before);
   }
 
   Terms terms() {
@@ -233,9 +233,9 @@ public final class Leases implements SlotLeases {
     return between;
   }
 
-  /** The slots that this node holds the lease of, without those that are settled. */
-  synchronized BitSet unsettled() {
-    return states.unsettled();
+  /** The slots that this node holds the lease of, without those that are up to date. */
+  synchronized BitSet notUpToDate() {
+    return states.notUpToDate();
   }
 
   @Override
@@ -243,9 +243,9 @@ public final class Leases implements SlotLeases {
     granted.writtenWithoutLease(slot, nanoClock.getAsLong());
   }
 
-  /** See {@link LeaseStates#settle}. */
-  synchronized void settle(BitSet slots, Terms before) {
-    states.settle(slots, before);
+  /** See {@link LeaseStates#setUpToDate}. */
+  synchronized void setUpToDate(BitSet slots, Terms before) {
+    states.setUpToDate(slots, before);
   }
 
   @Override

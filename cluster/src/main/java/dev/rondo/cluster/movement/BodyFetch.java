@@ -7,7 +7,7 @@ import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.RingMessages;
 import dev.rondo.storage.Done;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Fetches rows from one node in the order of its body log, which that node then reads once from
- * front to back. It only saves work: each slot is synced afterwards. A page is merged while the
+ * front to back. It only saves work: each slot is synced afterwards. A chunk is merged while the
  * sender reads the next. Thread-safe.
  */
 final class BodyFetch {
@@ -39,16 +39,16 @@ final class BodyFetch {
    * How far the sender's log was read.
    *
    * @param bytesInAll its length at the beginning; later writes reach this node directly. 0 before
-   *     the first page
+   *     the first chunk
    */
   record Place(long cursor, long bytesRead, long bytesInAll) {
-    static final Place START = new Place(ScanPage.END, 0, 0);
+    static final Place START = new Place(ScanChunk.END, 0, 0);
 
-    Place after(RingMessages.FetchBodiesReply page) {
-      long all = bytesInAll > 0 ? bytesInAll : Math.max(1, page.bytesRead() + page.bytesLeft());
+    Place after(RingMessages.FetchBodiesReply chunk) {
+      long all = bytesInAll > 0 ? bytesInAll : Math.max(1, chunk.bytesRead() + chunk.bytesLeft());
       return new Place(
-          page.nextCursor(),
-          page.nextCursor() == ScanPage.END ? all : Math.min(all, bytesRead + page.bytesRead()),
+          chunk.nextCursor(),
+          chunk.nextCursor() == ScanChunk.END ? all : Math.min(all, bytesRead + chunk.bytesRead()),
           all);
     }
 
@@ -109,7 +109,7 @@ final class BodyFetch {
   }
 
   /** Merges the rows before a place, and requests those after it. */
-  private void step(NodeId from, List<RowPage.Row> rows, Place place, Runnable done) {
+  private void step(NodeId from, List<RowChunk.Row> rows, Place place, Runnable done) {
     if (isStopped.getAsBoolean()) {
       return;
     }
@@ -124,7 +124,7 @@ final class BodyFetch {
                   intake.whenDue(Objects.requireNonNull(next.get()));
                 },
                 cause -> {
-                  LOG.debug("a page of bodies is requested again", cause);
+                  LOG.debug("a chunk of bodies is requested again", cause);
                   var unused = node.scheduler().schedule(RETRY_MILLIS, () -> start(done));
                 }));
     if (place.isEnd()) {
@@ -137,16 +137,16 @@ final class BodyFetch {
               RingMessages.FetchBodiesReply.class,
               Completions.attempt(
                   both,
-                  page -> {
-                    if (page.status() == Message.Status.OK) {
-                      List<RowPage.Row> more = RowPage.read(page.rows());
-                      intake.count(page.rows().length, more.size());
-                      next.set(() -> step(from, more, place.after(page), done));
+                  chunk -> {
+                    if (chunk.status() == Message.Status.OK) {
+                      List<RowChunk.Row> more = RowChunk.read(chunk.rows());
+                      intake.count(chunk.rows().length, more.size());
+                      next.set(() -> step(from, more, place.after(chunk), done));
                     }
                     return Done.DONE;
                   })));
     }
-    // neither an event loop nor the timers' thread should spend milliseconds on a page
+    // neither an event loop nor the timers' thread should spend milliseconds on a chunk
     node.store()
         .execute(() -> true, Completions.then(both, onThread -> intake.merge(from, rows, both)));
   }

@@ -71,7 +71,7 @@ final class RowIntake {
   }
 
   /** Merges whole rows, and fetches those that are only offered. */
-  void merge(NodeId sender, List<RowPage.Row> rows, Completion<Done> done) {
+  void merge(NodeId sender, List<RowChunk.Row> rows, Completion<Done> done) {
     AllOf.each(rows, (row, merged) -> merge(sender, row.key(), row.entry(), merged), done);
   }
 

@@ -11,7 +11,7 @@ import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.RingMessages;
 import dev.rondo.storage.StoreException;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.Store.Commit;
 import java.util.BitSet;
 import java.util.List;
@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fills one run of slots. A new copy first gets the rows of one sender, page by page, which is
+ * Fills one run of slots. A new copy first gets the rows of one sender, chunk by chunk, which is
  * cheaper than comparing them. Then the run is synced with every sender. A step that fails is
  * retried until the plan ends.
  *
@@ -47,11 +47,11 @@ record RunFetch(
     if (senders.isEmpty() || (hasBodies && !node.state().has(Feature.FETCH_UNLOGGED_ROWS))) {
       sync();
     } else {
-      copy(0, ScanPage.END);
+      copy(0, ScanChunk.END);
     }
   }
 
-  /** Requests a page from the sender with this index. */
+  /** Requests a chunk from the sender with this index. */
   private void copy(int sender, long cursor) {
     if (isStopped.getAsBoolean()) {
       return;
@@ -67,13 +67,13 @@ record RunFetch(
         id -> request(id, cursor),
         new ReplyCallback<>(
             RingMessages.FetchRowsReply.class,
-            page -> {
-              if (page.status() == Status.OK) {
-                merge(sender, page, again);
+            chunk -> {
+              if (chunk.status() == Status.OK) {
+                merge(sender, chunk, again);
               } else if (hasLostReplica && sender == senders.size() - 1) {
                 sync(); // it skips the unreadable rows
               } else { // it cannot read all its rows
-                retry(() -> copy((sender + 1) % senders.size(), ScanPage.END));
+                retry(() -> copy((sender + 1) % senders.size(), ScanChunk.END));
               }
             },
             again));
@@ -88,22 +88,22 @@ record RunFetch(
             run.first(),
             run.last(),
             cursor,
-            RowPage.BYTES);
+            RowChunk.BYTES);
     return hasBodies ? new RingMessages.FetchUnloggedRows(rows) : rows;
   }
 
-  private void merge(int sender, RingMessages.FetchRowsReply page, Runnable again) {
-    List<RowPage.Row> rows;
+  private void merge(int sender, RingMessages.FetchRowsReply chunk, Runnable again) {
+    List<RowChunk.Row> rows;
     try {
-      rows = RowPage.read(page.rows());
+      rows = RowChunk.read(chunk.rows());
     } catch (IllegalArgumentException malformed) {
       LOG.warn("node {} sent rows that cannot be decoded", senders.get(sender), malformed);
       again.run();
       return;
     }
-    long cursor = page.nextCursor();
-    Runnable next = cursor == ScanPage.END ? this::sync : () -> copy(sender, cursor);
-    intake.count(page.rows().length, rows.size());
+    long cursor = chunk.nextCursor();
+    Runnable next = cursor == ScanChunk.END ? this::sync : () -> copy(sender, cursor);
+    intake.count(chunk.rows().length, rows.size());
     intake.merge(
         senders.get(sender),
         rows,

@@ -17,7 +17,7 @@ import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.BulkReads;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.Store;
 import java.util.BitSet;
 import java.util.List;
@@ -28,13 +28,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends this node's rows of some slots to another node, page by page. Keeps no state between two
- * pages. Thread-safe.
+ * Sends this node's rows of some slots to another node, chunk by chunk. Keeps no state between two
+ * chunks. Thread-safe.
  */
 public final class SlotSender {
   private static final Logger LOG = LoggerFactory.getLogger(SlotSender.class);
 
-  /** The most rows of one page; most rows are smaller than a page. */
+  /** The most rows of one chunk; most rows are smaller than a chunk. */
   private static final int MAX_ROWS = 512;
 
   private final ClusterState state;
@@ -47,7 +47,7 @@ public final class SlotSender {
     this.local = local;
   }
 
-  /** Answers a request for a page in the order of the body log. */
+  /** Answers a request for a chunk in the order of the body log. */
   public void pullBodies(RingMessages.FetchBodies pull, ReplyTo replyTo) {
     store.execute(
         () -> bodies(pull),
@@ -62,15 +62,15 @@ public final class SlotSender {
   private RingMessages.FetchBodiesReply bodies(RingMessages.FetchBodies pull) {
     BitSet slots = BitSet.valueOf(pull.slots());
     BulkReads reads = store.bulkReads();
-    if (pull.cursor() == ScanPage.END && !reads.isBodyScanCheaper(shareOf(slots))) {
+    if (pull.cursor() == ScanChunk.END && !reads.isBodyScanCheaper(shareOf(slots))) {
       return refusalOf(pull);
     }
-    RowPage page = new RowPage(local.encoding()::encode);
-    long next = reads.scanBodies(slots, pull.cursor(), RowPage.BYTES, page::add);
-    long left = next == ScanPage.END ? 0 : reads.bodyBytesFrom(next);
+    RowChunk chunk = new RowChunk(local.encoding()::encode);
+    long next = reads.scanBodies(slots, pull.cursor(), RowChunk.BYTES, chunk::add);
+    long left = next == ScanChunk.END ? 0 : reads.bodyBytesFrom(next);
     long read = Math.max(0, reads.bodyBytesFrom(pull.cursor()) - left);
     return new RingMessages.FetchBodiesReply(
-        pull.id(), Status.OK, next, read, left, page.toBytes());
+        pull.id(), Status.OK, next, read, left, chunk.toBytes());
   }
 
   private double shareOf(BitSet slots) {
@@ -83,22 +83,22 @@ public final class SlotSender {
 
   private static RingMessages.FetchBodiesReply refusalOf(RingMessages.FetchBodies pull) {
     return new RingMessages.FetchBodiesReply(
-        pull.id(), Status.FAILED, ScanPage.END, 0, 0, new byte[0]);
+        pull.id(), Status.FAILED, ScanChunk.END, 0, 0, new byte[0]);
   }
 
-  /** Answers a request for a page with the rows that are wanted. */
+  /** Answers a request for a chunk with the rows that are wanted. */
   private void pull(
-      RingMessages.FetchRows pull, Predicate<ScanPage.Row> isWanted, ReplyTo replyTo) {
+      RingMessages.FetchRows pull, Predicate<ScanChunk.Row> isWanted, ReplyTo replyTo) {
     store.scanSlots(
         pull.firstSlot(),
         pull.lastSlot(),
         pull.cursor(),
         MAX_ROWS,
         Completions.of(
-            page -> {
+            chunk -> {
               if (store.isWhole(pull.firstSlot(), pull.lastSlot())) {
-                List<ScanPage.Row> rows = page.rows().stream().filter(isWanted).toList();
-                new Loop(new Filling(pull, rows, page.nextCursor(), replyTo)::turn).next();
+                List<ScanChunk.Row> rows = chunk.rows().stream().filter(isWanted).toList();
+                new Loop(new Filling(pull, rows, chunk.nextCursor(), replyTo)::turn).next();
               } else {
                 refuse(pull, replyTo);
               }
@@ -118,24 +118,24 @@ public final class SlotSender {
   /** The receiver then asks other replicas. */
   private static void refuse(RingMessages.FetchRows pull, ReplyTo replyTo) {
     replyTo.send(
-        new RingMessages.FetchRowsReply(pull.id(), Status.FAILED, ScanPage.END, new byte[0]));
+        new RingMessages.FetchRowsReply(pull.id(), Status.FAILED, ScanChunk.END, new byte[0]));
   }
 
-  /** A page that is being filled, row by row. */
+  /** A chunk that is being filled, row by row. */
   private final class Filling {
     private final RingMessages.FetchRows pull;
     private final ReplyTo replyTo;
-    private final List<ScanPage.Row> rows;
+    private final List<ScanChunk.Row> rows;
     private final long endCursor;
-    private final RowPage filled;
+    private final RowChunk filled;
     private int at;
 
-    Filling(RingMessages.FetchRows pull, List<ScanPage.Row> rows, long endCursor, ReplyTo replyTo) {
+    Filling(RingMessages.FetchRows pull, List<ScanChunk.Row> rows, long endCursor, ReplyTo replyTo) {
       this.pull = pull;
       this.replyTo = replyTo;
       this.rows = rows;
       this.endCursor = endCursor;
-      this.filled = new RowPage(entry -> ReadService.encode(entry, pull.kind(), local));
+      this.filled = new RowChunk(entry -> ReadService.encode(entry, pull.kind(), local));
     }
 
     /**
@@ -151,7 +151,7 @@ public final class SlotSender {
     private boolean addSteadyRows() {
       for (int before = -1; at > before && at < rows.size() && !isFull(); ) {
         before = at;
-        ScanPage.Row row = rows.get(at);
+        ScanChunk.Row row = rows.get(at);
         if (pull.kind() != ReadKind.VERSION) {
           store.bulkReads().peek(row.key(), this::add);
         } else if (!row.entry().isUnreadable()) {
@@ -184,14 +184,14 @@ public final class SlotSender {
       return Done.DONE;
     }
 
-    /** Rows with the same cursor stay on one page, because a cursor cannot separate them. */
+    /** Rows with the same cursor stay on one chunk, because a cursor cannot separate them. */
     private boolean isFull() {
       return at > 0 && filled.size() >= pull.maxBytes() && position(at) != position(at - 1);
     }
 
     private long position(int index) {
-      ScanPage.Row row = rows.get(index);
-      return ScanPage.cursorAt(row.key().slot(), row.key().hash());
+      ScanChunk.Row row = rows.get(index);
+      return ScanChunk.cursorAt(row.key().slot(), row.key().hash());
     }
 
     private void send(long cursor) {

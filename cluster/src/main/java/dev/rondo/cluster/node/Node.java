@@ -132,7 +132,7 @@ public final class Node implements Inbox {
    * @param ringFile stores the ring
    * @param takenFile stores which slots the plan under way has fetched
    * @param leftoversFile stores which lost slots still have rows
-   * @param marksFile stores what exposes an old copy of the disk
+   * @param rollbackCountersFile stores what exposes an old copy of the disk
    * @param mergeFile stores which rows are still to be handed over to another cluster
    * @param clockFile stores an upper bound of hybrid time
    * @param flushFile stores whether a flush may be unfinished
@@ -150,7 +150,7 @@ public final class Node implements Inbox {
       StateFile ringFile,
       StateFile takenFile,
       StateFile leftoversFile,
-      StateFile marksFile,
+      StateFile rollbackCountersFile,
       StateFile mergeFile,
       StateFile clockFile,
       StateFile flushFile,
@@ -273,7 +273,7 @@ public final class Node implements Inbox {
                 timers,
                 world.scheduler(),
                 rings::survivors,
-                world.marksFile(),
+                world.rollbackCountersFile(),
                 sync,
                 settings.databases(),
                 settings.requests().requestTimeoutMillis()));

@@ -93,10 +93,10 @@ final class NodeState implements ClusterState {
     return isOfLevel ? holder : ClusterState.super.writeCoordinator(slot, level);
   }
 
-  /** A settled slot needs no clock here, because the read checks the lease itself. */
+  /** An up-to-date slot needs no clock here, because the read checks the lease itself. */
   @Override
   public @Nullable NodeId readCoordinator(int slot, Level level) {
-    return leases.isSettled(slot) && isAnsweredByHolder(level, replicas(slot))
+    return leases.isUpToDate(slot) && isAnsweredByHolder(level, replicas(slot))
         ? self
         : ClusterState.super.readCoordinator(slot, level);
   }

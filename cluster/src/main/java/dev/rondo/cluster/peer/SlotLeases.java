@@ -40,7 +40,7 @@ public interface SlotLeases {
         }
 
         @Override
-        public boolean isSettled(int slot) {
+        public boolean isUpToDate(int slot) {
           return false;
         }
 
@@ -115,7 +115,7 @@ public interface SlotLeases {
   /**
    * Whether this node's copy of a slot has every acknowledged write, as it found out in this term.
    */
-  boolean isSettled(int slot);
+  boolean isUpToDate(int slot);
 
   /**
    * The term in which this node holds a slot: a hybrid time since which no other node can have held

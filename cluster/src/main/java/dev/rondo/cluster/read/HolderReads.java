@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads this node's copy as the holder of the slot's lease. The result is a version of the present
- * term that a majority has confirmed, a leased version in a clean slot, or that a settled slot has
+ * term that a majority has confirmed, a leased version in a clean slot, or that an up-to-date slot has
  * no row. Any other row is written back first. At a mark the read waits. Thread-safe.
  */
 public final class HolderReads {
@@ -164,7 +164,7 @@ public final class HolderReads {
     }
 
     private boolean isAbsenceCertain() {
-      return leases.isSettled(request.slot())
+      return leases.isUpToDate(request.slot())
           && !missingRows.needTombstone(request.slot(), request.isFinal());
     }
 

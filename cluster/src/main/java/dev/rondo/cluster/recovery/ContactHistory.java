@@ -24,10 +24,10 @@ final class ContactHistory {
 
   /** One other member. */
   static final class Row {
-    /** No higher mark was sent to it. */
+    /** No higher rollback counter was sent to it. */
     long told;
 
-    /** The highest mark that it has sent. */
+    /** The highest rollback counter that it has sent. */
     long heard;
 
     /** Whether the previous release has ended a recovery without its rows. */

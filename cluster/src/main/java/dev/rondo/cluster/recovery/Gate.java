@@ -19,7 +19,7 @@ public final class Gate {
    * replicas have purged, they would keep it alive.
    */
   public static boolean stops(Message.Request request) {
-    return !(request instanceof RecoveryMessages.Mark
+    return !(request instanceof RecoveryMessages.RollbackCounter
         || request instanceof RecoveryMessages.Recover
         || request instanceof ReadMessages.ReadRanges // follows a read or a write that was allowed
         || request instanceof ForwardMessages.ForwardBatch // commands use the replicas that count

@@ -50,7 +50,7 @@ public final class Recovery {
    * What a recovery uses.
    *
    * @param members the members of the ring that are not declared lost; none while there is no ring
-   * @param file stores the marks
+   * @param file stores the rollback counters
    * @param drainMillis how long a message may be under way
    */
   public record Dependencies(
@@ -69,8 +69,8 @@ public final class Recovery {
   private final Dependencies uses;
   private final ClusterState state;
   private final Store store;
-  private final Marks marks;
-  private final MarkExchange exchange;
+  private final RollbackCounters counters;
+  private final RollbackCounterExchange exchange;
 
   private volatile boolean isMerging;
   private volatile boolean isChecking = true;
@@ -97,22 +97,22 @@ public final class Recovery {
     this.uses = uses;
     this.state = uses.state();
     this.store = uses.local().store();
-    this.marks = new Marks(uses.file(), store);
+    this.counters = new RollbackCounters(uses.file(), store);
     this.exchange =
-        new MarkExchange(state, uses.requests(), uses.timers(), marks, this::judge, this::answered);
+        new RollbackCounterExchange(state, uses.requests(), uses.timers(), counters, this::judge, this::answered);
     this.flushedUpTo = ownFlushes().stream().mapToLong(Long::longValue).toArray();
     this.settledUpTo = store.settledUpTo();
-    this.isMerging = store.mayHaveLostWrites() || marks.wentBack() || marks.hasUnmerged();
+    this.isMerging = store.mayHaveLostWrites() || counters.wentBack() || counters.hasUnmerged();
   }
 
   /** Where this node's directory was last used; null if that is unknown. */
   public @Nullable NodeAddress formerAddress() {
-    return marks.address();
+    return counters.address();
   }
 
   /** Starts, when the node begins to gossip. */
   public void start(NodeAddress address) {
-    marks.address(address);
+    counters.address(address);
     synchronized (this) {
       check = new StartCheck(now());
       savedMillis = now() - SAVE_MILLIS;
@@ -128,7 +128,7 @@ public final class Recovery {
     return isChecking || isMerging;
   }
 
-  /** Whether this node has just started, and waits for the answers to its marks. */
+  /** Whether this node has just started, and waits for the answers to its rollback counters. */
   public boolean isChecking() {
     return isChecking;
   }
@@ -140,7 +140,7 @@ public final class Recovery {
 
   /** Whether this node's rows are known to be old: the others may have deleted them since. */
   public boolean wentBack() {
-    return marks.wentBack();
+    return counters.wentBack();
   }
 
   /** The members whose copies this node has yet to merge. */
@@ -148,17 +148,17 @@ public final class Recovery {
     return merges.keySet().stream().filter(member -> !missing(member).isEmpty()).toList();
   }
 
-  /** Answers the mark of another node. */
-  public void answer(NodeId from, RecoveryMessages.Mark mark, ReplyTo replyTo) {
+  /** Answers the rollback counter of another node. */
+  public void answer(NodeId from, RecoveryMessages.RollbackCounter request, ReplyTo replyTo) {
     boolean deliversHints =
         uses.hints().targets().stream()
             .map(NodeId::new)
             .anyMatch(target -> !target.equals(from) && state.isLive(target));
     replyTo.send(
-        new RecoveryMessages.MarkReply(
-            mark.id(),
-            marks.hear(from, mark.mark()),
-            marks.wentBack(),
+        new RecoveryMessages.RollbackCounterReply(
+            request.id(),
+            counters.hear(from, request.counter()),
+            counters.wentBack(),
             deliversHints,
             store.settledUpTo(),
             ownFlushes()));
@@ -176,7 +176,7 @@ public final class Recovery {
         return;
       }
     }
-    if (now() - savedMillis >= SAVE_MILLIS && marks.save(others)) {
+    if (now() - savedMillis >= SAVE_MILLIS && counters.save(others)) {
       savedMillis = now();
     }
     // a node that is about to get leases needs the latest flush times
@@ -192,16 +192,16 @@ public final class Recovery {
     return uses.timers().monotonicMillis();
   }
 
-  private synchronized void judge(NodeId member, RecoveryMessages.MarkReply reply) {
+  private synchronized void judge(NodeId member, RecoveryMessages.RollbackCounterReply reply) {
     settledUpTo = Math.max(settledUpTo, reply.settledUpTo());
     for (int i = 0; i < Math.min(flushedUpTo.length, reply.flushedUpTo().size()); i++) {
       flushedUpTo[i] = Math.max(flushedUpTo[i], reply.flushedUpTo().get(i));
       uses.local().flushReported(i, flushedUpTo[i]);
     }
-    boolean isNews = !isMerging || !marks.wentBack();
-    if (isNews && marks.isUnknown(member, reply.mark())) {
+    boolean isNews = !isMerging || !counters.wentBack();
+    if (isNews && counters.isUnknown(member, reply.counter())) {
       LOG.warn("node {} knows a later state of this node: its directory is an old copy", member);
-      marks.wentBack(true);
+      counters.wentBack(true);
       savedMillis = now() - SAVE_MILLIS;
       if (isMerging) {
         dropHints();
@@ -230,7 +230,7 @@ public final class Recovery {
     isMerging = true;
     beganMillis = now();
     merges.clear();
-    if (marks.wentBack()) {
+    if (counters.wentBack()) {
       dropHints();
     }
   }
@@ -284,7 +284,7 @@ public final class Recovery {
   }
 
   private PullRule ruleFor(NodeId member) {
-    RecoveryMessages.MarkReply answer = exchange.answerOf(member);
+    RecoveryMessages.RollbackCounterReply answer = exchange.answerOf(member);
     uses.local().observe(settledUpTo);
     List<Long> flushes = new ArrayList<>();
     for (long upTo : flushedUpTo) {
@@ -329,7 +329,7 @@ public final class Recovery {
   private void end() {
     store.execute(
         () -> {
-          store.markRecovered();
+          store.setRecovered();
           return true;
         },
         Completions.of(forced -> count(), this::endFailed));
@@ -337,8 +337,8 @@ public final class Recovery {
 
   private synchronized void count() {
     merges.clear();
-    marks.clearUnmerged();
-    marks.wentBack(false);
+    counters.clearUnmerged();
+    counters.wentBack(false);
     savedMillis = now() - SAVE_MILLIS;
     isEnding = false;
     isMerging = false;
@@ -353,7 +353,7 @@ public final class Recovery {
   /** Registers the messages that this class handles. */
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
     table
-        .on(RecoveryMessages.Mark.class, this::answer)
+        .on(RecoveryMessages.RollbackCounter.class, this::answer)
         .on(
             RecoveryMessages.Recover.class,
             (from, asked, replyTo) -> table.handle(from, asked.request(), replyTo));

@@ -1,7 +1,7 @@
 package dev.rondo.cluster.recovery;
 
 /**
- * Whether a node that has started still waits for the members' answers to its marks. The wait is
+ * Whether a node that has started still waits for the members' answers to its rollback counters. The wait is
  * short, because nearly every start is an ordinary one; a later answer can still begin a recovery.
  * Times are monotonic.
  */

@@ -3,7 +3,7 @@
  * file, or the return of an older copy of its directory.
  *
  * <p>The store notices what it can see on its machine. For the rest, members exchange {@link
- * dev.rondo.cluster.recovery.Marks} that only grow, and keep them in the {@link
+ * dev.rondo.cluster.recovery.RollbackCounters} that only grow, and keep them in the {@link
  * dev.rondo.cluster.recovery.ContactHistory}. {@link dev.rondo.cluster.recovery.Recovery} decides
  * whether the node counts, and has one {@link dev.rondo.cluster.recovery.PeerMerge} for each member
  * whose rows it still needs. Meanwhile the {@link dev.rondo.cluster.recovery.Gate} refuses the

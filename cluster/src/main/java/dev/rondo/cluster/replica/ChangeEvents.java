@@ -52,7 +52,7 @@ final class ChangeEvents {
     return all;
   }
 
-  @SuppressWarnings("ReferenceEquality") // it is a mark, and equal to any other empty list
+  @SuppressWarnings("ReferenceEquality") // it is a sentinel, and equal to any other empty list
   private static boolean isPublished(Change<?> change) {
     return change.events() == Change.PUBLISHED;
   }

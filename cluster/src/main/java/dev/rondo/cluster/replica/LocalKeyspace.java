@@ -16,7 +16,7 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.version.Dot;
 import java.util.ArrayList;
@@ -144,15 +144,15 @@ final class LocalKeyspace implements Keyspace {
   }
 
   @Override
-  public void scan(int database, long cursor, int maxKeys, Completion<ScanPage> done) {
+  public void scan(int database, long cursor, int maxKeys, Completion<ScanChunk> done) {
     store.scan(
         database,
         cursor,
         maxKeys,
         new Completion<>() {
           @Override
-          public void success(ScanPage page) {
-            done.success(liveRows(page, replica.nowMillis()));
+          public void success(ScanChunk chunk) {
+            done.success(liveRows(chunk, replica.nowMillis()));
           }
 
           @Override
@@ -223,13 +223,13 @@ final class LocalKeyspace implements Keyspace {
     return false;
   }
 
-  static ScanPage liveRows(ScanPage page, long nowMillis) {
-    List<ScanPage.Row> live = new ArrayList<>(page.rows().size());
-    for (ScanPage.Row row : page.rows()) {
+  static ScanChunk liveRows(ScanChunk chunk, long nowMillis) {
+    List<ScanChunk.Row> live = new ArrayList<>(chunk.rows().size());
+    for (ScanChunk.Row row : chunk.rows()) {
       if (row.entry().isLive(nowMillis)) {
         live.add(row);
       }
     }
-    return new ScanPage(page.nextCursor(), live);
+    return new ScanChunk(chunk.nextCursor(), live);
   }
 }

@@ -13,7 +13,7 @@ import dev.rondo.cluster.keyspace.WritePermit;
 import dev.rondo.cluster.vectorclock.Versioning;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.StoreTransaction;
 import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
@@ -273,7 +273,7 @@ final class TransactionView implements Transaction.View {
   }
 
   @Override
-  public ScanPage scan(int database, long cursor, int maxKeys) {
+  public ScanChunk scan(int database, long cursor, int maxKeys) {
     return LocalKeyspace.liveRows(rows.scan(database, cursor, maxKeys), nowMillis);
   }
 }

@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record CloneOffer(long number, Entry version) {
 
-  private static final byte MARK = (byte) 0x83;
+  private static final byte TAG = (byte) 0x83;
   private static final int HEADER_BYTES = 1 + Long.BYTES;
 
   public byte[] encode() {
     byte[] offer = OfferCodec.encode(version);
     return ByteBuffer.allocate(HEADER_BYTES + offer.length)
-        .put(MARK)
+        .put(TAG)
         .putLong(number)
         .put(offer)
         .array();
@@ -40,7 +40,7 @@ public record CloneOffer(long number, Entry version) {
    * @throws dev.rondo.storage.StoreException CORRUPT when the bytes are malformed
    */
   static @Nullable CloneOffer decode(byte[] row) {
-    if (row.length <= HEADER_BYTES || row[0] != MARK) {
+    if (row.length <= HEADER_BYTES || row[0] != TAG) {
       return null;
     }
     return new CloneOffer(

@@ -26,7 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>A replica is relied on only if it is in the same data centre, and confirms within 10 ms.
  * Nothing is deferred for a node whose forwarded commands are open, because its clients scan and
  * count its own copies. Neither are writes at other levels, without a lease, or of slots that move
- * or are not settled.
+ * or are not up to date.
  *
  * <p>The cost: the last copy is up to 20 ms late. If the coordinator crashes meanwhile, read repair
  * or anti-entropy brings it. When the chosen replica stops, the writes under way wait as long for

@@ -47,7 +47,7 @@ import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -186,7 +186,7 @@ public final class ReplicatedKeyspace implements Keyspace {
     leases.prefetch(keys);
     List<Key> held = new ArrayList<>(keys.size());
     for (Key key : keys) {
-      if (leases.isSettled(key.slot())) {
+      if (leases.isUpToDate(key.slot())) {
         held.add(key);
       }
     }
@@ -421,7 +421,7 @@ public final class ReplicatedKeyspace implements Keyspace {
   }
 
   @Override
-  public void scan(int database, long cursor, int maxKeys, Completion<ScanPage> done) {
+  public void scan(int database, long cursor, int maxKeys, Completion<ScanChunk> done) {
     local.keyspace().scan(database, cursor, maxKeys, done);
   }
 

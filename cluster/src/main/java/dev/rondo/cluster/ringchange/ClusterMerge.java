@@ -18,7 +18,7 @@ import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.HintStore;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -35,12 +35,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterMerge {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterMerge.class);
-  private static final int PAGE_ROWS = 1000;
+  private static final int CHUNK_ROWS = 1000;
   private static final int ROWS_IN_FLIGHT = 16;
   private static final int RETRY_MILLIS = 250;
 
-  /** With more hints for a live node, the next page waits, so that no hint is dropped. */
-  private static final int MAX_HINTS = 10 * PAGE_ROWS;
+  /** With more hints for a live node, the next chunk waits, so that no hint is dropped. */
+  private static final int MAX_HINTS = 10 * CHUNK_ROWS;
 
   /**
    * The parts and settings of the node.
@@ -130,35 +130,35 @@ public final class ClusterMerge {
               IntStream.range(0, node.databases()).forEach(rows::forgetFlush);
               return Done.DONE;
             },
-            retrying(() -> forgetFlushes(former), () -> page(former, ScanPage.END)));
+            retrying(() -> forgetFlushes(former), () -> chunk(former, ScanChunk.END)));
   }
 
-  private void page(FormerSlots former, long cursor) {
+  private void chunk(FormerSlots former, long cursor) {
     if (node.wentBack().getAsBoolean()) {
       finish(former);
       return;
     }
-    Runnable again = () -> page(former, cursor);
+    Runnable again = () -> chunk(former, cursor);
     if (node.state().liveOthers().stream()
         .anyMatch(to -> node.hints().count(to.actor()) > MAX_HINTS)) {
       var unused = node.scheduler().schedule(RETRY_MILLIS, again);
       return;
     }
-    Completion<ScanPage> scanned =
+    Completion<ScanChunk> scanned =
         Completions.of(
-            page ->
+            chunk ->
                 Loop.forEach(
-                    page.rows().stream().filter(former::contains).toList(),
+                    chunk.rows().stream().filter(former::contains).toList(),
                     ROWS_IN_FLIGHT,
                     this::handOver,
-                    retrying(again, () -> next(former, page.nextCursor()))),
+                    retrying(again, () -> next(former, chunk.nextCursor()))),
             cause -> retry(again, cause));
-    node.local().store().scanSlots(0, Slots.COUNT - 1, cursor, PAGE_ROWS, scanned);
+    node.local().store().scanSlots(0, Slots.COUNT - 1, cursor, CHUNK_ROWS, scanned);
   }
 
   private void next(FormerSlots former, long cursor) {
-    if (cursor != ScanPage.END) {
-      var unused = node.scheduler().schedule(0, () -> page(former, cursor));
+    if (cursor != ScanChunk.END) {
+      var unused = node.scheduler().schedule(0, () -> chunk(former, cursor));
       return;
     }
     // an exclusive transaction completes after a commit, so the hints are on disk before the file
@@ -168,7 +168,7 @@ public final class ClusterMerge {
             rows -> Done.DONE, retrying(() -> next(former, cursor), () -> finish(former)));
   }
 
-  private void handOver(ScanPage.Row row, Completion<Done> done) {
+  private void handOver(ScanChunk.Row row, Completion<Done> done) {
     Key key = row.key();
     long deletedAt = row.entry().clock().version().notedDeletion();
     if (deletedAt == 0) {

@@ -3,7 +3,7 @@ package dev.rondo.cluster.ringchange;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.version.HybridClock;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -45,7 +45,7 @@ record FormerSlots(BitSet slots, boolean wasSingle) {
    * Whether a row is one of them. A node without a ring may have rows that a cluster wrote, as in a
    * copied checkpoint. They may have been deleted since.
    */
-  boolean contains(ScanPage.Row row) {
+  boolean contains(ScanChunk.Row row) {
     return slots.get(row.key().slot())
         && (!wasSingle || HybridClock.millisOf(row.entry().clock().latest()) < MAX_COUNT_MILLIS);
   }

@@ -13,7 +13,7 @@ import dev.rondo.cluster.replica.RepeatedTransaction;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.StoreTransaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -79,7 +79,7 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
 
   private long readBytes;
 
-  /** The versions in the last page of a scan, by their real keys. */
+  /** The versions in the last chunk of a scan, by their real keys. */
   private Map<Key, Entry> scanned = Map.of();
 
   /** The keyspace notifications; null when no client wants any. */
@@ -404,35 +404,35 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
     return keyspace.sizeWithExpiry(outside(database));
   }
 
-  /** A page of the real keys, without those deleted here, and at the end with those added here. */
+  /** A chunk of the real keys, without those deleted here, and at the end with those added here. */
   @Override
-  public ScanPage scan(int database, long cursor, int maxKeys) {
+  public ScanChunk scan(int database, long cursor, int maxKeys) {
     int there = outside(database);
     boolean isFlushed = flushed.contains(there);
-    ScanPage page =
+    ScanChunk chunk =
         isFlushed
-            ? new ScanPage(ScanPage.END, List.of())
-            : host.<ScanPage>await(done -> keyspace.scan(there, cursor, maxKeys, done));
-    List<ScanPage.Row> rows = new ArrayList<>();
+            ? new ScanChunk(ScanChunk.END, List.of())
+            : host.<ScanChunk>await(done -> keyspace.scan(there, cursor, maxKeys, done));
+    List<ScanChunk.Row> rows = new ArrayList<>();
     scanned = new HashMap<>();
-    for (ScanPage.Row row : page.rows()) {
+    for (ScanChunk.Row row : chunk.rows()) {
       scanned.put(row.key(), row.entry());
       ScratchKey copy = keys.get(row.key());
       Entry entry = copy == null ? row.entry() : copy.entry();
       if (entry != null) {
-        rows.add(new ScanPage.Row(row.key().inDatabase(database), entry));
+        rows.add(new ScanChunk.Row(row.key().inDatabase(database), entry));
       }
     }
-    if (page.nextCursor() == ScanPage.END) {
+    if (chunk.nextCursor() == ScanChunk.END) {
       keys.forEach(
           (key, copy) -> {
             Entry entry = copy.entry();
             boolean isNew = isFlushed || !copy.existed();
             if (entry != null && isNew && key.database() == there) {
-              rows.add(new ScanPage.Row(key.inDatabase(database), entry));
+              rows.add(new ScanChunk.Row(key.inDatabase(database), entry));
             }
           });
     }
-    return new ScanPage(page.nextCursor(), rows);
+    return new ScanChunk(chunk.nextCursor(), rows);
   }
 }

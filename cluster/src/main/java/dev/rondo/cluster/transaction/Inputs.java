@@ -104,7 +104,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   }
 
   private boolean mayUseOwnCopy(int slot) {
-    return way.asWriter() && !way.claims() && leases.held(slot) != null && leases.isSettled(slot);
+    return way.asWriter() && !way.claims() && leases.held(slot) != null && leases.isUpToDate(slot);
   }
 
   /**

@@ -40,7 +40,7 @@ public sealed interface Message
           RepairMessages.Settle,
           RepairMessages.RepairRow,
           RepairMessages.PurgeRow,
-          RecoveryMessages.Mark,
+          RecoveryMessages.RollbackCounter,
           RecoveryMessages.Recover {
     long id();
 
@@ -85,7 +85,7 @@ public sealed interface Message
           RingMessages.FetchBodiesReply,
           RepairMessages.HashesReply,
           RepairMessages.VersionsReply,
-          RecoveryMessages.MarkReply {
+          RecoveryMessages.RollbackCounterReply {
     /** The {@link #parts} of a reply that ends its request. */
     int ALL_PARTS = Integer.MAX_VALUE;
 

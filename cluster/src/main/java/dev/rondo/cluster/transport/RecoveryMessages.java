@@ -11,37 +11,37 @@ import java.util.stream.Stream;
 /** The messages that detect and recover a node that has lost writes. */
 public interface RecoveryMessages {
   /** Tells a member a counter that the sender has on its disk, and that only grows. */
-  record Mark(long id, long mark) implements Request {
-    static final Kind<Mark, MessageReader> KIND =
+  record RollbackCounter(long id, long counter) implements Request {
+    static final Kind<RollbackCounter, MessageReader> KIND =
         new Kind<>(
             60,
-            (m, out) -> out.varint(m.id).varint(m.mark),
-            in -> new Mark(in.varint(), in.counter()));
+            (m, out) -> out.varint(m.id).varint(m.counter),
+            in -> new RollbackCounter(in.varint(), in.counter()));
   }
 
   /**
-   * The reply to a {@link Mark}.
+   * The reply to a {@link RollbackCounter}.
    *
-   * @param mark the highest that the receiver has ever got from the sender
+   * @param counter the highest that the receiver has ever got from the sender
    * @param wentBack whether the receiver recovers from an old copy of its directory
    * @param deliversHints whether it has hints for a live node other than the sender
    * @param settledUpTo the latest event up to which any of its slots is settled
    * @param flushedUpTo for each of its databases, the event up to which it was flushed
    */
-  record MarkReply(
+  record RollbackCounterReply(
       long id,
-      long mark,
+      long counter,
       boolean wentBack,
       boolean deliversHints,
       long settledUpTo,
       List<Long> flushedUpTo)
       implements Reply {
-    static final Kind<MarkReply, MessageReader> KIND =
+    static final Kind<RollbackCounterReply, MessageReader> KIND =
         new Kind<>(
             61,
-            MarkReply::write,
+            RollbackCounterReply::write,
             in ->
-                new MarkReply(
+                new RollbackCounterReply(
                     in.varint(),
                     in.counter(),
                     in.flag(),
@@ -50,7 +50,7 @@ public interface RecoveryMessages {
                     in.list(in::hybridTime)));
 
     private void write(FieldWriter out) {
-      out.varint(id).varint(mark).flag(wentBack).flag(deliversHints).varint(settledUpTo);
+      out.varint(id).varint(counter).flag(wentBack).flag(deliversHints).varint(settledUpTo);
       out.list(flushedUpTo, out::varint);
     }
   }

@@ -29,7 +29,7 @@ import dev.rondo.cluster.undo.UndoCodec.Range;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.StoreTransaction.Held;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -135,7 +135,7 @@ public final class ClusterUndo implements FlushUndo {
       return;
     }
     Range range = new Range(scope, cursor, lastSlot);
-    NodeId coordinator = state.writeCoordinator(ScanPage.slotOf(cursor));
+    NodeId coordinator = state.writeCoordinator(ScanChunk.slotOf(cursor));
     if (coordinator == null || coordinator.equals(state.self())) {
       stepHere(range, done);
     } else {
@@ -149,7 +149,7 @@ public final class ClusterUndo implements FlushUndo {
   }
 
   private void stepHere(Range range, Completion<UndoProgress> done) {
-    int slot = ScanPage.slotOf(range.cursor());
+    int slot = ScanChunk.slotOf(range.cursor());
     if (!state.leads(slot)) {
       done.failure(ClusterException.unavailable("slot " + slot + " has no leaseholder yet"));
       return;
@@ -178,9 +178,9 @@ public final class ClusterUndo implements FlushUndo {
     }
 
     @Override
-    public void scan(UndoScope scope, long cursor, int lastSlot, Completion<Page> done) {
+    public void scan(UndoScope scope, long cursor, int lastSlot, Completion<Chunk> done) {
       byte[] request = UndoCodec.request(Operation.SCAN, new Range(scope, cursor, lastSlot));
-      ask(node, request, READ_MILLIS, UndoCodec::page, done);
+      ask(node, request, READ_MILLIS, UndoCodec::chunk, done);
     }
 
     @Override
@@ -243,8 +243,8 @@ public final class ClusterUndo implements FlushUndo {
       case LIST -> () -> done.success(UndoCodec.encodeFlushes(RetainedFlush.in(local.store())));
       case SCAN -> {
         Range range = UndoCodec.range(in);
-        Completion<FlushedCopy.Page> page = Completions.map(done, UndoCodec::encode);
-        yield () -> own.scan(range.scope(), range.cursor(), range.lastSlot(), page);
+        Completion<FlushedCopy.Chunk> chunk = Completions.map(done, UndoCodec::encode);
+        yield () -> own.scan(range.scope(), range.cursor(), range.lastSlot(), chunk);
       }
       case READ -> {
         List<FlushedKey> keys = UndoCodec.keys(in);

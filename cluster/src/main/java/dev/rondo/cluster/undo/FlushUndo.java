@@ -12,9 +12,9 @@ public interface FlushUndo {
   void list(Completion<List<RetainedFlush>> done);
 
   /**
-   * Restores the next page of keys.
+   * Restores the next chunk of keys.
    *
-   * @param cursor a position, see {@link dev.rondo.storage.store.ScanPage#cursorAt}
+   * @param cursor a position, see {@link dev.rondo.storage.store.ScanChunk#cursorAt}
    * @param lastSlot where to stop, included
    * @param done fails with {@link UndoRefusedException} if a retry does not help
    */

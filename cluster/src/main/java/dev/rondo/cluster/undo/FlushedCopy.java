@@ -24,10 +24,10 @@ interface FlushedCopy {
    * @param isComplete whether the node has retained all its rows of the scope, in the present ring
    * @param nextCursor as in {@link UndoProgress}
    */
-  record Page(boolean isComplete, long nextCursor, List<Version> rows) {}
+  record Chunk(boolean isComplete, long nextCursor, List<Version> rows) {}
 
   /** Reads the next versions, in the order of slots and hashes. */
-  void scan(UndoScope scope, long cursor, int lastSlot, Completion<Page> done);
+  void scan(UndoScope scope, long cursor, int lastSlot, Completion<Chunk> done);
 
   /**
    * Reads rows with their contents, which the caller must close.

@@ -6,7 +6,7 @@ import dev.rondo.storage.StoreException;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Retention;
 import dev.rondo.storage.store.Retention.Flushed;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.StoreTransaction.Held;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 record LocalCopy(Store store, int databases, LongSupplier epoch) implements FlushedCopy {
   private static final Logger LOG = LoggerFactory.getLogger(LocalCopy.class);
 
-  private static final int PAGE_ROWS = 512;
+  private static final int CHUNK_ROWS = 512;
 
   /** The time of the last flush of a database. A single node knows only the retained ones. */
   static long latestFlush(Store store, Retention retention, int database) {
@@ -52,11 +52,11 @@ record LocalCopy(Store store, int databases, LongSupplier epoch) implements Flus
   }
 
   @Override
-  public void scan(UndoScope scope, long cursor, int lastSlot, Completion<Page> done) {
+  public void scan(UndoScope scope, long cursor, int lastSlot, Completion<Chunk> done) {
     store.execute(() -> scan(scope, cursor, lastSlot), done);
   }
 
-  private Page scan(UndoScope scope, long cursor, int lastSlot) {
+  private Chunk scan(UndoScope scope, long cursor, int lastSlot) {
     Retention retention = store.flushedRows().retention();
     Map<Integer, Flushed> byId = new HashMap<>();
     for (Flushed each : retention.flushed()) {
@@ -64,10 +64,10 @@ record LocalCopy(Store store, int databases, LongSupplier epoch) implements Flus
         byId.put(each.id(), each);
       }
     }
-    ScanPage page =
-        store.flushedRows().scan(List.copyOf(byId.values()), cursor, lastSlot, PAGE_ROWS);
-    List<Version> rows = new ArrayList<>(page.rows().size());
-    for (ScanPage.Row row : page.rows()) {
+    ScanChunk chunk =
+        store.flushedRows().scan(List.copyOf(byId.values()), cursor, lastSlot, CHUNK_ROWS);
+    List<Version> rows = new ArrayList<>(chunk.rows().size());
+    for (ScanChunk.Row row : chunk.rows()) {
       Flushed origin = Objects.requireNonNull(byId.get(row.key().database()));
       Key key = row.key().inDatabase(origin.database());
       rows.add(new Version(new FlushedKey(origin.time(), key), row.entry()));
@@ -76,9 +76,9 @@ record LocalCopy(Store store, int databases, LongSupplier epoch) implements Flus
     boolean isComplete =
         databasesOf(scope).allMatch(each -> retention.covers(each, scope.since(), ring))
             && latestFlush(scope) == scope.until()
-            && store.isWhole(ScanPage.slotOf(cursor), lastSlot);
-    long end = ScanPage.cursorAt(lastSlot + 1, 0);
-    return new Page(isComplete, page.nextCursor() == ScanPage.END ? end : page.nextCursor(), rows);
+            && store.isWhole(ScanChunk.slotOf(cursor), lastSlot);
+    long end = ScanChunk.cursorAt(lastSlot + 1, 0);
+    return new Chunk(isComplete, chunk.nextCursor() == ScanChunk.END ? end : chunk.nextCursor(), rows);
   }
 
   @Override

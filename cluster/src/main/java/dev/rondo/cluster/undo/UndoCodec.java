@@ -4,12 +4,12 @@ import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.cluster.undo.FlushedCopy.FlushedKey;
-import dev.rondo.cluster.undo.FlushedCopy.Page;
+import dev.rondo.cluster.undo.FlushedCopy.Chunk;
 import dev.rondo.cluster.undo.FlushedCopy.Version;
 import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.StoreTransaction.Held;
 import java.util.List;
 
@@ -60,7 +60,7 @@ final class UndoCodec {
         new Range(new UndoScope(in.i64(), in.i64(), in.i64(), in.flag()), in.i64(), in.u16());
     if (range.lastSlot() >= Slots.COUNT
         || range.cursor() < 0
-        || range.cursor() >= ScanPage.cursorAt(range.lastSlot() + 1, 0)) {
+        || range.cursor() >= ScanChunk.cursorAt(range.lastSlot() + 1, 0)) {
       throw new MalformedMessageException("an empty range of slots");
     }
     return range;
@@ -104,15 +104,15 @@ final class UndoCodec {
         () -> new RetainedFlush(in.i64(), in.i64(), in.i64(), in.i64(), in.i64(), in.i64()));
   }
 
-  static byte[] encode(Page page) {
-    FieldWriter out = new FieldWriter().flag(page.isComplete()).i64(page.nextCursor());
+  static byte[] encode(Chunk chunk) {
+    FieldWriter out = new FieldWriter().flag(chunk.isComplete()).i64(chunk.nextCursor());
     return out.list(
-            page.rows(), row -> write(row.name(), out).bytes(OfferCodec.encode(row.entry())))
+            chunk.rows(), row -> write(row.name(), out).bytes(OfferCodec.encode(row.entry())))
         .done();
   }
 
-  static Page page(FieldReader in) {
-    return new Page(
+  static Chunk chunk(FieldReader in) {
+    return new Chunk(
         in.flag(),
         in.i64(),
         in.list(

@@ -7,14 +7,14 @@ import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.cluster.undo.FlushedCopy.Page;
+import dev.rondo.cluster.undo.FlushedCopy.Chunk;
 import dev.rondo.cluster.undo.KeyUndo.Candidate;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Retention;
 import dev.rondo.storage.store.RowKey;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.StoreTransaction.Held;
 import java.util.ArrayList;
@@ -28,12 +28,12 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.IntStream;
 
 /**
- * Restores one page of keys, on their coordinator. It reads the versions of all live replicas, and
+ * Restores one chunk of keys, on their coordinator. It reads the versions of all live replicas, and
  * the contents of each key from the one with the latest version.
  */
 final class UndoStep {
-  /** A page ends when its contents exceed this size. */
-  private static final long PAGE_BYTES = 4 << 20;
+  /** A chunk ends when its contents exceed this size. */
+  private static final long CHUNK_BYTES = 4 << 20;
 
   private static final int WRITES_AT_ONCE = 256;
 
@@ -77,10 +77,10 @@ final class UndoStep {
       done.failure(new UndoRefusedException("a database was flushed again during the undo"));
       return;
     }
-    Answers.<Page>gather(
+    Answers.<Chunk>gather(
         sources.copies().keySet(),
         (node, one) -> copy(node).scan(scope, cursor, lastSlot, one),
-        Completions.<Answers<Page>, Map<NodeId, Page>>attempt(
+        Completions.<Answers<Chunk>, Map<NodeId, Chunk>>attempt(
                 Completions.then(done, this::merge), this::trusted)
             ::success);
   }
@@ -90,10 +90,10 @@ final class UndoStep {
   }
 
   /** A majority of the replicas has every acknowledged write and deletion. */
-  private Map<NodeId, Page> trusted(Answers<Page> answers) {
-    Map<NodeId, Page> ofReplicas = new LinkedHashMap<>(answers.values());
+  private Map<NodeId, Chunk> trusted(Answers<Chunk> answers) {
+    Map<NodeId, Chunk> ofReplicas = new LinkedHashMap<>(answers.values());
     ofReplicas.keySet().retainAll(sources.replicas());
-    long complete = ofReplicas.values().stream().filter(Page::isComplete).count();
+    long complete = ofReplicas.values().stream().filter(Chunk::isComplete).count();
     int replicas = sources.replicas().size();
     if (2 * complete > replicas) {
       if (!target.own().databasesOf(scope).allMatch(this::mayWrite)) {
@@ -131,25 +131,25 @@ final class UndoStep {
     }
   }
 
-  private void merge(Map<NodeId, Page> pages) {
-    long end = pages.values().stream().mapToLong(Page::nextCursor).min().orElseThrow();
+  private void merge(Map<NodeId, Chunk> chunks) {
+    long end = chunks.values().stream().mapToLong(Chunk::nextCursor).min().orElseThrow();
     Map<Key, KeyUndo> byKey = new TreeMap<>(RowKey.ORDER);
-    pages.forEach(
-        (node, page) -> {
-          for (FlushedCopy.Version row : page.rows()) {
+    chunks.forEach(
+        (node, chunk) -> {
+          for (FlushedCopy.Version row : chunk.rows()) {
             byKey.computeIfAbsent(row.name().key(), this::undoOf).add(node, row);
           }
         });
     List<KeyUndo> keys = new ArrayList<>();
     long bytes = 0;
     for (Map.Entry<Key, KeyUndo> each : byKey.entrySet()) {
-      long position = ScanPage.cursorAt(each.getKey().slot(), each.getKey().hash());
+      long position = ScanChunk.cursorAt(each.getKey().slot(), each.getKey().hash());
       if (position >= end) {
         break;
       }
       keys.add(each.getValue());
       bytes += each.getValue().bytes();
-      end = bytes > PAGE_BYTES ? position + 1 : end;
+      end = bytes > CHUNK_BYTES ? position + 1 : end;
     }
     read(keys, end);
   }

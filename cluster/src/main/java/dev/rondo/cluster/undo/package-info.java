@@ -2,10 +2,10 @@
  * Undoes FLUSHDB and FLUSHALL; {@code cluster/UNDO.md} has the protocol.
  *
  * <pre>
- *   FlushUndo       lists the flushes, and undoes one page of keys at a time
+ *   FlushUndo       lists the flushes, and undoes one chunk of keys at a time
  *     +- SingleUndo    on a single node
- *     +- ClusterUndo   sends each page to the coordinator of its slots
- *   UndoStep        one page: compares the FlushedCopy of each replica, and reads the latest rows
+ *     +- ClusterUndo   sends each chunk to the coordinator of its slots
+ *   UndoStep        one chunk: compares the FlushedCopy of each replica, and reads the latest rows
  *     +- KeyUndo       one key, through all its flushes
  *          +- KeyRestore  the write, which yields to later writes and deletions
  * </pre>

@@ -9,7 +9,7 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.VersionHash;
 import dev.rondo.storage.version.VectorClock;
 import java.util.Arrays;
@@ -26,10 +26,10 @@ final class RowListTest {
 
   @Test
   void rowBytesAreFixed() {
-    byte[] bytes = RowList.encode(List.of(new ScanPage.Row(KEY, TOMBSTONE)));
+    byte[] bytes = RowList.encode(List.of(new ScanChunk.Row(KEY, TOMBSTONE)));
     assertThat(HexFormat.of().formatHex(bytes))
         .isEqualTo("03" + "026b31" + "0e" + "010101" + "01" + "0000000000000005" + "8201");
-    List<ScanPage.Row> read = RowList.decode(bytes);
+    List<ScanChunk.Row> read = RowList.decode(bytes);
     assertThat(read).hasSize(1);
     assertThat(read.get(0).key()).isEqualTo(KEY);
     assertThat(read.get(0).entry()).isEqualTo(TOMBSTONE);
@@ -37,7 +37,7 @@ final class RowListTest {
 
   @Test
   void truncatedListIsRefused() {
-    byte[] bytes = RowList.encode(List.of(new ScanPage.Row(KEY, TOMBSTONE)));
+    byte[] bytes = RowList.encode(List.of(new ScanChunk.Row(KEY, TOMBSTONE)));
     for (int length = 1; length < bytes.length; length++) {
       byte[] cut = Arrays.copyOf(bytes, length);
       assertThatThrownBy(() -> RowList.decode(cut)).isInstanceOf(StoreException.class);

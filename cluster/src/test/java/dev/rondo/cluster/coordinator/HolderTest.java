@@ -43,7 +43,7 @@ final class HolderTest {
   private final List<String> answers = new ArrayList<>();
   private long failedCommits;
   private boolean failsAfterChange;
-  private boolean isSettled = true;
+  private boolean isUpToDate = true;
   private long term = 1;
   private Consistency consistency = Consistency.QUORUM;
 
@@ -93,7 +93,7 @@ final class HolderTest {
                 yield new SlotLeases.Lease(term, Long.MAX_VALUE);
               }
               case "areUsed" -> true;
-              case "isSettled" -> isSettled;
+              case "isUpToDate" -> isUpToDate;
               case "term" -> term;
               case "hasGranted" -> true;
               default -> method.invoke(SlotLeases.NONE, arguments);
@@ -144,8 +144,8 @@ final class HolderTest {
   }
 
   @Test
-  void writeToAnUnsettledSlotReadsAnotherReplicaEvenIfAllAreSuspected() {
-    isSettled = false;
+  void writeToASlotThatIsNotUpToDateReadsAnotherReplicaEvenIfAllAreSuspected() {
+    isUpToDate = false;
     peers.suspected = Set.of(B, C);
 
     set();
@@ -288,7 +288,7 @@ final class HolderTest {
     beforeLookUp =
         () -> {
           term = 2;
-          isSettled = false;
+          isUpToDate = false;
         };
 
     coordinator.read(

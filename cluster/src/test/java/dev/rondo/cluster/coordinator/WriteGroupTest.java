@@ -32,7 +32,7 @@ final class WriteGroupTest {
 
   private final SteppedIterations loop = new SteppedIterations();
   private final List<String> answers = new ArrayList<>();
-  private boolean isSettled = true;
+  private boolean isUpToDate = true;
   private TestPeers peers;
   private Replication replication;
 
@@ -67,7 +67,7 @@ final class WriteGroupTest {
         (proxy, method, arguments) ->
             switch (method.getName()) {
               case "isSuperseded" -> arguments[0].equals(key.slot());
-              case "isSettled" -> isSettled;
+              case "isUpToDate" -> isUpToDate;
               default -> method.invoke(SlotLeases.NONE, arguments);
             };
     return TestPeers.proxy(SlotLeases.class, leases);
@@ -104,10 +104,10 @@ final class WriteGroupTest {
     "QUORUM, true, 50, 2"
   })
   void onlyAWriteThatNeedsAnyMajorityIsDeferredAndCountsAsUndelivered(
-      Level.Named level, boolean settled, long leftMillis, int atOnce) {
+      Level.Named level, boolean upToDate, long leftMillis, int atOnce) {
     confirmAllAfter(0);
     confirmAllAfter(100);
-    isSettled = settled;
+    isUpToDate = upToDate;
 
     replicate("held", level, leftMillis);
     loop.commit();

@@ -125,12 +125,12 @@ class HintDeliveryTest {
   }
 
   @Test
-  void congestedTargetGetsSmallPagesWithPauses() {
+  void congestedTargetGetsSmallChunksWithPauses() {
     peers.congested = Set.of(TARGET);
     IntStream.range(0, 65).forEach(i -> add("k" + i));
     round(64, Status.OK);
     assertThat(arrived).hasSize(64);
-    assertThat(hints.count(TARGET.actor())).as("the page ends after the pause").isEqualTo(65);
+    assertThat(hints.count(TARGET.actor())).as("the chunk ends after the pause").isEqualTo(65);
     peers.pass(1);
     round(1, Status.OK);
     assertThat(arrived).hasSize(65);

@@ -246,7 +246,7 @@ record ProtocolModel(
     return isOfTerm && (!holder.open.equals(holder.row) || !obeys(Rule.SHOW_ONLY_CONFIRMED));
   }
 
-  /** Settling a slot is the case in which these merges change nothing. */
+  /** An up-to-date slot is the case in which these merges change nothing. */
   private KeyState learn(KeyState state, int h, int i) {
     KeyState next = state.copy();
     Node holder = next.nodes[h];

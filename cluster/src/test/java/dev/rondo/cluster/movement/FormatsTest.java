@@ -17,33 +17,33 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The bytes of pages on the wire and of progress on the disk. */
+/** The bytes of chunks on the wire and of progress on the disk. */
 final class FormatsTest {
   @Test
-  void rowPageBytesAreFixed() {
+  void rowChunkBytesAreFixed() {
     Entry entry = TestPeers.written(1, 5, "v");
-    RowPage rows = new RowPage(row -> EntryCodec.encode(StoredRow.of(row)));
+    RowChunk rows = new RowChunk(row -> EntryCodec.encode(StoredRow.of(row)));
     rows.add(TestPeers.key("k1").inDatabase(2), entry);
     byte[] row = EntryCodec.encode(StoredRow.of(entry));
     HexFormat hex = HexFormat.of();
     assertThat(hex.formatHex(rows.toBytes()))
         .isEqualTo("02" + "00000002" + "6b31" + hex.toHexDigits(row.length) + hex.formatHex(row));
     assertThat(rows.size()).isEqualTo(rows.toBytes().length);
-    assertThat(RowPage.read(rows.toBytes()))
+    assertThat(RowChunk.read(rows.toBytes()))
         .singleElement()
         .satisfies(read -> assertThat(read.key()).isEqualTo(TestPeers.key("k1").inDatabase(2)))
         .satisfies(
             read -> assertThat(EntryCodec.encode(StoredRow.of(read.entry()))).isEqualTo(row));
     for (int length = 1; length < rows.size(); length++) {
       byte[] cut = Arrays.copyOf(rows.toBytes(), length);
-      assertThatThrownBy(() -> RowPage.read(cut)).isInstanceOf(IllegalArgumentException.class);
+      assertThatThrownBy(() -> RowChunk.read(cut)).isInstanceOf(IllegalArgumentException.class);
     }
   }
 
   @Test
-  void versionPageHasNoContents() {
+  void versionChunkHasNoContents() {
     Entry entry = TestPeers.written(1, 5, "v".repeat(1000));
-    RowPage rows = new RowPage(EntryCodec::encodeVersion);
+    RowChunk rows = new RowChunk(EntryCodec::encodeVersion);
     rows.add(TestPeers.key("k1"), entry);
     assertThat(rows.size()).isLessThan(100);
     assertThat(KeyedRow.read(ByteBuffer.wrap(rows.toBytes())).bytes())

@@ -15,7 +15,7 @@ import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.RepairMessages;
 import dev.rondo.cluster.transport.RingMessages;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -74,7 +74,7 @@ class SlotFetchTest {
     if (sent.get(0).message() instanceof RingMessages.FetchBodies bodies) {
       peers.requests.replied(
           asked,
-          new RingMessages.FetchBodiesReply(bodies.id(), status, ScanPage.END, 1, 0, new byte[0]));
+          new RingMessages.FetchBodiesReply(bodies.id(), status, ScanChunk.END, 1, 0, new byte[0]));
       return asked.actor() + " BODIES";
     }
     if (sent.get(0).message() instanceof RepairMessages.Hashes roots) {
@@ -84,7 +84,7 @@ class SlotFetchTest {
     }
     Message.Request request = (Message.Request) sent.get(0).message();
     peers.requests.replied(
-        asked, new RingMessages.FetchRowsReply(request.id(), status, ScanPage.END, new byte[0]));
+        asked, new RingMessages.FetchRowsReply(request.id(), status, ScanChunk.END, new byte[0]));
     return asked.actor()
         + " "
         + (request instanceof RingMessages.FetchRows rows ? rows.kind() : "UNLOGGED");

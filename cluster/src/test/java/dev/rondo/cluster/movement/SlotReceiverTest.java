@@ -24,7 +24,7 @@ import dev.rondo.storage.Patience;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
@@ -141,23 +141,23 @@ class SlotReceiverTest {
     assertThat(receiver.isComplete(prepare.advance(OTHER))).isFalse();
   }
 
-  private List<ScanPage.Row> rows() {
-    CompletableFuture<ScanPage> page = new CompletableFuture<>();
+  private List<ScanChunk.Row> rows() {
+    CompletableFuture<ScanChunk> chunk = new CompletableFuture<>();
     peers.store.scan(
         0,
-        ScanPage.END,
+        ScanChunk.END,
         10,
         new Completion<>() {
           @Override
-          public void success(ScanPage result) {
-            page.complete(result);
+          public void success(ScanChunk result) {
+            chunk.complete(result);
           }
 
           @Override
           public void failure(Throwable cause) {
-            page.completeExceptionally(cause);
+            chunk.completeExceptionally(cause);
           }
         });
-    return page.join().rows();
+    return chunk.join().rows();
   }
 }

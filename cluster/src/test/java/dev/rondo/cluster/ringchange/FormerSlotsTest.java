@@ -7,7 +7,7 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.version.VectorClock;
 import java.util.BitSet;
 import java.util.HexFormat;
@@ -30,9 +30,9 @@ final class FormerSlotsTest {
     assertThat(FormerSlots.ofSingleNode().contains(row(1_700_000_000_000L << 16))).isFalse();
   }
 
-  private static ScanPage.Row row(long event) {
+  private static ScanChunk.Row row(long event) {
     VectorClock clock = VectorClock.EMPTY.advance(1, event);
-    return new ScanPage.Row(
+    return new ScanChunk.Row(
         new Key(0, new byte[1]),
         new Entry(DataType.STRING, clock, Entry.NO_EXPIRY, 0, Elements.NONE));
   }

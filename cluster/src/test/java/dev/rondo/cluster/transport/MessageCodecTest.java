@@ -111,9 +111,9 @@ final class MessageCodecTest {
             new RelayMessages.RelayReply(1, new NodeId(3), Status.OK, replies),
             "0151010300" + "130102020001000302/726e6f"),
         new Golden(new HintsDelivered(6), "010806/"),
-        new Golden(new RecoveryMessages.Mark(1, 300), "013c01ac02/"),
+        new Golden(new RecoveryMessages.RollbackCounter(1, 300), "013c01ac02/"),
         new Golden(
-            new RecoveryMessages.MarkReply(1, 2, true, false, 3, List.of(0L, 4L)),
+            new RecoveryMessages.RollbackCounterReply(1, 2, true, false, 3, List.of(0L, 4L)),
             "013d0102010003020004/"),
         new Golden(
             new RecoveryMessages.Recover(new Read(1, 9, key, ReadKind.FULL_OR_OFFER)),

@@ -48,9 +48,9 @@ class UndoCodecTest {
     assertThat(UndoCodec.flushes(fixed(UndoCodec.encodeFlushes(flushes), numbers)))
         .isEqualTo(flushes);
 
-    FlushedCopy.Page page = new FlushedCopy.Page(true, 7, List.of());
-    assertThat(UndoCodec.page(fixed(UndoCodec.encode(page), "01 0000000000000007 00")))
-        .isEqualTo(page);
+    FlushedCopy.Chunk chunk = new FlushedCopy.Chunk(true, 7, List.of());
+    assertThat(UndoCodec.chunk(fixed(UndoCodec.encode(chunk), "01 0000000000000007 00")))
+        .isEqualTo(chunk);
 
     UndoProgress progress = new UndoProgress(7, List.of(1L, 300L));
     assertThat(UndoCodec.progress(fixed(UndoCodec.encode(progress), "0000000000000007 02 01 ac02")))

@@ -27,7 +27,7 @@ import dev.rondo.server.session.Session;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -497,8 +497,8 @@ public final class Invocation {
     keyspace.transactExclusively(work, answering(reply));
   }
 
-  /** Scans a page of keys of the client's database and answers with it. */
-  public void scan(long cursor, int maxKeys, BiConsumer<ScanPage, ReplyWriter> reply) {
+  /** Scans a chunk of keys of the client's database and answers with it. */
+  public void scan(long cursor, int maxKeys, BiConsumer<ScanChunk, ReplyWriter> reply) {
     keyspace.scan(session.database(), cursor, maxKeys, answering(reply));
   }
 

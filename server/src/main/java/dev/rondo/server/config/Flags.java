@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param assignments the settings, in the order given
  */
 record Flags(@Nullable Path file, List<Assignment> assignments) {
-  private static final String MARK = "--";
+  private static final String PREFIX = "--";
   private static final String CONFIG = "config";
 
   Flags {
@@ -34,31 +34,31 @@ record Flags(@Nullable Path file, List<Assignment> assignments) {
     Path file = null;
     List<Assignment> assignments = new ArrayList<>();
     int at = 0;
-    if (!arguments.isEmpty() && !arguments.get(0).startsWith(MARK)) {
+    if (!arguments.isEmpty() && !arguments.get(0).startsWith(PREFIX)) {
       file = Path.of(arguments.get(0));
       at = 1;
     }
     while (at < arguments.size()) {
       String argument = arguments.get(at++);
-      if (!argument.startsWith(MARK)) {
+      if (!argument.startsWith(PREFIX)) {
         throw ConfigException.malformed(
             "unknown argument \"" + argument + "\": a flag begins with --");
       }
-      String name = argument.substring(MARK.length());
+      String name = argument.substring(PREFIX.length());
       List<String> words = new ArrayList<>();
       int equals = name.indexOf('=');
       if (equals >= 0) {
         words.add(name.substring(equals + 1));
         name = name.substring(0, equals);
       } else {
-        while (at < arguments.size() && !arguments.get(at).startsWith(MARK)) {
+        while (at < arguments.size() && !arguments.get(at).startsWith(PREFIX)) {
           words.add(arguments.get(at++));
         }
       }
       if (name.equals(CONFIG)) {
         file = onlyFile(words);
       } else {
-        assignments.add(new Assignment(name, words, "flag " + MARK + name));
+        assignments.add(new Assignment(name, words, "flag " + PREFIX + name));
       }
     }
     return new Flags(file, assignments);

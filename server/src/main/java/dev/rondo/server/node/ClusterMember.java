@@ -250,7 +250,7 @@ final class ClusterMember implements OtherNodes {
             WholeFile.ring(base.directory()),
             WholeFile.taken(base.directory()),
             WholeFile.leftovers(base.directory()),
-            WholeFile.marks(base.directory()),
+            WholeFile.rollbackCounters(base.directory()),
             WholeFile.merge(base.directory()),
             WholeFile.clock(base.directory()),
             WholeFile.flush(base.directory()),

@@ -87,7 +87,7 @@ public final class RondoServer {
     parts.logbook().settings().start();
     base.data().retainFlushes(config); // loading a dump file begins with a flush
     address = ports.open();
-    AdminPages.open(parts, doctor, table, stopping::get);
+    AdminEndpoints.open(parts, doctor, table, stopping::get);
     parts.others().start(dispatcher);
     LentMemory lent =
         new LentMemory(

@@ -21,7 +21,7 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,26 +124,26 @@ public final class FanOutKeyspace implements Keyspace {
   }
 
   /**
-   * Reads a page from one replica of the cursor's slot, with the following slots for which it is
+   * Reads a chunk from one replica of the cursor's slot, with the following slots for which it is
    * also the nearest. Recent writes that the replica has not received yet may be missing.
    */
   @Override
-  public void scan(int database, long cursor, int maxKeys, Completion<ScanPage> done) {
+  public void scan(int database, long cursor, int maxKeys, Completion<ScanChunk> done) {
     if (peers.haveNoOtherKeys(replicas())) {
       local.keyspace().scan(database, cursor, maxKeys, done);
     } else {
       int slot = (int) (cursor >>> 32);
-      page(database, cursor, maxKeys, state.readers(state.replicas(slot)), 0, done);
+      chunk(database, cursor, maxKeys, state.readers(state.replicas(slot)), 0, done);
     }
   }
 
-  private void page(
+  private void chunk(
       int database,
       long cursor,
       int maxKeys,
       List<NodeId> readers,
       int next,
-      Completion<ScanPage> done) {
+      Completion<ScanChunk> done) {
     if (next == readers.size()) {
       done.failure(ClusterException.unavailable("no replica of a slot can be reached"));
       return;
@@ -156,9 +156,9 @@ public final class FanOutKeyspace implements Keyspace {
     }
     peers.ask(
         node,
-        new ForwardRequest.Page(database, cursor, maxKeys, lastSlot),
-        reply -> ForwardReplyCodec.decodePage(database, reply),
-        Completions.orElse(done, () -> page(database, cursor, maxKeys, readers, next + 1, done)));
+        new ForwardRequest.Scan(database, cursor, maxKeys, lastSlot),
+        reply -> ForwardReplyCodec.decodeChunk(database, reply),
+        Completions.orElse(done, () -> chunk(database, cursor, maxKeys, readers, next + 1, done)));
   }
 
   /**

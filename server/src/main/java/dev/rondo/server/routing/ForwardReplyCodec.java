@@ -10,7 +10,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -79,30 +79,30 @@ final class ForwardReplyCodec {
     return lengths.stream().map(in::raw).toList();
   }
 
-  static byte[] page(ScanPage page) {
+  static byte[] chunk(ScanChunk chunk) {
     FieldWriter out = begin();
-    out.i64(page.nextCursor()).varint(page.rows().size());
-    for (ScanPage.Row row : page.rows()) {
+    out.i64(chunk.nextCursor()).varint(chunk.rows().size());
+    for (ScanChunk.Row row : chunk.rows()) {
       out.bytes(row.key().bytes()).bytes(EntryCodec.encodeSizedVersion(row.entry()));
     }
     return out.done();
   }
 
-  /** Decodes a scan page; its entries have versions but no values. */
-  static ScanPage decodePage(int database, byte[] bytes) {
-    return decode(bytes, in -> page(database, in));
+  /** Decodes a scan chunk; its entries have versions but no values. */
+  static ScanChunk decodeChunk(int database, byte[] bytes) {
+    return decode(bytes, in -> chunk(database, in));
   }
 
-  private static ScanPage page(int database, FieldReader in) {
+  private static ScanChunk chunk(int database, FieldReader in) {
     long next = in.i64();
     if (next < 0 || next >>> 32 >= Slots.COUNT) {
       throw new MalformedMessageException("no cursor: " + next);
     }
-    Supplier<ScanPage.Row> row =
+    Supplier<ScanChunk.Row> row =
         () ->
-            new ScanPage.Row(
+            new ScanChunk.Row(
                 new Key(database, in.bytes(MAX_KEY_BYTES)), version(in.bytes(MAX_VERSION_BYTES)));
-    return new ScanPage(next, in.list(2, Integer.MAX_VALUE, row));
+    return new ScanChunk(next, in.list(2, Integer.MAX_VALUE, row));
   }
 
   private static Entry version(byte[] bytes) {

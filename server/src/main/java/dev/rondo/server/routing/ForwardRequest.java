@@ -232,18 +232,18 @@ sealed interface ForwardRequest {
 
   /**
    * Some of the live keys that the node holds; answered with a {@link
-   * dev.rondo.storage.store.ScanPage}.
+   * dev.rondo.storage.store.ScanChunk}.
    *
    * @param cursor where to begin
    * @param maxKeys about how many keys
    * @param lastSlot no key of a later slot
    */
-  record Page(int database, long cursor, int maxKeys, int lastSlot) implements ForwardRequest {
-    static final Kind<Page, RequestReader> KIND =
+  record Scan(int database, long cursor, int maxKeys, int lastSlot) implements ForwardRequest {
+    static final Kind<Scan, RequestReader> KIND =
         new Kind<>(
             3,
             (m, out) -> out.u8(m.database).i64(m.cursor).varint(m.maxKeys).u16(m.lastSlot),
-            in -> new Page(in.u8(), in.i64(), in.varint(10_000), in.slot()));
+            in -> new Scan(in.u8(), in.i64(), in.varint(10_000), in.slot()));
   }
 
   /**

@@ -7,7 +7,7 @@ import dev.rondo.server.routing.ForwardRequest.Await;
 import dev.rondo.server.routing.ForwardRequest.AwaitUnpaused;
 import dev.rondo.server.routing.ForwardRequest.Count;
 import dev.rondo.server.routing.ForwardRequest.Flush;
-import dev.rondo.server.routing.ForwardRequest.Page;
+import dev.rondo.server.routing.ForwardRequest.Scan;
 import dev.rondo.server.routing.ForwardRequest.Time;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.storage.Completion;
@@ -29,7 +29,7 @@ public final class KeyspaceService implements RequestHandlers.Feature {
   @Override
   public void addHandlers(RequestHandlers table) {
     table
-        .on(Page.class, (at, page, done) -> page(page, done))
+        .on(Scan.class, (at, scan, done) -> scan(scan, done))
         .number(Count.class, m -> replica.keyspace().size(checks.checkDatabase(m.database())))
         .number(Time.class, m -> replica.nextHybridTime())
         .on(
@@ -39,14 +39,14 @@ public final class KeyspaceService implements RequestHandlers.Feature {
         .on(Await.class, (at, await, done) -> await(await, done));
   }
 
-  private void page(Page page, Completion<byte[]> done) {
+  private void scan(Scan scan, Completion<byte[]> done) {
     ScanRun.read(
         replica.keyspace(),
-        checks.checkDatabase(page.database()),
-        page.cursor(),
-        page.maxKeys(),
-        page.lastSlot(),
-        Completions.map(done, ForwardReplyCodec::page));
+        checks.checkDatabase(scan.database()),
+        scan.cursor(),
+        scan.maxKeys(),
+        scan.lastSlot(),
+        Completions.map(done, ForwardReplyCodec::chunk));
   }
 
   private void await(Await await, Completion<byte[]> done) {

@@ -313,7 +313,7 @@ public final class Session {
   }
 
   /**
-   * Marks this as a script's own session.
+   * Flags this as a script's own session.
    *
    * @param whenDone defers an action until the script's attempt is final
    */

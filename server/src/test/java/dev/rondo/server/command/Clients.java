@@ -35,7 +35,7 @@ import dev.rondo.server.session.Subscriptions;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.ByteArrayOutputStream;
@@ -246,7 +246,7 @@ public final class Clients {
     }
 
     @Override
-    public void scan(int database, long cursor, int maxKeys, Completion<ScanPage> done) {
+    public void scan(int database, long cursor, int maxKeys, Completion<ScanChunk> done) {
       throw new UnsupportedOperationException(NO_DATA);
     }
 

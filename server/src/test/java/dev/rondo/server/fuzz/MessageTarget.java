@@ -46,7 +46,7 @@ final class MessageTarget implements FuzzTarget {
           Decoder.of("server.routing.ForwardReplyCodec.decodeTransaction", MALFORMED),
           Decoder.of("server.routing.ForwardReplyCodec.decodeCounts", MALFORMED),
           Decoder.of(
-              "server.routing.ForwardReplyCodec.decodePage",
+              "server.routing.ForwardReplyCodec.decodeChunk",
               MALFORMED,
               bytes -> new Object[] {0, bytes}),
           new Decoder("LegacyFormat.USERS", ILLEGAL, LegacyFormat.USERS::decode),

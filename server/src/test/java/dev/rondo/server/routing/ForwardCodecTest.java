@@ -21,7 +21,7 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.version.VectorClock;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -149,7 +149,7 @@ final class ForwardCodecTest {
                 + "01"
                 + "0000000000001122"
                 + "0000000000000033");
-    assertThat(hex(ForwardCodec.encode(new ForwardRequest.Page(1, 0x300000004L, 200, 16383))))
+    assertThat(hex(ForwardCodec.encode(new ForwardRequest.Scan(1, 0x300000004L, 200, 16383))))
         .isEqualTo("010301" + "0000000300000004" + "c801" + "3fff");
     assertThat(hex(ForwardCodec.encode(new ForwardRequest.Count(15)))).isEqualTo("01040f");
     assertThat(
@@ -207,7 +207,7 @@ final class ForwardCodecTest {
         .isEqualTo("0101" + "02" + "0504" + "2b4f4b0d0a" + "3a310d0a");
     assertThat(hex(ForwardReplyCodec.failed("ERR x"))).isEqualTo("0102" + "05" + "4552522078");
     assertThat(hex(ForwardReplyCodec.number(258))).isEqualTo("01" + "0000000000000102");
-    assertThat(hex(ForwardReplyCodec.page(new ScanPage(0x200000000L, List.of()))))
+    assertThat(hex(ForwardReplyCodec.chunk(new ScanChunk(0x200000000L, List.of()))))
         .isEqualTo("01" + "0000000200000000" + "00");
     assertThat(hex(ForwardReplyCodec.counts(Map.of("ch", 300L))))
         .isEqualTo("01" + "01" + "026368" + "ac02");
@@ -219,7 +219,7 @@ final class ForwardCodecTest {
         List.of(
             COMMAND,
             TRANSACTION,
-            new ForwardRequest.Page(1, 5, 1000, 7),
+            new ForwardRequest.Scan(1, 5, 1000, 7),
             PUBLISH,
             AWAIT,
             EVENTS,
@@ -286,13 +286,13 @@ final class ForwardCodecTest {
   }
 
   @Test
-  void pagesComeBackAsTheyWere() {
+  void chunksComeBackAsTheyWere() {
     Entry entry =
         new Entry(
             DataType.STRING, VectorClock.EMPTY.increment(3), 1_700_000_000_000L, 9, Elements.NONE);
-    ScanPage page = new ScanPage(7, List.of(new ScanPage.Row(new Key(2, Bytes.of("k")), entry)));
-    ScanPage back = ForwardReplyCodec.decodePage(2, ForwardReplyCodec.page(page));
-    assertThat(back).isEqualTo(page);
+    ScanChunk chunk = new ScanChunk(7, List.of(new ScanChunk.Row(new Key(2, Bytes.of("k")), entry)));
+    ScanChunk back = ForwardReplyCodec.decodeChunk(2, ForwardReplyCodec.chunk(chunk));
+    assertThat(back).isEqualTo(chunk);
   }
 
   @Test
@@ -375,7 +375,7 @@ final class ForwardCodecTest {
       }
       survives(() -> decode(broken));
       survives(() -> ForwardReplyCodec.decodeTransaction(broken));
-      survives(() -> ForwardReplyCodec.decodePage(0, broken));
+      survives(() -> ForwardReplyCodec.decodeChunk(0, broken));
       survives(() -> ForwardReplyCodec.decodeCounts(broken));
     }
   }

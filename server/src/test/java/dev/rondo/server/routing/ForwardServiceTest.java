@@ -138,7 +138,7 @@ final class ForwardServiceTest {
   void databasesThatDoNotExistAreRefused() {
     assertRefused(command(16, "set k v"));
     assertRefused(ForwardCodec.encode(new ForwardRequest.Count(16)));
-    assertRefused(ForwardCodec.encode(new ForwardRequest.Page(200, 0, 1, 0)));
+    assertRefused(ForwardCodec.encode(new ForwardRequest.Scan(200, 0, 1, 0)));
   }
 
   @Test

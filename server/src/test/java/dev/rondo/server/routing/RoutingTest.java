@@ -13,7 +13,7 @@ import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Session;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -476,10 +476,10 @@ final class RoutingTest {
           .coordinator
           .estimate(
               named, Consistency.ONE, Completions.of(read::complete, read::completeExceptionally));
-      byte[] page =
-          ForwardReplyCodec.page(
-              new ScanPage(ScanPage.END, List.of(new ScanPage.Row(named, stored))));
-      assertThat(List.of(read.join(), ForwardReplyCodec.decodePage(0, page).rows().get(0).entry()))
+      byte[] chunk =
+          ForwardReplyCodec.chunk(
+              new ScanChunk(ScanChunk.END, List.of(new ScanChunk.Row(named, stored))));
+      assertThat(List.of(read.join(), ForwardReplyCodec.decodeChunk(0, chunk).rows().get(0).entry()))
           .map(Entry::loadedBytes)
           .containsOnly(stored.loadedBytes());
     }

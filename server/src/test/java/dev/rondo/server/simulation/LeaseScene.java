@@ -50,7 +50,7 @@ final class LeaseScene {
     simulation.runUntil(
         "it answers alone",
         Duration.ofSeconds(20),
-        () -> holds(member) && member.node().leases().isSettled(KEY.slot()));
+        () -> holds(member) && member.node().leases().isUpToDate(KEY.slot()));
   }
 
   void isolate(SimMember member) {

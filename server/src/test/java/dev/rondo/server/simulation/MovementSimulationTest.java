@@ -363,8 +363,8 @@ final class MovementSimulationTest {
           AtomicInteger bodyBytes = new AtomicInteger();
           cluster.network.addTap(
               (from, to, connectionClass, message) -> {
-                if (message instanceof RingMessages.FetchBodiesReply page
-                    && bodyBytes.getAndAdd(page.rows().length) == 0) {
+                if (message instanceof RingMessages.FetchBodiesReply chunk
+                    && bodyBytes.getAndAdd(chunk.rows().length) == 0) {
                   SimClient.start(cluster, mixed(), Duration.ofSeconds(2));
                 }
               });
@@ -389,9 +389,9 @@ final class MovementSimulationTest {
         });
   }
 
-  /** Each row crosses the network once, and in a page: single reads would slow a large join. */
+  /** Each row crosses the network once, and in a chunk: single reads would slow a large join. */
   @Test
-  void idleJoinCopiesRowsOnlyInPages() {
+  void idleJoinCopiesRowsOnlyInChunks() {
     Seeds.run(
         Seeds.count(1),
         simulation -> {

@@ -193,7 +193,7 @@ final class ShareSimulationTest {
 
   @ParameterizedTest
   @CsvSource({"3, 0", "5, 0", "3, 1"})
-  void sharesSettleAndHistoriesAreLinearizable(int size, int olderNodes) {
+  void sharesConvergeAndHistoriesAreLinearizable(int size, int olderNodes) {
     Seeds.run(
         Seeds.count(1, 4),
         simulation -> {

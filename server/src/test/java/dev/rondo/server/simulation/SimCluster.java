@@ -391,7 +391,7 @@ final class SimCluster {
   /** As {@link #heal}, when it is unknown which plans were carried out. */
   void healAndFinishPlans() {
     endFaults();
-    simulation.runUntil("no plan is under way", Duration.ofMinutes(2), this::isSettled);
+    simulation.runUntil("no plan is under way", Duration.ofMinutes(2), this::isStable);
     for (SimMember member : present()) {
       if (member.node().members().self().hasLeft()) {
         left.add(member);
@@ -402,7 +402,7 @@ final class SimCluster {
   }
 
   /** Whether every node is in the ring or has left. */
-  private boolean isSettled() {
+  private boolean isStable() {
     Topology newest = null;
     for (SimMember member : present()) {
       Topology topology = member.node().topology();

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class SimDisk {
   private static final long[] CHANGED_BYTES = {4 << 10, 16 << 10, 64 << 10};
 
-  /** Memory comes in pages of 16 KB, one for each size of rows. */
+  /** Memory comes in slabs of 16 KB, one for each size of rows. */
   private static final long[] CACHE_BYTES = {0, 0, 96 << 10, 256 << 10};
 
   private static final long BODY_FILE_BYTES = 1 << 10;
@@ -74,8 +74,8 @@ final class SimDisk {
   /** What was taken by a plan. */
   StateFile taken = new KeptInMemory();
 
-  /** The marks that were exchanged with other members. */
-  StateFile marks = new KeptInMemory();
+  /** The rollbackCounters that were exchanged with other members. */
+  StateFile rollbackCounters = new KeptInMemory();
 
   /** The upper bound of hybrid time. */
   StateFile clock = new KeptInMemory();
@@ -114,7 +114,7 @@ final class SimDisk {
     return store;
   }
 
-  /** It has no witness. Unless it needs one, only the marks expose an old copy. */
+  /** It has no witness. Unless it needs one, only the rollbackCounters expose an old copy. */
   private record SimMachine(String bootId, boolean needsWitness) implements Machine {}
 
   /** The next process starts in a new container on the same machine. */
@@ -233,7 +233,7 @@ final class SimDisk {
     StateFile itsRing = copyOf(ring);
     StateFile itsTaken = copyOf(taken);
     StateFile itsLeftovers = copyOf(leftovers);
-    StateFile itsMarks = copyOf(marks);
+    StateFile itsCounters = copyOf(rollbackCounters);
     StateFile itsClock = copyOf(clock);
     StateFile itsFlush = copyOf(flush);
     return () -> {
@@ -245,7 +245,7 @@ final class SimDisk {
       ring = copyOf(itsRing);
       taken = copyOf(itsTaken);
       leftovers = copyOf(itsLeftovers);
-      marks = copyOf(itsMarks);
+      rollbackCounters = copyOf(itsCounters);
       clock = copyOf(itsClock);
       flush = copyOf(itsFlush);
     };
@@ -272,7 +272,7 @@ final class SimDisk {
     taken = new KeptInMemory();
     flush = new KeptInMemory();
     clock = new KeptInMemory();
-    marks = new KeptInMemory();
+    rollbackCounters = new KeptInMemory();
     merge = new KeptInMemory();
     leftovers = new KeptInMemory();
   }

@@ -295,7 +295,7 @@ final class SimMember implements Inbox {
                       disk.ring,
                       disk.taken,
                       disk.leftovers,
-                      disk.marks,
+                      disk.rollbackCounters,
                       disk.merge,
                       disk.clock,
                       disk.flush,

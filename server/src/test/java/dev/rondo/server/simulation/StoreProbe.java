@@ -10,7 +10,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.RowKey;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.StoreTransaction;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -39,15 +39,15 @@ record StoreProbe(DiskStore store, SimThreads threads) {
 
   /** All rows, without their contents; empty while the scan would wait for a commit. */
   Optional<NavigableMap<Key, Entry>> rows() {
-    CompletableFuture<ScanPage> page = new CompletableFuture<>();
+    CompletableFuture<ScanChunk> chunk = new CompletableFuture<>();
     threads.atOnce(
         () ->
-            store.scanSlots(0, Slots.COUNT - 1, ScanPage.END, Integer.MAX_VALUE, completing(page)));
-    if (!page.isDone()) {
+            store.scanSlots(0, Slots.COUNT - 1, ScanChunk.END, Integer.MAX_VALUE, completing(chunk)));
+    if (!chunk.isDone()) {
       return Optional.empty();
     }
     NavigableMap<Key, Entry> rows = new TreeMap<>(RowKey.ORDER);
-    page.join().rows().forEach(row -> rows.put(row.key(), row.entry()));
+    chunk.join().rows().forEach(row -> rows.put(row.key(), row.entry()));
     return Optional.of(rows);
   }
 

@@ -17,7 +17,7 @@ import dev.rondo.cluster.undo.UndoScope;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -99,7 +99,7 @@ final class UndoSimulationTest {
 
     void undo(UndoScope scope, int lastSlot) {
       long cursor = 0;
-      while (ScanPage.slotOf(cursor) <= lastSlot) {
+      while (ScanChunk.slotOf(cursor) <= lastSlot) {
         long from = cursor;
         cursor =
             this.<UndoProgress>await(done -> a.node().undo().step(scope, from, lastSlot, done))

@@ -11,8 +11,8 @@ import dev.rondo.storage.store.Draft;
 import dev.rondo.storage.store.FlushedRows;
 import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.store.Mutation;
-import dev.rondo.storage.store.PurgedPage;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.PurgedChunk;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.StoreSettings;
@@ -199,7 +199,7 @@ final class WatchedStore implements Store {
       int lastSlot,
       long cursor,
       BiPredicate<Key, Entry> mayGo,
-      Completion<PurgedPage> done) {
+      Completion<PurgedChunk> done) {
     sometime(() -> real.purgeTombstones(firstSlot, lastSlot, cursor, mayGo, loud(done)));
   }
 
@@ -330,7 +330,7 @@ final class WatchedStore implements Store {
   }
 
   @Override
-  public void scan(int database, long cursor, int maxRows, Completion<ScanPage> done) {
+  public void scan(int database, long cursor, int maxRows, Completion<ScanChunk> done) {
     real.scan(database, cursor, maxRows, loud(done));
   }
 
@@ -341,7 +341,7 @@ final class WatchedStore implements Store {
 
   @Override
   public void scanSlots(
-      int firstSlot, int lastSlot, long cursor, int maxRows, Completion<ScanPage> done) {
+      int firstSlot, int lastSlot, long cursor, int maxRows, Completion<ScanChunk> done) {
     real.scanSlots(firstSlot, lastSlot, cursor, maxRows, loud(done));
   }
 
@@ -418,8 +418,8 @@ final class WatchedStore implements Store {
   }
 
   @Override
-  public void markRecovered() {
-    real.markRecovered();
+  public void setRecovered() {
+    real.setRecovered();
   }
 
   @Override

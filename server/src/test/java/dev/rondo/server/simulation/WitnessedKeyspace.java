@@ -9,7 +9,7 @@ import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import org.jspecify.annotations.Nullable;
 
 /** Shows to witnesses what handlers do with a node's keyspace, and changes nothing. */
@@ -72,7 +72,7 @@ record WitnessedKeyspace(Keyspace real, NodeId node, Witnesses witnesses) implem
   }
 
   @Override
-  public void scan(int database, long cursor, int maxKeys, Completion<ScanPage> done) {
+  public void scan(int database, long cursor, int maxKeys, Completion<ScanChunk> done) {
     real.scan(database, cursor, maxKeys, done);
   }
 

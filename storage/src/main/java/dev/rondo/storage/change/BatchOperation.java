@@ -81,7 +81,7 @@ public sealed interface BatchOperation
    * An operation without a row: it is stored in the column family {@code meta} or {@code hints}.
    */
   sealed interface OfMeta extends BatchOperation
-      permits MapDatabases, SettleSlots, AddHint, RemoveHints, MarkOverflow {}
+      permits MapDatabases, SettleSlots, AddHint, RemoveHints, SetOverflow {}
 
   /** The map of databases changed. */
   record MapDatabases(DatabaseMap map) implements OfMeta {}
@@ -111,5 +111,5 @@ public sealed interface BatchOperation
   record RemoveHints(long target, long first, long last) implements OfMeta {}
 
   /** Hints for the target were dropped, or the target was repaired since. */
-  record MarkOverflow(long target, boolean overflown) implements OfMeta {}
+  record SetOverflow(long target, boolean overflown) implements OfMeta {}
 }

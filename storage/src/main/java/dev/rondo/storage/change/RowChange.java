@@ -367,7 +367,7 @@ public final class RowChange implements BatchOperation {
     return !row.entry().isTombstone() && row.entry().hasExpiry() ? 1 : 0;
   }
 
-  /** Marks this change as replaced by a later change of the row in the same batch. */
+  /** Flags this change as replaced by a later change of the row in the same batch. */
   public void supersede() {
     superseded = true;
   }

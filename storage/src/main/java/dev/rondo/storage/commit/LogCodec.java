@@ -38,7 +38,7 @@ public final class LogCodec {
   private static final byte SETTLE = 7;
   private static final byte ADD_HINT = 8;
   private static final byte REMOVE_HINTS = 9;
-  private static final byte MARK_OVERFLOW = 10;
+  private static final byte SET_OVERFLOW = 10;
   private static final byte ATTACH = 11;
   private static final byte MOVE = 12;
   private static final byte PATCH = 13;
@@ -201,11 +201,11 @@ public final class LogCodec {
           .putLong(removed.target())
           .putLong(removed.first())
           .putLong(removed.last());
-    } else if (operation instanceof BatchOperation.MarkOverflow mark) {
+    } else if (operation instanceof BatchOperation.SetOverflow overflow) {
       into.room(2 + Long.BYTES)
-          .put(MARK_OVERFLOW)
-          .put((byte) (mark.overflown() ? 1 : 0))
-          .putLong(mark.target());
+          .put(SET_OVERFLOW)
+          .put((byte) (overflow.overflown() ? 1 : 0))
+          .putLong(overflow.target());
     }
   }
 
@@ -261,9 +261,9 @@ public final class LogCodec {
       case REMOVE_HINTS ->
           receiver.meta(
               new BatchOperation.RemoveHints(from.getLong(), from.getLong(), from.getLong()));
-      case MARK_OVERFLOW -> {
+      case SET_OVERFLOW -> {
         boolean overflown = from.get() != 0;
-        receiver.meta(new BatchOperation.MarkOverflow(from.getLong(), overflown));
+        receiver.meta(new BatchOperation.SetOverflow(from.getLong(), overflown));
       }
       default -> throw StoreException.corrupt("the log has a record of unknown kind " + kind);
     }

@@ -3,7 +3,7 @@ package dev.rondo.storage.counts;
 import dev.rondo.storage.change.DatabaseMap;
 import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicIntegerArray;
@@ -99,20 +99,20 @@ public final class SlotCounts {
     /**
      * The first position from one on at which the database may have a row.
      *
-     * @param from see {@link ScanPage#cursorAt}
+     * @param from see {@link ScanChunk#cursorAt}
      * @return the position after the last slot if there is none
      */
     public long firstUsedPosition(long from) {
-      int slot = ScanPage.slotOf(from);
+      int slot = ScanChunk.slotOf(from);
       long wanted = ALL_PARTS << ((int) from >>> PART_SHIFT);
       for (; slot < Slots.COUNT; slot++, wanted = ALL_PARTS) {
         long used = isEmpty(slot) ? 0 : parts.get(slot) & wanted;
         if (used != 0) {
           return Math.max(
-              from, ScanPage.cursorAt(slot, Long.numberOfTrailingZeros(used) << PART_SHIFT));
+              from, ScanChunk.cursorAt(slot, Long.numberOfTrailingZeros(used) << PART_SHIFT));
         }
       }
-      return ScanPage.cursorAt(Slots.COUNT, 0);
+      return ScanChunk.cursorAt(Slots.COUNT, 0);
     }
 
     /** The next slot after one at which a scan should not continue, but skip to another. */
@@ -138,9 +138,9 @@ public final class SlotCounts {
      *
      * @param end not included
      */
-    public void read(int first, int end, List<ScanPage.Row> found) {
+    public void read(int first, int end, List<ScanChunk.Row> found) {
       BitSet used = new BitSet();
-      for (ScanPage.Row row : found) {
+      for (ScanChunk.Row row : found) {
         if (!row.entry().isTombstone()) {
           used.set(row.key().slot());
         }

@@ -73,7 +73,7 @@ final class DataDirectory {
   }
 
   /**
-   * Marks the directory as the newest format, before anything is written that older versions would
+   * Sets the directory's format to the newest, before anything is written that older versions would
    * ignore: they refuse the directory from then on. The database must be open, so that no other
    * process uses it.
    */

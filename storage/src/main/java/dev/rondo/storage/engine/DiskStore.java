@@ -21,8 +21,8 @@ import dev.rondo.storage.store.Draft;
 import dev.rondo.storage.store.FlushedRows;
 import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.store.Mutation;
-import dev.rondo.storage.store.PurgedPage;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.PurgedChunk;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.Store.Commit;
@@ -243,7 +243,7 @@ public final class DiskStore implements Store {
   }
 
   @Override
-  public void scan(int database, long cursor, int maxRows, Completion<ScanPage> done) {
+  public void scan(int database, long cursor, int maxRows, Completion<ScanChunk> done) {
     if (!failsClosed(done)) {
       threads.execute(onThread(done, () -> rows.scan(database, cursor, maxRows)));
     }
@@ -264,7 +264,7 @@ public final class DiskStore implements Store {
 
   @Override
   public void scanSlots(
-      int firstSlot, int lastSlot, long cursor, int maxRows, Completion<ScanPage> done) {
+      int firstSlot, int lastSlot, long cursor, int maxRows, Completion<ScanChunk> done) {
     if (!failsClosed(done)) {
       threads.executeScan(
           onThread(done, () -> rows.scanSlots(firstSlot, lastSlot, cursor, maxRows)));
@@ -277,7 +277,7 @@ public final class DiskStore implements Store {
       int lastSlot,
       long cursor,
       BiPredicate<Key, Entry> mayGo,
-      Completion<PurgedPage> done) {
+      Completion<PurgedChunk> done) {
     if (!failsClosed(done)) {
       threads.executeLong(
           changeOnThread(
@@ -296,7 +296,7 @@ public final class DiskStore implements Store {
       BitSet slots = new BitSet();
       slots.set(firstSlot, lastSlot + 1);
       setSettled(slots, 0);
-      dropSlots(firstSlot, lastSlot, new SlotDropper.Step(ScanPage.END, 0), done);
+      dropSlots(firstSlot, lastSlot, new SlotDropper.Step(ScanChunk.END, 0), done);
     }
   }
 
@@ -308,7 +308,7 @@ public final class DiskStore implements Store {
           @Override
           public void success(SlotDropper.Step step) {
             long dropped = before.dropped() + step.dropped();
-            if (step.nextCursor() == ScanPage.END) {
+            if (step.nextCursor() == ScanChunk.END) {
               done.success(dropped);
             } else {
               SlotDropper.Step so = new SlotDropper.Step(step.nextCursor(), dropped);
@@ -556,7 +556,7 @@ public final class DiskStore implements Store {
   }
 
   @Override
-  public void markRecovered() {
+  public void setRecovered() {
     if (mayHaveLostWrites()) {
       parts.commits.commitAndWait();
       parts.commits.force();

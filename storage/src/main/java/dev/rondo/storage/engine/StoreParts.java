@@ -29,7 +29,7 @@ import dev.rondo.storage.pages.TreePages;
 import dev.rondo.storage.rows.BodyMover;
 import dev.rondo.storage.rows.BulkReader;
 import dev.rondo.storage.rows.LeafCounter;
-import dev.rondo.storage.rows.PageScanner;
+import dev.rondo.storage.rows.ChunkScanner;
 import dev.rondo.storage.rows.RetainedDatabases;
 import dev.rondo.storage.rows.RowLookup;
 import dev.rondo.storage.rows.RowOperations;
@@ -169,7 +169,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
 
     RowPublisher publisher = new RowPublisher(locks, open, bodies, memory, databases, unreadable);
     RowScanner scanner = new RowScanner(memory, table, unreadable);
-    PageScanner scans = new PageScanner(scanner, slotCounts);
+    ChunkScanner scans = new ChunkScanner(scanner, slotCounts);
     rows = new RowOperations(locks, databases, lookup, publisher, counts, guard, scans, pages);
     bulkReader = new BulkReader(rows, lookup, bodies, databases, counts);
     leafCounter = new LeafCounter(leaves, scanner, locks, databases);

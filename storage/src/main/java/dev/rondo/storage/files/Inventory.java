@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files that a data directory must have. Each has an empty <i>mark</i>, which is made after the
+ * The files that a data directory must have. Each has an empty <i>marker</i>, which is made after the
  * file's name is on the disk, and is gone from the disk before the file is deleted. So no crash
- * leaves a mark without its file, and a full disk does not prevent a deletion. Thread-safe.
+ * leaves a marker without its file, and a full disk does not prevent a deletion. Thread-safe.
  */
 public final class Inventory {
   public static final String NAME = "inventory";
@@ -21,26 +21,26 @@ public final class Inventory {
   private static final Logger LOG = LoggerFactory.getLogger(Inventory.class);
 
   private final Path root;
-  private final Path marks;
+  private final Path markers;
 
   /** Files whose names may not be on the disk yet. */
   private final Set<Path> unforced = ConcurrentHashMap.newKeySet();
 
   public Inventory(Path dataDirectory) {
     this.root = dataDirectory;
-    this.marks = dataDirectory.resolve(NAME);
+    this.markers = dataDirectory.resolve(NAME);
   }
 
-  private Path mark(Path file) {
-    return marks.resolve(root.relativize(file).toString().replace('/', '+'));
+  private Path marker(Path file) {
+    return markers.resolve(root.relativize(file).toString().replace('/', '+'));
   }
 
   /** Lists a file whose name is on the disk. */
   public void add(Path file) {
     try {
       if (!has(file)) {
-        DurableFiles.createDirectories(marks);
-        Files.write(mark(file), new byte[0]);
+        DurableFiles.createDirectories(markers);
+        Files.write(marker(file), new byte[0]);
       }
     } catch (IOException e) {
       LOG.warn("a loss of {} would not be noticed: {}", file, e.toString());
@@ -66,7 +66,7 @@ public final class Inventory {
   }
 
   public boolean has(Path file) {
-    return Files.exists(mark(file));
+    return Files.exists(marker(file));
   }
 
   /** Deletes files in the given order, if they exist. */
@@ -83,21 +83,21 @@ public final class Inventory {
     synchronized (this) {
       for (Path file : files) {
         unforced.remove(file);
-        wasListed |= Files.deleteIfExists(mark(file));
+        wasListed |= Files.deleteIfExists(marker(file));
       }
     }
     if (wasListed) {
-      DurableFiles.force(marks);
+      DurableFiles.force(markers);
     }
   }
 
   /** The listed files that do not exist, ascending. */
   public List<Path> missing() throws IOException {
-    if (!Files.isDirectory(marks)) {
+    if (!Files.isDirectory(markers)) {
       return List.of();
     }
-    try (Stream<Path> all = Files.list(marks)) {
-      return all.map(mark -> root.resolve(mark.getFileName().toString().replace('+', '/')))
+    try (Stream<Path> all = Files.list(markers)) {
+      return all.map(marker -> root.resolve(marker.getFileName().toString().replace('+', '/')))
           .filter(file -> file.normalize().startsWith(root.normalize()) && Files.notExists(file))
           .sorted()
           .toList();

@@ -76,9 +76,9 @@ final class TargetHints {
           counts.count(),
           counts.bytes());
       overflown = true;
-      // if this fails, the mark stays in memory, and after a restart no acknowledged write depends
+      // if this fails, the flag stays in memory, and after a restart no acknowledged write depends
       // on it
-      append(new BatchOperation.MarkOverflow(target, true));
+      append(new BatchOperation.SetOverflow(target, true));
     }
   }
 
@@ -122,7 +122,7 @@ final class TargetHints {
   synchronized void repaired(long droppedBefore) {
     if (overflown
         && dropped == droppedBefore
-        && append(new BatchOperation.MarkOverflow(target, false))) {
+        && append(new BatchOperation.SetOverflow(target, false))) {
       overflown = false;
     }
   }
@@ -133,7 +133,7 @@ final class TargetHints {
     nextSequence = Math.max(nextSequence, sequence + 1);
   }
 
-  /** The mark was found on the disk. */
+  /** The flag was found on the disk. */
   synchronized void foundOverflown() {
     overflown = true;
   }

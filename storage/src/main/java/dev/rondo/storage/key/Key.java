@@ -80,8 +80,8 @@ public final class Key {
     return seededHash;
   }
 
-  void seededHash(long marked) {
-    SEEDED_HASH.lazySet(this, marked);
+  void seededHash(long tagged) {
+    SEEDED_HASH.lazySet(this, tagged);
   }
 
   /** The same name in another database. */

@@ -17,7 +17,7 @@ public final class SeededHash {
   private final long secret;
 
   /** Tells this function's results from those of another seed; never 0. */
-  private final int mark;
+  private final int tag;
 
   /**
    * @param seed a random number that clients do not know
@@ -25,14 +25,14 @@ public final class SeededHash {
   public SeededHash(long seed) {
     this.seed = SplitMix.mix(seed);
     this.secret = SplitMix.mix(this.seed);
-    this.mark = (int) SplitMix.mix(secret) | 1;
+    this.tag = (int) SplitMix.mix(secret) | 1;
   }
 
   /** The hash of a key, whatever its database. */
   public int of(Key key) {
     long known = key.seededHash();
-    if ((int) known != mark) {
-      known = (long) of(key.bytes()) << Integer.SIZE | Integer.toUnsignedLong(mark);
+    if ((int) known != tag) {
+      known = (long) of(key.bytes()) << Integer.SIZE | Integer.toUnsignedLong(tag);
       key.seededHash(known);
     }
     return (int) (known >>> Integer.SIZE);

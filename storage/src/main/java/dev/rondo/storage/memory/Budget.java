@@ -6,25 +6,25 @@ import java.util.Deque;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The heap memory of rows: how much they may take, how much they do, and the empty pages.
+ * The heap memory of rows: how much they may take, how much they do, and the empty slabs.
  *
  * <p>A part of it is <i>kept</i>: it belongs to the rows. The rest is <i>lent</i>: it is held by
  * soft references, so the collector takes it back before it would fail another allocation.
  * Thread-safe.
  */
 final class Budget {
-  private static final int MIN_PAGE_BYTES = 16 << 10;
+  private static final int MIN_SLAB_BYTES = 16 << 10;
 
-  /** Small beside a region of the collector, whose end stays empty if no page fits there. */
-  private static final int MAX_PAGE_BYTES = 128 << 10;
+  /** Small beside a region of the collector, whose end stays empty if no slab fits there. */
+  private static final int MAX_SLAB_BYTES = 128 << 10;
 
-  /** Each size of cells has a partly filled page, which must matter little. */
-  private static final int MIN_PAGES = 512;
+  /** Each size of cells has a partly filled slab, which must matter little. */
+  private static final int MIN_SLABS = 512;
 
-  /** With its header an array is a power of two, so that pages fill the collector's regions. */
+  /** With its header an array is a power of two, so that slabs fill the collector's regions. */
   private static final int ARRAY_HEADER_BYTES = 16;
 
-  private final int pageBytes;
+  private final int slabBytes;
   private final AtomicLong keptBytes = new AtomicLong();
   private final AtomicLong lentBytes = new AtomicLong();
 
@@ -36,9 +36,9 @@ final class Budget {
 
   /** The arguments are those of {@link #resize}. */
   Budget(long maxKeptBytes, long maxBytes) {
-    long share = Long.highestOneBit(maxBytes / MIN_PAGES);
-    this.pageBytes =
-        (int) Math.max(MIN_PAGE_BYTES, Math.min(MAX_PAGE_BYTES, share)) - ARRAY_HEADER_BYTES;
+    long share = Long.highestOneBit(maxBytes / MIN_SLABS);
+    this.slabBytes =
+        (int) Math.max(MIN_SLAB_BYTES, Math.min(MAX_SLAB_BYTES, share)) - ARRAY_HEADER_BYTES;
     resize(maxKeptBytes, maxBytes);
   }
 
@@ -52,34 +52,34 @@ final class Budget {
     maxBytes = all;
   }
 
-  int pageBytes() {
-    return pageBytes;
+  int slabBytes() {
+    return slabBytes;
   }
 
-  /** A page with any contents; the caller counts it. */
-  byte[] takePage() {
+  /** A slab with any contents; the caller counts it. */
+  byte[] takeSlab() {
     synchronized (spare) {
       while (!spare.isEmpty()) {
-        byte[] page = spare.removeLast().get();
-        if (page != null) {
-          return page;
+        byte[] slab = spare.removeLast().get();
+        if (slab != null) {
+          return slab;
         }
       }
     }
-    return new byte[pageBytes];
+    return new byte[slabBytes];
   }
 
-  /** Keeps an empty page, because the collector would copy a new one. */
-  void giveBack(byte[] page) {
+  /** Keeps an empty slab, because the collector would copy a new one. */
+  void giveBack(byte[] slab) {
     synchronized (spare) {
-      spare.add(new SoftReference<>(page));
+      spare.add(new SoftReference<>(slab));
     }
   }
 
-  /** Drops the empty pages that exceed the limit. */
+  /** Drops the empty slabs that exceed the limit. */
   void trimSpare() {
     synchronized (spare) {
-      long room = Math.max(1, (maxBytes - bytes()) / pageBytes);
+      long room = Math.max(1, (maxBytes - bytes()) / slabBytes);
       while (spare.size() > room) {
         spare.removeFirst();
       }
@@ -118,7 +118,7 @@ final class Budget {
 
   /** Whether eviction has fallen behind, so that nothing is cached that need not be. */
   boolean isFarExceeded() {
-    long margin = Math.max(4L * pageBytes, maxKeptBytes / 64);
+    long margin = Math.max(4L * slabBytes, maxKeptBytes / 64);
     return keptBytes.get() > maxKeptBytes + margin || bytes() > maxBytes + margin;
   }
 }

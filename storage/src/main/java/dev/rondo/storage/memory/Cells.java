@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Allocates runs of bytes, <i>cells</i>, in large pages, so that the collector sees few objects. A
- * page has cells of one size. Each cell has the hash of its row as its <i>owner</i>, so that it can
+ * Allocates runs of bytes, <i>cells</i>, in large slabs, so that the collector sees few objects. A
+ * slab has cells of one size. Each cell has the hash of its row as its <i>owner</i>, so that it can
  * be moved or evicted.
  *
  * <p>Thread-safe. A cell is allocated, used and freed under the latch of its owner.
@@ -23,12 +23,12 @@ final class Cells {
   /** The address of no cell. */
   static final long NONE = 0;
 
-  /** An address has a page's number and, in so many bits, an offset in units of the alignment. */
+  /** An address has a slab's number and, in so many bits, an offset in units of the alignment. */
   private static final int OFFSET_BITS = 14;
 
   static final int ADDRESS_BITS = 36;
 
-  private static final int MAX_PAGES = 1 << (ADDRESS_BITS - OFFSET_BITS);
+  private static final int MAX_SLABS = 1 << (ADDRESS_BITS - OFFSET_BITS);
   private static final int MIN_CELL_BYTES = 32;
   static final int MAX_CELL_BYTES = 16 << 10;
   private static final int ALIGNMENT = 8;
@@ -36,43 +36,43 @@ final class Cells {
   /** Of the processor's cache. */
   private static final int LINE_BYTES = 64;
 
-  /** In pages of 128 KB each size is a fortieth above the last; smaller pages have fewer sizes. */
-  private static final int PAGE_BYTES_PER_STEP = 3200;
+  /** In slabs of 128 KB each size is a fortieth above the last; smaller slabs have fewer sizes. */
+  private static final int SLAB_BYTES_PER_STEP = 3200;
 
   private static final int MIN_STEPS = 4;
 
-  /** The emptiest page is looked for among so many. */
+  /** The emptiest slab is looked for among so many. */
   private static final int CANDIDATES = 32;
 
   /** The cells of one size. Guarded by itself. */
   private static final class Size {
     final int cellBytes;
-    final int cellsInPage;
+    final int cellsInSlab;
 
-    /** The pages with free cells that are not draining. */
-    final List<CellPage> open = new ArrayList<>(0);
+    /** The slabs with free cells that are not draining. */
+    final List<Slab> open = new ArrayList<>(0);
 
-    /** Of those pages; read without the lock as an estimate. */
+    /** Of those slabs; read without the lock as an estimate. */
     int freeCells;
 
-    Size(int cellBytes, int pageBytes) {
+    Size(int cellBytes, int slabBytes) {
       this.cellBytes = cellBytes;
-      this.cellsInPage = pageBytes / cellBytes;
+      this.cellsInSlab = slabBytes / cellBytes;
     }
 
-    void open(CellPage page) {
-      page.place = open.size();
-      open.add(page);
+    void open(Slab slab) {
+      slab.place = open.size();
+      open.add(slab);
     }
 
-    void close(CellPage page) {
-      CellPage last = open.remove(open.size() - 1);
-      if (last != page) {
-        last.place = page.place;
-        open.set(page.place, last);
+    void close(Slab slab) {
+      Slab last = open.remove(open.size() - 1);
+      if (last != slab) {
+        last.place = slab.place;
+        open.set(slab.place, last);
       }
-      page.place = -1;
-      freeCells -= page.cells() - page.used();
+      slab.place = -1;
+      freeCells -= slab.cells() - slab.used();
     }
   }
 
@@ -85,37 +85,37 @@ final class Cells {
 
   private final AtomicLong weightBytes = new AtomicLong();
 
-  // Changed under this object's lock. The owner's latch publishes a page to other threads.
-  private volatile @Nullable CellPage[] pages = new CellPage[16];
+  // Changed under this object's lock. The owner's latch publishes a slab to other threads.
+  private volatile @Nullable Slab[] slabs = new Slab[16];
 
-  private final PageArrays arrays;
+  private final SlabArrays arrays;
 
-  /** The length of each page's cells, apart from the pages: a look-up mostly waits for memory. */
+  /** The length of each slab's cells, apart from the slabs: a look-up mostly waits for memory. */
   private volatile int[] capacities = new int[16];
 
   private final BitSet numbers = new BitSet();
 
-  /** Whether the collector was seen to have taken a page. */
-  private volatile boolean hasLostPages;
+  /** Whether the collector was seen to have taken a slab. */
+  private volatile boolean hasLostSlabs;
 
   // The hand of the CLOCK algorithm; for one thread at a time.
-  private int handPage;
+  private int handSlab;
   private int handCell;
 
   /**
-   * @param isLent whether the collector may take the pages
+   * @param isLent whether the collector may take the slabs
    */
   Cells(Budget budget, boolean isLent) {
     this.budget = budget;
     this.isLent = isLent;
-    this.arrays = new PageArrays(isLent);
-    int pageBytes = budget.pageBytes();
-    int steps = Math.max(MIN_STEPS, pageBytes / PAGE_BYTES_PER_STEP);
+    this.arrays = new SlabArrays(isLent);
+    int slabBytes = budget.slabBytes();
+    int steps = Math.max(MIN_STEPS, slabBytes / SLAB_BYTES_PER_STEP);
     List<Size> all = new ArrayList<>();
-    for (int least = MIN_CELL_BYTES; least <= Math.min(MAX_CELL_BYTES, pageBytes / 4); ) {
+    for (int least = MIN_CELL_BYTES; least <= Math.min(MAX_CELL_BYTES, slabBytes / 4); ) {
       // as large as the same number of cells can be
-      int cellBytes = pageBytes / (pageBytes / least) / ALIGNMENT * ALIGNMENT;
-      all.add(new Size(cellBytes, pageBytes));
+      int cellBytes = slabBytes / (slabBytes / least) / ALIGNMENT * ALIGNMENT;
+      all.add(new Size(cellBytes, slabBytes));
       least = cellBytes + Math.max(1, cellBytes / steps / ALIGNMENT) * ALIGNMENT;
     }
     sizes = all.toArray(Size[]::new);
@@ -127,7 +127,7 @@ final class Cells {
     numbers.set(0);
   }
 
-  /** A longer cell has a page of its own. */
+  /** A longer cell has a slab of its own. */
   int maxCellBytes() {
     return sizes[sizes.length - 1].cellBytes;
   }
@@ -135,27 +135,27 @@ final class Cells {
   /** Returns the address of a cell of at least this length, with any contents. */
   long allocate(int length, int owner) {
     if (length > maxCellBytes()) {
-      CellPage own = newPage(-1, length, new byte[length]);
+      Slab own = newSlab(-1, length, new byte[length]);
       return address(own, own.take(owner));
     }
     int index = sizeOf(length);
     Size size = sizes[index];
     synchronized (size) {
       if (size.open.isEmpty()) {
-        size.open(newPage(index, size.cellBytes, budget.takePage()));
-        size.freeCells += size.cellsInPage;
+        size.open(newSlab(index, size.cellBytes, budget.takeSlab()));
+        size.freeCells += size.cellsInSlab;
       }
-      CellPage page = size.open.get(size.open.size() - 1);
-      int cell = page.take(owner);
+      Slab slab = size.open.get(size.open.size() - 1);
+      int cell = slab.take(owner);
       size.freeCells--;
-      if (page.isFull()) {
-        size.close(page);
+      if (slab.isFull()) {
+        size.close(slab);
       }
-      return address(page, cell);
+      return address(slab, cell);
     }
   }
 
-  /** A new cell with a copy of some bytes; {@link #NONE} if the collector has taken its page. */
+  /** A new cell with a copy of some bytes; {@link #NONE} if the collector has taken its slab. */
   long add(byte[] from, int at, int length, int owner) {
     long address = allocate(length, owner);
     byte[] into = array(address);
@@ -167,13 +167,13 @@ final class Cells {
     return address;
   }
 
-  /** A new cell with the bytes of another one; {@link #NONE} if a page was taken. */
+  /** A new cell with the bytes of another one; {@link #NONE} if a slab was taken. */
   long copy(long address, int length, int owner) {
     byte[] from = array(address);
     return from == null ? NONE : add(from, offset(address), length, owner);
   }
 
-  /** Whether a cell has the size that {@link #allocate} chooses for a length that fits a page. */
+  /** Whether a cell has the size that {@link #allocate} chooses for a length that fits a slab. */
   boolean suits(long address, int length) {
     return capacity(address) == sizes[sizeOf(length)].cellBytes;
   }
@@ -183,38 +183,38 @@ final class Cells {
   }
 
   void free(long address) {
-    CellPage page = page(address);
-    if (page.size < 0) {
-      release(page);
+    Slab slab = slab(address);
+    if (slab.size < 0) {
+      release(slab);
       return;
     }
-    Size size = sizes[page.size];
+    Size size = sizes[slab.size];
     synchronized (size) {
-      page.free(offset(address) / page.cellBytes);
-      if (!page.isDraining) {
+      slab.free(offset(address) / slab.cellBytes);
+      if (!slab.isDraining) {
         size.freeCells++;
-        if (page.place < 0) {
-          size.open(page);
+        if (slab.place < 0) {
+          size.open(slab);
         }
-        if (page.used() == 0) {
-          size.close(page);
+        if (slab.used() == 0) {
+          size.close(slab);
         }
       }
-      if (page.used() == 0) {
-        release(page);
+      if (slab.used() == 0) {
+        release(slab);
       }
     }
   }
 
-  private static long address(CellPage page, int cell) {
-    return (long) page.number << OFFSET_BITS | (long) cell * page.cellBytes / ALIGNMENT;
+  private static long address(Slab slab, int cell) {
+    return (long) slab.number << OFFSET_BITS | (long) cell * slab.cellBytes / ALIGNMENT;
   }
 
-  CellPage page(long address) {
-    return Objects.requireNonNull(pages[(int) (address >>> OFFSET_BITS)]);
+  Slab slab(long address) {
+    return Objects.requireNonNull(slabs[(int) (address >>> OFFSET_BITS)]);
   }
 
-  /** Where a cell begins in its page's array. */
+  /** Where a cell begins in its slab's array. */
   static int offset(long address) {
     return ((int) address & ((1 << OFFSET_BITS) - 1)) * ALIGNMENT;
   }
@@ -223,7 +223,7 @@ final class Cells {
   byte @Nullable [] array(long address) {
     byte[] bytes = arrays.get((int) (address >>> OFFSET_BITS));
     if (bytes == null) {
-      hasLostPages = true;
+      hasLostSlabs = true;
     }
     return bytes;
   }
@@ -261,31 +261,31 @@ final class Cells {
     return capacities[(int) (address >>> OFFSET_BITS)];
   }
 
-  private synchronized CellPage newPage(int size, int cellBytes, byte[] bytes) {
+  private synchronized Slab newSlab(int size, int cellBytes, byte[] bytes) {
     int number = numbers.nextClearBit(0);
-    if (number == MAX_PAGES) {
-      throw new IllegalStateException("there are too many pages");
+    if (number == MAX_SLABS) {
+      throw new IllegalStateException("there are too many slabs");
     }
-    CellPage page = new CellPage(number, size, cellBytes, bytes.length);
-    if (number == pages.length) {
-      pages = Arrays.copyOf(pages, 2 * number);
+    Slab slab = new Slab(number, size, cellBytes, bytes.length);
+    if (number == slabs.length) {
+      slabs = Arrays.copyOf(slabs, 2 * number);
       capacities = Arrays.copyOf(capacities, 2 * number);
     }
-    pages[number] = page;
+    slabs[number] = slab;
     capacities[number] = cellBytes;
     arrays.set(number, bytes);
     numbers.set(number);
-    count(page.weightBytes());
-    return page;
+    count(slab.weightBytes());
+    return slab;
   }
 
-  private synchronized void release(CellPage page) {
-    byte[] bytes = arrays.get(page.number);
-    pages[page.number] = null;
-    arrays.set(page.number, null);
-    numbers.clear(page.number);
-    count(-page.weightBytes());
-    if (bytes != null && page.size >= 0) {
+  private synchronized void release(Slab slab) {
+    byte[] bytes = arrays.get(slab.number);
+    slabs[slab.number] = null;
+    arrays.set(slab.number, null);
+    numbers.clear(slab.number);
+    count(-slab.weightBytes());
+    if (bytes != null && slab.size >= 0) {
       budget.giveBack(bytes);
     }
   }
@@ -295,12 +295,12 @@ final class Cells {
     budget.add(bytes, isLent);
   }
 
-  /** The memory of all pages, in bytes. */
+  /** The memory of all slabs, in bytes. */
   long weightBytes() {
     return weightBytes.get();
   }
 
-  /** About how many bytes of the pages are in free cells. */
+  /** About how many bytes of the slabs are in free cells. */
   long freeBytes() {
     long bytes = 0;
     for (Size size : sizes) {
@@ -309,11 +309,11 @@ final class Cells {
     return bytes;
   }
 
-  /** Gives all pages back; no cell may be used any more. */
+  /** Gives all slabs back; no cell may be used any more. */
   void close() {
-    for (CellPage page : pages) {
-      if (page != null) {
-        release(page);
+    for (Slab slab : slabs) {
+      if (slab != null) {
+        release(slab);
       }
     }
   }
@@ -322,79 +322,79 @@ final class Cells {
 
   /** Passes the owners of the next so many cells, going round and round. */
   void advanceHand(int cells, IntConsumer owner) {
-    @Nullable CellPage[] all = pages;
+    @Nullable Slab[] all = slabs;
     for (int left = cells, skipped = 0; left > 0 && skipped <= all.length; ) {
-      CellPage page = all[handPage];
-      if (page == null || handCell >= page.cells()) {
-        handPage = (handPage + 1) % all.length;
+      Slab slab = all[handSlab];
+      if (slab == null || handCell >= slab.cells()) {
+        handSlab = (handSlab + 1) % all.length;
         handCell = 0;
         skipped++;
       } else {
         left--;
-        pass(page, handCell++, owner);
+        pass(slab, handCell++, owner);
       }
     }
   }
 
-  private static void pass(CellPage page, int cell, IntConsumer owner) {
-    int rowHash = page.owner(cell);
+  private static void pass(Slab slab, int cell, IntConsumer owner) {
+    int rowHash = slab.owner(cell);
     if (rowHash >= 0) {
       owner.accept(rowHash);
     }
   }
 
   /**
-   * Empties a page whose cells fit the free ones of other pages.
+   * Empties a slab whose cells fit the free ones of other slabs.
    *
-   * @param owner must move its cells that are in draining pages
-   * @return false if there is no such page
+   * @param owner must move its cells that are in draining slabs
+   * @return false if there is no such slab
    */
   boolean compact(IntConsumer owner) {
     Size best = sizes[0];
     for (Size size : sizes) {
-      best = size.freeCells / size.cellsInPage > best.freeCells / best.cellsInPage ? size : best;
+      best = size.freeCells / size.cellsInSlab > best.freeCells / best.cellsInSlab ? size : best;
     }
-    CellPage emptiest;
+    Slab emptiest;
     synchronized (best) {
-      if (best.freeCells < best.cellsInPage) {
+      if (best.freeCells < best.cellsInSlab) {
         return false;
       }
       // the first ones have waited longest for allocations, which take from the end
       emptiest =
           Collections.min(
               best.open.subList(0, Math.min(CANDIDATES, best.open.size())),
-              Comparator.comparingInt(CellPage::used));
+              Comparator.comparingInt(Slab::used));
       beginDraining(emptiest);
     }
     drain(emptiest, owner);
     return true;
   }
 
-  /** The pages that the collector has taken since the last call; to be {@link #drain}ed. */
-  synchronized List<CellPage> takeLost() {
-    if (!hasLostPages) {
+  /** The slabs that the collector has taken since the last call; to be {@link #drain}ed. */
+  synchronized List<Slab> takeLost() {
+    if (!hasLostSlabs) {
       return List.of();
     }
-    hasLostPages = false;
-    return Stream.of(pages)
-        .filter(page -> page != null && arrays.get(page.number) == null)
+    hasLostSlabs = false;
+    return Stream.of(slabs)
+        .filter(slab -> slab != null && arrays.get(slab.number) == null)
         .toList();
   }
 
-  private void beginDraining(CellPage page) {
-    synchronized (sizes[page.size]) {
-      page.isDraining = true;
-      if (page.place >= 0) {
-        sizes[page.size].close(page);
+  private void beginDraining(Slab slab) {
+    synchronized (sizes[slab.size]) {
+      slab.isDraining = true;
+      if (slab.place >= 0) {
+        sizes[slab.size].close(slab);
       }
     }
   }
 
-  /** Empties a page; see {@link #compact}. */
-  void drain(CellPage page, IntConsumer owner) {
-    beginDraining(page);
-    for (int cell = 0; cell < page.cells(); cell++) {
-      pass(page, cell, owner);
+  /** Empties a slab; see {@link #compact}. */
+  void drain(Slab slab, IntConsumer owner) {
+    beginDraining(slab);
+    for (int cell = 0; cell < slab.cells(); cell++) {
+      pass(slab, cell, owner);
     }
   }
 }

@@ -1,7 +1,7 @@
 package dev.rondo.storage.memory;
 
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -45,14 +45,14 @@ final class ChangedHashes {
   /** Readers put these into ranges, which mostly waits for memory. Guarded by this. */
   private List<Chunk> fresh = new ArrayList<>();
 
-  /** The range of a position, see {@link ScanPage#cursorAt}. */
+  /** The range of a position, see {@link ScanChunk#cursorAt}. */
   static int rangeOf(long position) {
-    return ScanPage.slotOf(position) / SLOTS_IN_RANGE;
+    return ScanChunk.slotOf(position) / SLOTS_IN_RANGE;
   }
 
   /** A number that ascends with the positions of one range; some neighbours have the same. */
   static long groupAt(long position) {
-    return (position & (ScanPage.cursorAt(SLOTS_IN_RANGE, 0) - 1)) >>> DROPPED_BITS;
+    return (position & (ScanChunk.cursorAt(SLOTS_IN_RANGE, 0) - 1)) >>> DROPPED_BITS;
   }
 
   static long groupOf(long entry) {

@@ -2,7 +2,7 @@ package dev.rondo.storage.memory;
 
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.store.RowKey;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -58,7 +58,7 @@ public final class ChangedRows {
   public void seek(byte[] from, int lastSlot) {
     long position = from.length == 0 ? 0 : RowKey.position(from);
     group.clear();
-    lastRange = ChangedHashes.rangeOf(ScanPage.cursorAt(lastSlot, 0));
+    lastRange = ChangedHashes.rangeOf(ScanChunk.cursorAt(lastSlot, 0));
     if (range != ChangedHashes.rangeOf(position) || entries.length == 0) {
       enter(ChangedHashes.rangeOf(position));
     }

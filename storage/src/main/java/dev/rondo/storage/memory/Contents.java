@@ -193,10 +193,10 @@ final class Contents {
     return replaceByObject(NONE, elements(object), owner);
   }
 
-  /** Moves a cell out of a draining page. */
+  /** Moves a cell out of a draining slab. */
   long relocate(long handle, int owner) {
     long address = handle & ADDRESS_MASK;
-    if (!isCached(handle) || !cached.page(address).isDraining) {
+    if (!isCached(handle) || !cached.slab(address).isDraining) {
       return handle;
     }
     long next = handle(length(handle), cached.copy(address, length(handle), owner));
@@ -239,8 +239,8 @@ final class Contents {
       return head.row().with(elements(handle));
     }
     long address = handle & ADDRESS_MASK;
-    byte[] page = needsElements && handle != NONE ? cached.array(address) : null;
-    if (page == null) {
+    byte[] slab = needsElements && handle != NONE ? cached.array(address) : null;
+    if (slab == null) {
       return head.row();
     }
     ByteCursor version = head.value();
@@ -248,8 +248,8 @@ final class Contents {
     boolean lends = borrows && HeadCodec.isHead(version);
     ByteCursor body =
         lends
-            ? BORROWED.get().clear().put(page, Cells.offset(address), length(handle)).flip()
-            : ByteCursor.wrap(page, Cells.offset(address), length(handle));
+            ? BORROWED.get().clear().put(slab, Cells.offset(address), length(handle)).flip()
+            : ByteCursor.wrap(slab, Cells.offset(address), length(handle));
     return HeadCodec.decodeWithBody(version, body, lends);
   }
 

@@ -83,7 +83,7 @@ public final class Generations {
    *
    * @param locks are taken for each large value, whose memory is given back
    */
-  public void markWritten(StripedLocks locks, PageSources pages) {
+  public void setWritten(StripedLocks locks, PageSources pages) {
     EndedGeneration done = Objects.requireNonNull(beingWritten);
     Generation generation = done.generation();
     watermark.raise(generation.number);

@@ -7,7 +7,7 @@ import dev.rondo.storage.entry.HeadCodec;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.RowKey;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -293,7 +293,7 @@ final class Head {
 
   /** See {@link RowKey#position}. */
   long position() {
-    return ScanPage.cursorAt(
+    return ScanChunk.cursorAt(
         slot(), ByteCursor.wrap(bytes, at + KEY + Short.BYTES, Integer.BYTES).getInt());
   }
 

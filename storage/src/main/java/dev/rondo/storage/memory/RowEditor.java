@@ -7,7 +7,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,7 +102,7 @@ final class RowEditor {
     }
     generation.addWeight(weigh(rows, head) - weightBefore);
     if (isFirst) {
-      generation.rowHashes.add(ScanPage.cursorAt(head.slot(), key.hash()), rowHash);
+      generation.rowHashes.add(ScanChunk.cursorAt(head.slot(), key.hash()), rowHash);
     }
     if (change.addsIndexRow()) {
       generation.expiries.add(change.after().indexedExpiryMillis(), rowHash);
@@ -129,7 +129,7 @@ final class RowEditor {
       head.lastUse(nowSecond);
       generation.addWeight(weigh(rows, head) - weightBefore);
       if (old == null) {
-        generation.rowHashes.add(ScanPage.cursorAt(head.slot(), key.hash()), rowHash);
+        generation.rowHashes.add(ScanChunk.cursorAt(head.slot(), key.hash()), rowHash);
       }
     } finally {
       index.unlock();

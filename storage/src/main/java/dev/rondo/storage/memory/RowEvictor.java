@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Keeps a {@link RowTable} within its budget, on the threads that add rows. It first fills free
- * cells to empty whole pages, and otherwise evicts what the table on the disk has, by the CLOCK
+ * cells to empty whole slabs, and otherwise evicts what the table on the disk has, by the CLOCK
  * algorithm: a hand passes the cells, and evicts those that were not used since its last turn.
  *
  * <p>Contents go before heads, while these take at most two thirds of the memory: a head is enough
@@ -20,10 +20,10 @@ final class RowEvictor {
 
   private static final int STEP_OBJECTS = 8;
 
-  /** Emptying a page of heads takes as long as so many steps. */
-  private static final int STEPS_OF_PAGE = 8;
+  /** Emptying a slab of heads takes as long as so many steps. */
+  private static final int STEPS_OF_SLAB = 8;
 
-  /** Without need, pages are emptied only if more than this part of them is free. */
+  /** Without need, slabs are emptied only if more than this part of them is free. */
   private static final int MAX_FREE_SHARE = 4;
 
   private final RowTable rows;
@@ -45,16 +45,16 @@ final class RowEvictor {
   void makeRoom(int maxSteps) {
     for (int left = maxSteps; left > 0 && budget.isExceeded(); ) {
       if (locked(this::compact)) {
-        left -= STEPS_OF_PAGE;
+        left -= STEPS_OF_SLAB;
       } else {
         left = locked(this::evict) ? left - 1 : 0;
       }
     }
   }
 
-  /** Gives back the pages that evictions, removals and the collector have emptied in part. */
+  /** Gives back the slabs that evictions, removals and the collector have emptied in part. */
   void tidy(int maxSteps) {
-    for (CellPage lost : contents.cached.takeLost()) {
+    for (Slab lost : contents.cached.takeLost()) {
       lock.lock(); // waits, because nothing else frees these cells
       try {
         if (!isClosed) {
@@ -153,7 +153,7 @@ final class RowEvictor {
         rowHash,
         (head, index, place) -> {
           head.contents(contents.relocate(head.contents(), rowHash));
-          if (rows.heads.page(head.address).isDraining) {
+          if (rows.heads.slab(head.address).isDraining) {
             index.set(place, rows.heads.copy(head.address, head.capacity(), rowHash));
             rows.heads.free(head.address);
           }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The rows in memory, by physical key: all that are newer than the table's, and as many others as
  * fit. This class finds and caches rows; its parts change, expire and limit them. The package's
- * page describes the life of a row. Thread-safe.
+ * Javadoc describes the life of a row. Thread-safe.
  */
 public final class RowMemory {
   private final Budget budget;

@@ -8,7 +8,7 @@ import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Draft;
-import dev.rondo.storage.table.DraftMarks;
+import dev.rondo.storage.table.DraftMarkers;
 import dev.rondo.storage.table.Family;
 import dev.rondo.storage.table.Table;
 import dev.rondo.storage.tree.Page;
@@ -16,7 +16,7 @@ import dev.rondo.storage.tree.PageSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A draft whose pages go straight to the table, without the log. A {@linkplain DraftMarks mark}
+ * A draft whose pages go straight to the table, without the log. A {@linkplain DraftMarkers marker}
  * says that no row of the table has them yet. The log only records that a row takes the finished
  * tree.
  */
@@ -58,7 +58,7 @@ public final class TreeDraft implements Draft {
   }
 
   /**
-   * Writes the mark.
+   * Writes the marker.
    *
    * @param writeRemovals brings removals of everything into the table: from the log, one would
    *     delete the new pages, too
@@ -66,7 +66,7 @@ public final class TreeDraft implements Draft {
   public TreeDraft begin(Runnable writeRemovals) {
     try {
       writeRemovals.run();
-      table.put(Family.META, DraftMarks.key(physical, collection), new byte[0]);
+      table.put(Family.META, DraftMarkers.key(physical, collection), new byte[0]);
     } catch (StoreException e) {
       close();
       throw e;
@@ -131,7 +131,7 @@ public final class TreeDraft implements Draft {
     isClosed = true;
     batch.close();
     if (trees.drafts().remove(collection) != null) {
-      DraftMarks.discard(table, DraftMarks.key(physical, collection));
+      DraftMarkers.discard(table, DraftMarkers.key(physical, collection));
     }
   }
 }

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 
 /** Reads rows past the cache, one by one or in the order of the body log. Thread-safe. */
 public final class BulkReader implements BulkReads {
-  /** A body of 2 KB that is read alone brings one and a half pages of 4 KB from the disk. */
+  /** A body of 2 KB that is read alone brings one and a half blocks of 4 KB from the disk. */
   private static final int SINGLE_READ_FACTOR = 3;
 
   private final RowOperations rows;

@@ -6,7 +6,7 @@ import dev.rondo.storage.change.StripedLocks;
 import dev.rondo.storage.counts.MerkleLeaves;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.RowKey;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.SlotLeaves;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -75,7 +75,7 @@ public final class LeafCounter {
     try {
       for (int slot = firstSlot; slot <= lastSlot; slot++) {
         if (leaves.known(slot) == null) {
-          open.put(leaves.begin(slot), RowKey.firstAt(ScanPage.cursorAt(slot, 0)));
+          open.put(leaves.begin(slot), RowKey.firstAt(ScanChunk.cursorAt(slot, 0)));
         }
       }
       locks.awaitChanges();
@@ -103,7 +103,7 @@ public final class LeafCounter {
 
   /** Reads some rows; returns where to continue, {@link #END} at the end of the slot. */
   private byte[] step(MergedRows rows, byte[] from, MerkleLeaves.Counting counting) {
-    byte[] end = RowKey.firstAt(ScanPage.cursorAt(counting.slot() + 1, 0));
+    byte[] end = RowKey.firstAt(ScanChunk.cursorAt(counting.slot() + 1, 0));
     int visited = 0;
     for (boolean more = rows.skipTo(from); more; more = rows.next()) {
       byte[] rowKey = rows.rowKey();

@@ -5,7 +5,7 @@ import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.memory.ChangedRows;
 import dev.rondo.storage.store.RowKey;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.table.RowWalk;
 import dev.rondo.storage.table.Table;
 import dev.rondo.storage.table.UnreadableRows;
@@ -101,7 +101,7 @@ final class MergedRows {
     return rowKey;
   }
 
-  /** The position of the row: see {@link ScanPage#cursorAt}. */
+  /** The position of the row: see {@link ScanChunk#cursorAt}. */
   long position() {
     return RowKey.position(rowKey);
   }

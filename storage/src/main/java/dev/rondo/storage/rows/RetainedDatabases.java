@@ -13,7 +13,7 @@ import dev.rondo.storage.pages.TreePages;
 import dev.rondo.storage.store.FlushedRows;
 import dev.rondo.storage.store.Retention;
 import dev.rondo.storage.store.Retention.Flushed;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.StoreTransaction;
 import dev.rondo.storage.version.HybridClock;
 import java.time.InstantSource;
@@ -52,7 +52,7 @@ public final class RetainedDatabases implements FlushedRows {
   private final StripedLocks locks;
   private final RowPublisher publisher;
   private final RowLookup lookup;
-  private final PageScanner scanner;
+  private final ChunkScanner scanner;
   private final TreePages pages;
   private final RowCounts counts;
   private final DiskGuard guard;
@@ -64,7 +64,7 @@ public final class RetainedDatabases implements FlushedRows {
       StripedLocks locks,
       RowPublisher publisher,
       RowLookup lookup,
-      PageScanner scanner,
+      ChunkScanner scanner,
       TreePages pages,
       RowCounts counts,
       DiskGuard guard,
@@ -111,16 +111,16 @@ public final class RetainedDatabases implements FlushedRows {
   }
 
   @Override
-  public ScanPage scan(List<Flushed> rows, long cursor, int lastSlot, int maxRows) {
+  public ScanChunk scan(List<Flushed> rows, long cursor, int lastSlot, int maxRows) {
     if (rows.isEmpty()) {
-      return new ScanPage(ScanPage.END, List.of());
+      return new ScanChunk(ScanChunk.END, List.of());
     }
     BitSet ids = new Retention(rows, List.of()).ids();
-    PageScanner.Range range =
-        new PageScanner.Range(id -> ids.get(id) ? id : -1, ScanPage.slotOf(cursor), lastSlot, true);
-    ScanPage page = scanner.scan(range, cursor, maxRows, changed -> {});
+    ChunkScanner.Range range =
+        new ChunkScanner.Range(id -> ids.get(id) ? id : -1, ScanChunk.slotOf(cursor), lastSlot, true);
+    ScanChunk chunk = scanner.scan(range, cursor, maxRows, changed -> {});
     rows.forEach(this::requireRetained);
-    return page;
+    return chunk;
   }
 
   @Override

@@ -11,11 +11,11 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.pages.TreePages;
-import dev.rondo.storage.rows.PageScanner.Range;
+import dev.rondo.storage.rows.ChunkScanner.Range;
 import dev.rondo.storage.rows.RowLookup.Loaded;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.Mutation.Outcome;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.StoreTransaction;
 import java.util.HashMap;
 import java.util.Map;
@@ -49,7 +49,7 @@ public final class RowOperations {
   private final RowPublisher publisher;
   private final RowCounts counts;
   private final DiskGuard guard;
-  private final PageScanner scanner;
+  private final ChunkScanner scanner;
   private final TreePages pages;
 
   public RowOperations(
@@ -59,7 +59,7 @@ public final class RowOperations {
       RowPublisher publisher,
       RowCounts counts,
       DiskGuard guard,
-      PageScanner scanner,
+      ChunkScanner scanner,
       TreePages pages) {
     this.pages = pages;
     this.locks = locks;
@@ -384,24 +384,24 @@ public final class RowOperations {
     }
   }
 
-  public ScanPage scan(int database, long cursor, int maxRows) {
+  public ScanChunk scan(int database, long cursor, int maxRows) {
     while (true) {
       DatabaseMap map = databases.current();
       Range range = Range.ofDatabase(database, map.physical(database));
-      ScanPage page = scanner.scan(range, cursor, maxRows, changed -> {});
+      ScanChunk chunk = scanner.scan(range, cursor, maxRows, changed -> {});
       if (map == databases.current()) {
-        return page;
+        return chunk;
       }
     }
   }
 
-  public ScanPage scanSlots(int firstSlot, int lastSlot, long cursor, int maxRows) {
+  public ScanChunk scanSlots(int firstSlot, int lastSlot, long cursor, int maxRows) {
     while (true) {
       DatabaseMap map = databases.current();
       Range range = new Range(map::logical, firstSlot, lastSlot, true);
-      ScanPage page = scanner.scan(range, cursor, maxRows, changed -> {});
+      ScanChunk chunk = scanner.scan(range, cursor, maxRows, changed -> {});
       if (map == databases.current()) {
-        return page;
+        return chunk;
       }
     }
   }
@@ -455,8 +455,8 @@ public final class RowOperations {
     }
 
     @Override
-    public ScanPage scan(
-        int logical, int id, long cursor, int maxRows, PageScanner.Overlay changed) {
+    public ScanChunk scan(
+        int logical, int id, long cursor, int maxRows, ChunkScanner.Overlay changed) {
       return scanner.scan(Range.ofDatabase(logical, id), cursor, maxRows, changed);
     }
   }

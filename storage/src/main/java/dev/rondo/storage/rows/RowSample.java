@@ -3,7 +3,7 @@ package dev.rondo.storage.rows;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.util.function.Consumer;
 
 /**
@@ -43,7 +43,7 @@ public final class RowSample {
 
   private static void readRun(
       RowOperations rows, int database, int slot, int endSlot, int count, Consumer<Entry> reader) {
-    for (ScanPage.Row row : rows.scan(database, ScanPage.cursorAt(slot, 0), count).rows()) {
+    for (ScanChunk.Row row : rows.scan(database, ScanChunk.cursorAt(slot, 0), count).rows()) {
       Entry version = row.entry();
       if (row.key().slot() >= endSlot || version.isTombstone() || version.isUnreadable()) {
         continue;

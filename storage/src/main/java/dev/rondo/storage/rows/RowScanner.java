@@ -3,7 +3,7 @@ package dev.rondo.storage.rows;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.memory.RowMemory;
 import dev.rondo.storage.store.RowKey;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.table.Family;
 import dev.rondo.storage.table.Table;
 import dev.rondo.storage.table.UnreadableRows;
@@ -37,7 +37,7 @@ public final class RowScanner {
               if (isOnce) {
                 return table.walkOnce(Family.ROWS, merged);
               }
-              byte[] end = RowKey.firstAt(ScanPage.cursorAt(lastSlot + 1, 0));
+              byte[] end = RowKey.firstAt(ScanChunk.cursorAt(lastSlot + 1, 0));
               return lastSlot == Slots.COUNT - 1
                   ? table.walk(Family.ROWS, merged)
                   : table.walkUntil(Family.ROWS, end, merged);

@@ -5,7 +5,7 @@ import dev.rondo.storage.change.StripedLocks;
 import dev.rondo.storage.counts.SlotCounts;
 import dev.rondo.storage.counts.SlotCounts.Counting;
 import dev.rondo.storage.store.RowKey;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.table.UnreadableRows;
 import java.util.BitSet;
 import java.util.Map;
@@ -68,9 +68,9 @@ public final class SlotCounter {
         end - 1,
         false,
         rows -> {
-          byte[] from = RowKey.firstAt(ScanPage.cursorAt(first, 0));
+          byte[] from = RowKey.firstAt(ScanChunk.cursorAt(first, 0));
           for (boolean more = rows.seek(from); more; more = rows.next()) {
-            int slot = ScanPage.slotOf(rows.position());
+            int slot = ScanChunk.slotOf(rows.position());
             var key = RowKey.database(rows.rowKey()) == id && slot < end ? rows.key() : null;
             if (key != null && !rows.version(key).entry().isTombstone()) {
               counted[slot - first]++;

@@ -4,20 +4,20 @@ import dev.rondo.storage.change.PhysicalDatabases;
 import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.rows.PageScanner.Range;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.rows.ChunkScanner.Range;
+import dev.rondo.storage.store.ScanChunk;
 import java.util.function.Predicate;
 
 /**
  * Deletes all rows of some slots, in limited steps. Each row is purged under its own lock, so that
- * its pages, its place in the expiry index, the cache and the counters change with it. Works on
+ * its chunks, its place in the expiry index, the cache and the counters change with it. Works on
  * physical keys, which stay the same when databases are swapped meanwhile.
  */
 public final class SlotDropper {
   /** Rows in a step, which are committed together. */
   public static final int STEP_ROWS = 1024;
 
-  private final PageScanner scanner;
+  private final ChunkScanner scanner;
   private final RowLookup lookup;
   private final RowPublisher publisher;
 
@@ -26,13 +26,13 @@ public final class SlotDropper {
   /**
    * The result of a step.
    *
-   * @param nextCursor where to continue, {@link ScanPage#END} at the end
+   * @param nextCursor where to continue, {@link ScanChunk#END} at the end
    * @param dropped the number of deleted rows
    */
   public record Step(long nextCursor, long dropped) {}
 
   public SlotDropper(
-      PageScanner scanner, RowLookup lookup, RowPublisher publisher, PhysicalDatabases databases) {
+      ChunkScanner scanner, RowLookup lookup, RowPublisher publisher, PhysicalDatabases databases) {
 
     this.scanner = scanner;
     this.lookup = lookup;
@@ -44,12 +44,12 @@ public final class SlotDropper {
   /** Drops the next rows; for a thread that may wait for the disk. */
   public Step step(int firstSlot, int lastSlot, long cursor) {
     Range range = new Range(id -> databases.isInUse(id) ? id : -1, firstSlot, lastSlot, true);
-    ScanPage page = scanner.scan(range, cursor, STEP_ROWS, changed -> {});
+    ScanChunk chunk = scanner.scan(range, cursor, STEP_ROWS, changed -> {});
     long dropped = 0;
-    for (ScanPage.Row row : page.rows()) {
+    for (ScanChunk.Row row : chunk.rows()) {
       dropped += drop(row.key()) ? 1 : 0;
     }
-    return new Step(page.nextCursor(), dropped);
+    return new Step(chunk.nextCursor(), dropped);
   }
 
   /** Purges one row, if it exists. Rows of flushed databases are left to the purger. */

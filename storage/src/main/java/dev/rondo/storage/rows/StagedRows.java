@@ -12,7 +12,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.pages.TreePages;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.Retention;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.StoreTransaction;
 import dev.rondo.storage.table.PageKeys;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ final class StagedRows implements StoreTransaction.Rows {
     /** Accepts a change, or throws. */
     void admit(RowChange change);
 
-    ScanPage scan(int logical, int id, long cursor, int maxRows, PageScanner.Overlay changed);
+    ScanChunk scan(int logical, int id, long cursor, int maxRows, ChunkScanner.Overlay changed);
   }
 
   private final Base base;
@@ -220,7 +220,7 @@ final class StagedRows implements StoreTransaction.Rows {
   }
 
   @Override
-  public ScanPage scan(int database, long cursor, int maxRows) {
+  public ScanChunk scan(int database, long cursor, int maxRows) {
     requireExclusive();
     return base.scan(database, map.physical(database), cursor, maxRows, changed::forEach);
   }

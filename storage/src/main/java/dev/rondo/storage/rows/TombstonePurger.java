@@ -6,30 +6,30 @@ import dev.rondo.storage.change.StripedLocks;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.rows.PageScanner.Range;
+import dev.rondo.storage.rows.ChunkScanner.Range;
 import dev.rondo.storage.rows.RowLookup.Loaded;
-import dev.rondo.storage.store.PurgedPage;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.PurgedChunk;
+import dev.rondo.storage.store.ScanChunk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
 
 /**
- * Removes the tombstones of one page of a scan. A row is read a second time only if its stripe has
+ * Removes the tombstones of one chunk of a scan. A row is read a second time only if its stripe has
  * changed since the scan began. Caches nothing.
  */
 public final class TombstonePurger {
   /** Rows that are scanned for one commit: about a millisecond of work. */
-  public static final int PAGE_ROWS = 1024;
+  public static final int CHUNK_ROWS = 1024;
 
-  private final PageScanner scanner;
+  private final ChunkScanner scanner;
   private final RowLookup lookup;
   private final RowPublisher publisher;
   private final StripedLocks locks;
   private final PhysicalDatabases databases;
 
   public TombstonePurger(
-      PageScanner scanner,
+      ChunkScanner scanner,
       RowLookup lookup,
       RowPublisher publisher,
       StripedLocks locks,
@@ -42,32 +42,32 @@ public final class TombstonePurger {
   }
 
   /**
-   * Purges the next page; for a thread that may wait for the disk.
+   * Purges the next chunk; for a thread that may wait for the disk.
    *
    * @param mayGo receives logical keys
    */
-  public PurgedPage purge(int firstSlot, int lastSlot, long cursor, BiPredicate<Key, Entry> mayGo) {
+  public PurgedChunk purge(int firstSlot, int lastSlot, long cursor, BiPredicate<Key, Entry> mayGo) {
     long[] versions = locks.versions();
     Range range = new Range(id -> databases.isInUse(id) ? id : -1, firstSlot, lastSlot, true);
-    ScanPage page = scanner.scan(range, cursor, PAGE_ROWS, changed -> {});
-    List<ScanPage.Row> scanned = new ArrayList<>(page.rows().size());
+    ScanChunk chunk = scanner.scan(range, cursor, CHUNK_ROWS, changed -> {});
+    List<ScanChunk.Row> scanned = new ArrayList<>(chunk.rows().size());
     int purged = 0;
-    for (ScanPage.Row row : page.rows()) {
+    for (ScanChunk.Row row : chunk.rows()) {
       int database = databases.current().logical(row.key().database());
       if (database >= 0) {
         Key key = row.key().inDatabase(database);
-        scanned.add(new ScanPage.Row(key, row.entry(), row.isLogged()));
+        scanned.add(new ScanChunk.Row(key, row.entry(), row.isLogged()));
         boolean isCandidate = row.entry().isTombstone() && mayGo.test(key, row.entry());
         purged += isCandidate && purge(row, versions, mayGo) ? 1 : 0;
       }
     }
-    return new PurgedPage(new ScanPage(page.nextCursor(), scanned), purged);
+    return new PurgedChunk(new ScanChunk(chunk.nextCursor(), scanned), purged);
   }
 
   /**
    * @param versions for each stripe, the version at which the scanned rows are current
    */
-  private boolean purge(ScanPage.Row scanned, long[] versions, BiPredicate<Key, Entry> mayGo) {
+  private boolean purge(ScanChunk.Row scanned, long[] versions, BiPredicate<Key, Entry> mayGo) {
     Key physical = scanned.key();
     int stripe = StripedLocks.stripeOf(physical);
     Loaded loaded =

@@ -28,9 +28,9 @@ public interface BulkReads {
    * Passes on rows of some slots in the order of the body log. It misses the rows without a body
    * there, and may miss any other.
    *
-   * @param cursor {@link ScanPage#END} for the beginning, or the result of the previous call
+   * @param cursor {@link ScanChunk#END} for the beginning, or the result of the previous call
    * @param maxBytes about how much is read
-   * @return where to continue; {@link ScanPage#END} at the end
+   * @return where to continue; {@link ScanChunk#END} at the end
    */
   long scanBodies(BitSet slots, long cursor, int maxBytes, BiConsumer<Key, Entry> reader);
 

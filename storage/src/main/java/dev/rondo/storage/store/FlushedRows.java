@@ -35,7 +35,7 @@ public interface FlushedRows {
    *
    * @throws dev.rondo.storage.StoreException OVERLOADED if some of the rows were discarded
    */
-  ScanPage scan(List<Retention.Flushed> rows, long cursor, int lastSlot, int maxRows);
+  ScanChunk scan(List<Retention.Flushed> rows, long cursor, int lastSlot, int maxRows);
 
   /**
    * Reads a row with its contents. Waits for the disk, and throws as {@link #scan} does.

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * which they were added. To deliver them, read from the beginning, send, and remove what has
  * arrived.
  *
- * <p>A log has a limit of hints and of bytes. Beyond it a hint is dropped, and the target is marked
+ * <p>A log has a limit of hints and of bytes. Beyond it a hint is dropped, and the target is flagged
  * as overflown: then delivering its hints is not enough, and anti-entropy has to find what else it
- * misses. The mark stays until {@link #repaired}, also after restarts.
+ * misses. The flag stays until {@link #repaired}, also after restarts.
  *
  * <p>All methods may be called on any thread, also on event loops; none waits for the disk. Changes
  * become durable with the store's next {@link dev.rondo.storage.store.Store#commit}, together with
@@ -59,11 +59,11 @@ public interface HintStore {
 
   /**
    * Removes undelivered hints up to a sequence, inclusive. They count as dropped, so the target is
-   * marked as overflown.
+   * flagged as overflown.
    */
   void giveUp(long target, long upToSequence);
 
-  /** Removes all present hints for a target. The mark of overflow stays. */
+  /** Removes all present hints for a target. The overflow flag stays. */
   default void removeAll(long target) {
     remove(target, Long.MAX_VALUE);
   }
@@ -84,7 +84,7 @@ public interface HintStore {
   long dropped(long target);
 
   /**
-   * The target has everything that it missed, without hints: removes the mark of overflow, unless
+   * The target has everything that it missed, without hints: removes the overflow flag, unless
    * more hints were dropped meanwhile.
    *
    * @param droppedBefore the value of {@link #dropped} when the repair began

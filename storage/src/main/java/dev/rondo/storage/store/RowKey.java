@@ -89,7 +89,7 @@ public final class RowKey {
   }
 
   /**
-   * The position of a row in the order of slots and hashes: see {@link ScanPage#cursorAt}.
+   * The position of a row in the order of slots and hashes: see {@link ScanChunk#cursorAt}.
    *
    * @param row a row key, or what {@link #firstAt} returns
    */
@@ -98,7 +98,7 @@ public final class RowKey {
       throw StoreException.corrupt("row key of " + row.length + " bytes");
     }
     ByteCursor bytes = ByteCursor.wrap(row);
-    return ScanPage.cursorAt(bytes.getShort() & 0xFFFF, bytes.getInt());
+    return ScanChunk.cursorAt(bytes.getShort() & 0xFFFF, bytes.getInt());
   }
 
   /** The first bytes of every row key at a position, for seeking. */

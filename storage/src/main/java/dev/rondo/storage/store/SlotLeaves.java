@@ -40,9 +40,9 @@ public final class SlotLeaves {
     return key.hash() >>> LEAF_SHIFT;
   }
 
-  /** The cursor of the first row of a leaf; see {@link ScanPage#cursorAt}. */
+  /** The cursor of the first row of a leaf; see {@link ScanChunk#cursorAt}. */
   public static long cursorOf(int slot, int leaf) {
-    return ScanPage.cursorAt(slot, leaf << LEAF_SHIFT);
+    return ScanChunk.cursorAt(slot, leaf << LEAF_SHIFT);
   }
 
   /** The sum of a leaf; 0 when it is empty. */

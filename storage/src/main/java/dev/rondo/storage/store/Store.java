@@ -72,15 +72,15 @@ public interface Store extends MerkleStore, AutoCloseable {
   List<Key> unreadable();
 
   /**
-   * Reads a page of rows after a cursor. A row that exists during the whole scan is returned at
+   * Reads a chunk of rows after a cursor. A row that exists during the whole scan is returned at
    * least once.
    *
-   * @param cursor {@link ScanPage#END} for the beginning, or the next cursor of the previous page
+   * @param cursor {@link ScanChunk#END} for the beginning, or the next cursor of the previous chunk
    * @param maxRows about how many rows of the database to return. There may be a few more, because
    *     rows with equal hashes come together, and fewer, because a limited number of rows of other
    *     databases is skipped
    */
-  void scan(int database, long cursor, int maxRows, Completion<ScanPage> done);
+  void scan(int database, long cursor, int maxRows, Completion<ScanChunk> done);
 
   /**
    * As {@link #scan}, over all databases and some slots, to compare or move them. Keys have the
@@ -88,13 +88,13 @@ public interface Store extends MerkleStore, AutoCloseable {
    *
    * @param firstSlot the first slot, 0 to 16383
    * @param lastSlot the last slot, included
-   * @param cursor {@link ScanPage#END} for the beginning, or the next cursor of the previous page
+   * @param cursor {@link ScanChunk#END} for the beginning, or the next cursor of the previous chunk
    *     of these slots
    */
-  void scanSlots(int firstSlot, int lastSlot, long cursor, int maxRows, Completion<ScanPage> done);
+  void scanSlots(int firstSlot, int lastSlot, long cursor, int maxRows, Completion<ScanChunk> done);
 
   /**
-   * Reads a page as {@link #scanSlots} does, and removes some of its tombstones with one commit.
+   * Reads a chunk as {@link #scanSlots} does, and removes some of its tombstones with one commit.
    * Takes no thread that reads for clients.
    *
    * @param mayGo is asked about tombstones only, and decides under the row's lock
@@ -104,7 +104,7 @@ public interface Store extends MerkleStore, AutoCloseable {
       int lastSlot,
       long cursor,
       BiPredicate<Key, Entry> mayGo,
-      Completion<PurgedPage> done);
+      Completion<PurgedChunk> done);
 
   /** Reads the rows of slots that move. */
   BulkReads bulkReads();
@@ -186,7 +186,7 @@ public interface Store extends MerkleStore, AutoCloseable {
   /**
    * Whether committed writes may be missing: a file was lost, the log is shorter than it was, or
    * the machine may have lost power before the log was forced. A killed process loses nothing.
-   * Decided when the store opens, and true over restarts until {@link #markRecovered}.
+   * Decided when the store opens, and true over restarts until {@link #setRecovered}.
    */
   boolean mayHaveLostWrites();
 
@@ -196,7 +196,7 @@ public interface Store extends MerkleStore, AutoCloseable {
    *
    * @throws StoreException when the disk fails; the store then still may have lost writes
    */
-  void markRecovered();
+  void setRecovered();
 
   /** Receives the end of a pending commit. */
   interface CommitListener {

@@ -118,7 +118,7 @@ public interface StoreTransaction<T extends @Nullable Object> {
     /** How many rows with elements a database has. */
     long size(int database);
 
-    /** A page of rows; only in an exclusive transaction. See {@link Store#scan}. */
-    ScanPage scan(int database, long cursor, int maxRows);
+    /** A chunk of rows; only in an exclusive transaction. See {@link Store#scan}. */
+    ScanChunk scan(int database, long cursor, int maxRows);
   }
 }

@@ -69,11 +69,11 @@ public final class MetaChanges {
     } else if (operation instanceof BatchOperation.RemoveHints removed) {
       byte[] end = HintCodec.encodeKey(removed.target(), removed.last() + 1);
       into.deleteRange(Family.HINTS, HintCodec.encodeKey(removed.target(), removed.first()), end);
-    } else if (operation instanceof BatchOperation.MarkOverflow mark) {
-      if (mark.overflown()) {
-        into.put(Family.META, MetaRows.overflownKey(mark.target()), NOTHING);
+    } else if (operation instanceof BatchOperation.SetOverflow overflow) {
+      if (overflow.overflown()) {
+        into.put(Family.META, MetaRows.overflownKey(overflow.target()), NOTHING);
       } else {
-        into.delete(Family.META, MetaRows.overflownKey(mark.target()));
+        into.delete(Family.META, MetaRows.overflownKey(overflow.target()));
       }
     }
   }

@@ -45,7 +45,7 @@ public final class MetaRows {
     return key;
   }
 
-  /** The key of the mark that hints for a node were dropped. */
+  /** The key of the flag that hints for a node were dropped. */
   static byte[] overflownKey(long target) {
     return ByteBuffer.allocate(OVERFLOWN.length + Long.BYTES)
         .put(OVERFLOWN)
@@ -53,7 +53,7 @@ public final class MetaRows {
         .array();
   }
 
-  /** Reads the nodes with that mark. */
+  /** Reads the nodes with that flag. */
   public static void forEachOverflown(Table.Cursor rows, LongConsumer node) {
     for (rows.seek(OVERFLOWN); rows.isValid(); rows.next()) {
       byte[] key = rows.key();
@@ -147,7 +147,7 @@ public final class MetaRows {
   }
 
   /**
-   * Refuses files of a newer format; marks others as the present one.
+   * Refuses files of a newer format; sets the format of others to the present one.
    *
    * @return their previous format
    */

@@ -8,7 +8,7 @@ import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.RowKey;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RowWalk {
   private static final int VERSION_BYTES = 1024;
-  private static final long END = ScanPage.cursorAt(Slots.COUNT, 0);
+  private static final long END = ScanChunk.cursorAt(Slots.COUNT, 0);
 
   private final Table.Cursor rows;
   private final UnreadableRows unreadable;

@@ -76,8 +76,8 @@ public final class TableBodies {
    * @param collection a new id
    */
   public void putLarge(Key physical, byte[] body, long collection, Table.Batch batch) {
-    byte[] mark = DraftMarks.key(physical, collection);
-    table.put(Family.META, mark, new byte[0]);
+    byte[] marker = DraftMarkers.key(physical, collection);
+    table.put(Family.META, marker, new byte[0]);
     for (int at = 0, number = 0; at < body.length; number++) {
       int end = at + Math.min(Body.PART_BYTES, body.length - at);
       byte[] key = PageKeys.key(physical, collection, number);
@@ -86,7 +86,7 @@ public final class TableBodies {
     }
     Parts parts = new Parts(BodyCodec.decodeId(ByteCursor.wrap(body)), collection, body.length);
     batch.put(Family.BODIES, RowKey.encode(physical), parts.encode());
-    batch.delete(Family.META, mark);
+    batch.delete(Family.META, marker);
   }
 
   /** The collection with the parts of a key's body; 0 if it has none, or that cannot be read. */

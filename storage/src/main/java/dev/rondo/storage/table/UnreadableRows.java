@@ -77,7 +77,7 @@ public final class UnreadableRows {
   /**
    * Rows between two positions cannot be read.
    *
-   * @param from see {@link dev.rondo.storage.store.ScanPage#cursorAt}
+   * @param from see {@link dev.rondo.storage.store.ScanChunk#cursorAt}
    * @param to from this position on rows can be read
    */
   void foundDamage(long from, long to) {

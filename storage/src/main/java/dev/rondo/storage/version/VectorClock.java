@@ -257,7 +257,7 @@ public final class VectorClock {
    *
    * <p>A version with a lower ballot may contain a write that failed. Merged by dots, that write
    * removes elements; replaced as a whole, it does not. So the contents depend on the order of the
-   * merges, and the result is marked as a variant: equal clocks still mean equal contents.
+   * merges, and the result is flagged as a variant: equal clocks still mean equal contents.
    */
   public VectorClock merge(VectorClock other) {
     if (mergesInAnyOrderWith(other)) {

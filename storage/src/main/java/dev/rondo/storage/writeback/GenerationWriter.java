@@ -75,7 +75,7 @@ public final class GenerationWriter {
     meta.write();
     writeRows(Objects.requireNonNull(memory.generations().beingWritten()));
     table.flush();
-    memory.generations().markWritten(locks, pages);
+    memory.generations().setWritten(locks, pages);
     batch.end();
     return end.position();
   }

@@ -21,7 +21,7 @@ import dev.rondo.storage.memory.RowMemory;
 import dev.rondo.storage.pages.TreePages;
 import dev.rondo.storage.rows.RowLookup;
 import dev.rondo.storage.store.RowKey;
-import dev.rondo.storage.table.DraftMarks;
+import dev.rondo.storage.table.DraftMarkers;
 import dev.rondo.storage.table.Family;
 import dev.rondo.storage.table.MetaRows;
 import dev.rondo.storage.table.Table;
@@ -157,7 +157,7 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
   public void finish() {
     applyWaiting();
     giveUpIncomplete();
-    DraftMarks.discardAll(table, attached);
+    DraftMarkers.discardAll(table, attached);
     if (records > 0) {
       LOG.info("{} changes were read from the log", records);
     }
@@ -296,7 +296,7 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
     applyWaiting();
     Entry entry = StoredRowCodec.decode(row, id -> pages.now(key, id)).entry();
     long collection = entry.elements().collection();
-    if (table.get(Family.META, DraftMarks.key(key, collection)) == null) {
+    if (table.get(Family.META, DraftMarkers.key(key, collection)) == null) {
       // the table has this change or a later one, and may have deleted pages of the draft
       memory.invalidate(key);
     } else {

@@ -13,7 +13,7 @@ import dev.rondo.storage.memory.ReplacedRow;
 import dev.rondo.storage.memory.ReplacedTrees;
 import dev.rondo.storage.pages.TreePages;
 import dev.rondo.storage.store.RowKey;
-import dev.rondo.storage.table.DraftMarks;
+import dev.rondo.storage.table.DraftMarkers;
 import dev.rondo.storage.table.Family;
 import dev.rondo.storage.table.MetaRows;
 import dev.rondo.storage.table.PageKeys;
@@ -124,7 +124,7 @@ public final class TableBatch implements AutoCloseable {
     for (Family family : List.of(Family.ROWS, Family.BODIES, Family.EXPIRY, Family.PAGES)) {
       batch.deleteRange(family, NOTHING, AFTER_ALL);
     }
-    DraftMarks.deleteAll(batch);
+    DraftMarkers.deleteAll(batch);
   }
 
   /** Replaces the table's row. Whatever can fail comes before the batch has a part of the row. */
@@ -198,7 +198,7 @@ public final class TableBatch implements AutoCloseable {
           old.put(trees.collection(), new OldTree(row.key(), trees.tree()));
         }
         for (TreeElements draft : trees.drafts()) {
-          into.delete(Family.META, DraftMarks.key(row.key(), draft.collection()));
+          into.delete(Family.META, DraftMarkers.key(row.key(), draft.collection()));
           old.put(draft.collection(), new OldTree(row.key(), draft));
         }
       }

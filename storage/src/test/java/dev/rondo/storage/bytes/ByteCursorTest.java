@@ -38,12 +38,12 @@ class ByteCursorTest {
 
   @Test
   void partDoesNotOverwriteItsNeighbours() {
-    byte[] page = new byte[6];
-    ByteCursor cell = ByteCursor.wrap(page, 1, 3);
+    byte[] slab = new byte[6];
+    ByteCursor cell = ByteCursor.wrap(slab, 1, 3);
 
     assertThatThrownBy(() -> cell.putInt(-1)).isInstanceOf(BufferOverflowException.class);
     cell.put(new byte[] {1, 2, 3});
     assertThatThrownBy(() -> cell.put((byte) 4)).isInstanceOf(BufferOverflowException.class);
-    assertThat(page).containsExactly(0, 1, 2, 3, 0, 0);
+    assertThat(slab).containsExactly(0, 1, 2, 3, 0, 0);
   }
 }

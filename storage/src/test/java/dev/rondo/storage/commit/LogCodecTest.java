@@ -24,7 +24,7 @@ import dev.rondo.storage.entry.StringSplice;
 import dev.rondo.storage.entry.UnloadedElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.log.LogFrame;
-import dev.rondo.storage.table.DraftMarks;
+import dev.rondo.storage.table.DraftMarkers;
 import dev.rondo.storage.tree.PageSource;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
@@ -337,7 +337,7 @@ class LogCodecTest {
             .entry();
     assertThat(written(RowChange.attach(KEY, StoredRow.ABSENT, entry)))
         .isEqualTo("0b03016b" + "00000039" + row + " [attach 3/k 9]");
-    assertThat(HexFormat.of().formatHex(DraftMarks.key(key(3, ""), 9)))
+    assertThat(HexFormat.of().formatHex(DraftMarkers.key(key(3, ""), 9)))
         .isEqualTo("6472616674" + "0000" + "00000000" + "03" + "0000000000000009");
   }
 
@@ -386,8 +386,8 @@ class LogCodecTest {
                 + "0000000000000006"
                 + "0000000000000007"
                 + " [RemoveHints[target=5, first=6, last=7]]");
-    assertThat(written(new BatchOperation.MarkOverflow(5, true)))
-        .isEqualTo("0a01" + "0000000000000005" + " [MarkOverflow[target=5, overflown=true]]");
+    assertThat(written(new BatchOperation.SetOverflow(5, true)))
+        .isEqualTo("0a01" + "0000000000000005" + " [SetOverflow[target=5, overflown=true]]");
     assertThat(written(new BatchOperation.MapDatabases(DatabaseMap.initial(2))))
         .startsWith("06" + "00000035" + "03020001")
         .endsWith(" [databases 2]");

@@ -7,7 +7,7 @@ import dev.rondo.storage.commit.ControlledSink;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -55,7 +55,7 @@ class BulkReadsTest {
               .bulkReads()
               .scanBodies(
                   slots, cursor, 5000, (key, entry) -> assertThat(found.put(key, entry)).isNull());
-    } while (cursor != ScanPage.END);
+    } while (cursor != ScanChunk.END);
     return found;
   }
 
@@ -68,7 +68,7 @@ class BulkReadsTest {
     store.commit();
     slots.clear(key("k3").slot());
 
-    Map<Key, Entry> found = scan(ScanPage.END);
+    Map<Key, Entry> found = scan(ScanChunk.END);
 
     assertThat(found).hasSize(KEYS - 2).doesNotContainKeys(key("k1"), key("k3"));
     assertThat(TestStore.text(found.get(key("k0")))).isEqualTo("new" + DATA);
@@ -79,7 +79,7 @@ class BulkReadsTest {
   @Test
   void skipsAFlushedDatabase() {
     store.flush(0);
-    assertThat(scan(ScanPage.END)).isEmpty();
+    assertThat(scan(ScanChunk.END)).isEmpty();
   }
 
   @Test

@@ -13,7 +13,7 @@ import dev.rondo.storage.entry.HashFields;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.io.IOException;
@@ -45,7 +45,7 @@ class CheckpointReaderTest {
     try (CheckpointReader reader = CheckpointReader.open(checkpoint, logs)) {
       long last = -1;
       while (reader.next()) {
-        long position = ScanPage.cursorAt(reader.key().slot(), reader.key().hash());
+        long position = ScanChunk.cursorAt(reader.key().slot(), reader.key().hash());
         assertThat(position).isGreaterThanOrEqualTo(last);
         last = position;
         rows.put(reader.key(), reader.entry().inMemory());

@@ -9,7 +9,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreSettings.Fsync;
 import java.io.IOException;
@@ -93,8 +93,8 @@ class ColdReadTest {
       try {
         for (int i = 0; i < 2 * settings.readThreads(); i++) {
           CompletableFuture<Boolean> scan = new CompletableFuture<>();
-          Completion<ScanPage> slow = TestStore.borrowing(scan, page -> released.join());
-          store.store.scanSlots(0, Slots.COUNT - 1, ScanPage.END, 10, slow);
+          Completion<ScanChunk> slow = TestStore.borrowing(scan, chunk -> released.join());
+          store.store.scanSlots(0, Slots.COUNT - 1, ScanChunk.END, 10, slow);
           scans.add(scan);
         }
 

@@ -12,7 +12,7 @@ import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreSettings.Fsync;
 import dev.rondo.storage.version.Dot;
@@ -120,7 +120,7 @@ class CrashTest {
     Map<Key, String> all = new HashMap<>();
     for (int database = 0; database < DATABASES; database++) {
       int live = 0;
-      for (ScanPage.Row row :
+      for (ScanChunk.Row row :
           store.scan(database, (int) Math.max(7, store.store.size(database) / 10))) {
         String shown = store.transact(List.of(row.key()), rows -> shown(rows.read(row.key())));
         all.put(row.key(), shown);

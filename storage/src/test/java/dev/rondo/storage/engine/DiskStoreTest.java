@@ -169,7 +169,7 @@ class DiskStoreTest {
     store.close();
     assertThatThrownBy(() -> store.get("k")).isInstanceOf(StoreException.class);
     assertThatThrownBy(() -> store.set("k", "v")).isInstanceOf(StoreException.class);
-    assertThatThrownBy(() -> store.page(0, 0, 10)).isInstanceOf(StoreException.class);
+    assertThatThrownBy(() -> store.chunk(0, 0, 10)).isInstanceOf(StoreException.class);
     assertThatThrownBy(store::flushAll).isInstanceOf(StoreException.class);
   }
 

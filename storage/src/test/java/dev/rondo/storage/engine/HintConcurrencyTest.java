@@ -96,8 +96,8 @@ class HintConcurrencyTest {
     long after = 0;
     while (true) {
       boolean last = running.get() == 0;
-      List<Hint> page = hints.next(after, 100, 1 << 16);
-      for (Hint hint : page) {
+      List<Hint> chunk = hints.next(after, 100, 1 << 16);
+      for (Hint hint : chunk) {
         String text = TestHints.text(hint);
         if (hint.row() == null) {
           received.put(text, written.getOrDefault(text, -1));
@@ -108,7 +108,7 @@ class HintConcurrencyTest {
         after = hint.sequence();
       }
       hints.remove(after);
-      if (last && page.isEmpty()) {
+      if (last && chunk.isEmpty()) {
         return;
       }
     }

@@ -114,8 +114,8 @@ class HintLogTest {
     for (int i = 0; i < 1000; i++) {
       hints.add("k" + i);
     }
-    List<Hint> page = hints.next(0, 700, 1 << 20);
-    hints.remove(TestHints.last(page));
+    List<Hint> chunk = hints.next(0, 700, 1 << 20);
+    hints.remove(TestHints.last(chunk));
     assertThat(hints.count()).isEqualTo(300);
     assertThat(hints.names()).hasSize(300).startsWith("k700").endsWith("k999");
     reopen();

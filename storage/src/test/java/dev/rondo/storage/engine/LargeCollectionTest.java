@@ -187,7 +187,7 @@ class LargeCollectionTest {
     while (ended.peek() != null) {
       ended.advance();
     }
-    rows.generations().markWritten(new StripedLocks(), store.store.parts().pages);
+    rows.generations().setWritten(new StripedLocks(), store.store.parts().pages);
     assertThat(rows.generations().current().weightBytes()).isGreaterThan(dueBytes);
   }
 

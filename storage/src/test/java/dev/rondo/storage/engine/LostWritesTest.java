@@ -55,7 +55,7 @@ class LostWritesTest {
     try (TestStore store = open(data, Fsync.NO, () -> "b")) {
       assertThat(store.store.mayHaveLostWrites()).isTrue();
       store.set("merged", "v");
-      store.store.markRecovered();
+      store.store.setRecovered();
       assertThat(store.store.mayHaveLostWrites()).isFalse();
       assertThat(store.store.parts().log.forcedUpTo()).isEqualTo(store.store.parts().log.end());
     }

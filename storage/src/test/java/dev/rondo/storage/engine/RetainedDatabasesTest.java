@@ -11,7 +11,7 @@ import dev.rondo.storage.rows.RetainedDatabases;
 import dev.rondo.storage.store.FlushedRows;
 import dev.rondo.storage.store.Retention;
 import dev.rondo.storage.store.Retention.Flushed;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreTransaction;
@@ -96,7 +96,7 @@ class RetainedDatabasesTest {
     assertThat(store.store.size(0)).isZero();
     assertThat(store.scanSlots(0, Slots.COUNT - 1, 1000)).isEmpty();
     assertThat(rows().keys(flushed)).isEqualTo(100);
-    assertThat(rows().scan(retained(), ScanPage.END, Slots.COUNT - 1, 1000).rows()).hasSize(100);
+    assertThat(rows().scan(retained(), ScanChunk.END, Slots.COUNT - 1, 1000).rows()).hasSize(100);
     assertThat(flushedValue(flushed, "s7")).isEqualTo(7 + SESSION);
   }
 

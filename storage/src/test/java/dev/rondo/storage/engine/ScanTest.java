@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.storage.Effort;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.rows.PageScanner;
+import dev.rondo.storage.rows.ChunkScanner;
 import dev.rondo.storage.rows.SlotCounter;
 import dev.rondo.storage.store.RowKey;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.table.Family;
 import dev.rondo.storage.table.Table;
 import java.nio.file.Path;
@@ -40,26 +40,26 @@ class ScanTest {
     store.close();
   }
 
-  private static List<Key> keys(List<ScanPage.Row> rows) {
-    return rows.stream().map(ScanPage.Row::key).toList();
+  private static List<Key> keys(List<ScanChunk.Row> rows) {
+    return rows.stream().map(ScanChunk.Row::key).toList();
   }
 
   private static long position(Key key) {
-    return ScanPage.cursorAt(key.slot(), key.hash());
+    return ScanChunk.cursorAt(key.slot(), key.hash());
   }
 
-  /** A page ends when it has passed too many rows, so their number shows in the pages. */
+  /** A chunk ends when it has passed too many rows, so their number shows in the chunks. */
   @Test
   void aSmallDatabaseIsScannedWithoutPassingTheRowsOfALargeOne() {
     List<Key> few = IntStream.range(0, 50).mapToObj(i -> TestStore.key(2, "page" + i)).toList();
     few.forEach(key -> store.set(key, "v"));
-    for (int i = 0; i < 2 * PageScanner.MAX_PASSED_ROWS; i++) {
+    for (int i = 0; i < 2 * ChunkScanner.MAX_PASSED_ROWS; i++) {
       store.set(TestStore.key(3, "session" + i), "v");
     }
     for (int round = 0; round < 2; round++) {
-      ScanPage page = store.page(2, ScanPage.END, 100);
-      assertThat(keys(page.rows())).containsExactlyInAnyOrderElementsOf(few);
-      assertThat(page.nextCursor()).isEqualTo(ScanPage.END);
+      ScanChunk chunk = store.chunk(2, ScanChunk.END, 100);
+      assertThat(keys(chunk.rows())).containsExactlyInAnyOrderElementsOf(few);
+      assertThat(chunk.nextCursor()).isEqualTo(ScanChunk.END);
       store.writeTable();
     }
   }
@@ -90,10 +90,10 @@ class ScanTest {
   }
 
   @Test
-  void anEmptyDatabaseHasOneEmptyPage() {
-    ScanPage page = store.page(0, ScanPage.END, 10);
-    assertThat(page.rows()).isEmpty();
-    assertThat(page.nextCursor()).isEqualTo(ScanPage.END);
+  void anEmptyDatabaseHasOneEmptyChunk() {
+    ScanChunk chunk = store.chunk(0, ScanChunk.END, 10);
+    assertThat(chunk.rows()).isEmpty();
+    assertThat(chunk.nextCursor()).isEqualTo(ScanChunk.END);
   }
 
   @Test
@@ -105,8 +105,8 @@ class ScanTest {
         store.commit();
       }
     }
-    for (int pageRows : new int[] {1, 7, 100, 1000}) {
-      List<Key> keys = keys(store.scan(0, pageRows));
+    for (int chunkRows : new int[] {1, 7, 100, 1000}) {
+      List<Key> keys = keys(store.scan(0, chunkRows));
       assertThat(keys).hasSize(500).doesNotHaveDuplicates();
       assertThat(keys.stream().map(ScanTest::position).toList()).isSorted();
       assertThat(keys).allMatch(key -> key.database() == 0);
@@ -133,7 +133,7 @@ class ScanTest {
     store.set("deleted", "v");
     store.mutate(key("deleted"), store.deleting());
     for (int round = 0; round < 2; round++) {
-      List<ScanPage.Row> rows = store.scan(0, 10);
+      List<ScanChunk.Row> rows = store.scan(0, 10);
       assertThat(keys(rows)).contains(key("k"), key("dead")); // the tombstone may be missing
       assertThat(rows)
           .allSatisfy(
@@ -154,21 +154,21 @@ class ScanTest {
   }
 
   @Test
-  void aPageEndsAfterManyRowsOfOtherDatabases() {
+  void aChunkEndsAfterManyRowsOfOtherDatabases() {
     // all in one slot, and after a restart, because scans skip what has no rows of their database
     Key last = key("{t}");
-    for (int i = 0; i < PageScanner.MAX_PASSED_ROWS + 500; i++) {
+    for (int i = 0; i < ChunkScanner.MAX_PASSED_ROWS + 500; i++) {
       store.set(key(1, "{t}" + i), "v");
       last = position(key("{t}" + i)) > position(last) ? key("{t}" + i) : last;
     }
     store.set(last, "v");
-    assertThat(keys(store.page(0, ScanPage.END, 10).rows())).containsExactly(last);
+    assertThat(keys(store.chunk(0, ScanChunk.END, 10).rows())).containsExactly(last);
     store.close();
     store = TestStore.open(directory);
-    ScanPage page = store.page(0, ScanPage.END, 10);
-    assertThat(page.rows()).isEmpty();
-    assertThat(page.nextCursor()).isNotEqualTo(ScanPage.END);
-    assertThat(keys(store.page(0, page.nextCursor(), 10).rows())).containsExactly(last);
+    ScanChunk chunk = store.chunk(0, ScanChunk.END, 10);
+    assertThat(chunk.rows()).isEmpty();
+    assertThat(chunk.nextCursor()).isNotEqualTo(ScanChunk.END);
+    assertThat(keys(store.chunk(0, chunk.nextCursor(), 10).rows())).containsExactly(last);
   }
 
   @Test
@@ -176,15 +176,15 @@ class ScanTest {
     for (int i = 0; i < 100; i++) {
       store.set("k" + i, "v");
     }
-    ScanPage first = store.page(0, ScanPage.END, 40);
+    ScanChunk first = store.chunk(0, ScanChunk.END, 40);
     store.close();
     store = TestStore.open(directory);
     Set<Key> all = new HashSet<>(keys(first.rows()));
     long cursor = first.nextCursor();
-    while (cursor != ScanPage.END) {
-      ScanPage page = store.page(0, cursor, 7);
-      all.addAll(keys(page.rows()));
-      cursor = page.nextCursor();
+    while (cursor != ScanChunk.END) {
+      ScanChunk chunk = store.chunk(0, cursor, 7);
+      all.addAll(keys(chunk.rows()));
+      cursor = chunk.nextCursor();
     }
     assertThat(all).hasSize(100);
   }
@@ -221,7 +221,7 @@ class ScanTest {
   @Test
   @Tag("heavy")
   void slotsWithDeletedRowsOnlyAreSkipped() {
-    int rows = 3 * PageScanner.MAX_PASSED_ROWS;
+    int rows = 3 * ChunkScanner.MAX_PASSED_ROWS;
     for (int i = 0; i < rows; i++) {
       store.set("k" + i, "v");
     }
@@ -229,9 +229,9 @@ class ScanTest {
     for (int i = 1; i < rows; i++) {
       store.mutate(key("k" + i), i % 2 == 0 ? store.deleting() : TestStore.purging());
     }
-    assertThat(keys(store.page(0, ScanPage.END, 10).rows())).contains(key("k0"));
+    assertThat(keys(store.chunk(0, ScanChunk.END, 10).rows())).contains(key("k0"));
     store.writeTable();
-    assertThat(keys(store.page(0, ScanPage.END, 10).rows())).contains(key("k0"));
+    assertThat(keys(store.chunk(0, ScanChunk.END, 10).rows())).contains(key("k0"));
   }
 
   @Test
@@ -246,7 +246,7 @@ class ScanTest {
     store = TestStore.open(directory);
     assertThat(store.scan(0, 10)).hasSize(2000);
     SlotCounter counter = store.store.parts().slotCounter;
-    // a slot in which a page ends is counted after a later scan
+    // a slot in which a chunk ends is counted after a later scan
     for (int scan = 0; scan < 4; scan++) {
       for (int step = 0; step < 20; step++) {
         counter.tick();
@@ -266,7 +266,7 @@ class ScanTest {
       }
 
       assertThat(store.scan(0, 7))
-          .extracting(ScanPage.Row::key)
+          .extracting(ScanChunk.Row::key)
           .hasSize(100 * round)
           .isSortedAccordingTo(RowKey.ORDER);
     }
@@ -282,6 +282,6 @@ class ScanTest {
 
     Table files = store.store.parts().table;
     await().until(() -> files.rawBytes(Family.ROWS) < 1000);
-    assertThat(store.scan(0, 7)).extracting(ScanPage.Row::key).containsExactly(keys.get(0));
+    assertThat(store.scan(0, 7)).extracting(ScanChunk.Row::key).containsExactly(keys.get(0));
   }
 }

@@ -11,7 +11,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.rows.SlotDropper;
 import dev.rondo.storage.store.Mutation;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.table.Family;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
@@ -40,8 +40,8 @@ class SlotsOfStoreTest {
     store.close();
   }
 
-  private static List<Key> keys(List<ScanPage.Row> rows) {
-    return rows.stream().map(ScanPage.Row::key).toList();
+  private static List<Key> keys(List<ScanChunk.Row> rows) {
+    return rows.stream().map(ScanChunk.Row::key).toList();
   }
 
   private static Key tagged(int database, String tag, int i) {
@@ -84,12 +84,12 @@ class SlotsOfStoreTest {
   @Test
   void slotsAreReadOverAllDatabases() {
     fill();
-    for (int pageRows : new int[] {1, 9, 1000}) {
-      List<Key> keys = keys(store.scanSlots(slot("a"), slot("a"), pageRows));
+    for (int chunkRows : new int[] {1, 9, 1000}) {
+      List<Key> keys = keys(store.scanSlots(slot("a"), slot("a"), chunkRows));
       assertThat(keys).hasSize(100).doesNotHaveDuplicates();
       assertThat(keys).allMatch(key -> key.slot() == slot("a"));
       assertThat(keys.stream().filter(key -> key.database() == 2)).hasSize(33);
-      assertThat(store.scanSlots(0, LAST, pageRows)).hasSize(200);
+      assertThat(store.scanSlots(0, LAST, chunkRows)).hasSize(200);
     }
     assertThat(store.scanSlots(slot("c"), slot("c"), 10)).isEmpty();
   }

@@ -8,7 +8,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreSettings.Fsync;
 import java.io.IOException;
@@ -191,10 +191,10 @@ class StoreModelTest {
     }
   }
 
-  private static List<Key> keysOf(List<ScanPage.Row> rows, int database, Predicate<Entry> what) {
+  private static List<Key> keysOf(List<ScanChunk.Row> rows, int database, Predicate<Entry> what) {
     return rows.stream()
         .filter(row -> row.key().database() == database && what.test(row.entry()))
-        .map(ScanPage.Row::key)
+        .map(ScanChunk.Row::key)
         .toList();
   }
 

@@ -42,13 +42,13 @@ final class TestHints {
     return TestStore.await(answer);
   }
 
-  /** All hints, page by page. */
+  /** All hints, chunk by chunk. */
   List<Hint> all() {
     List<Hint> all = new ArrayList<>();
-    List<Hint> page = next(0, 100, 1 << 20);
-    while (!page.isEmpty()) {
-      all.addAll(page);
-      page = next(last(page), 100, 1 << 20);
+    List<Hint> chunk = next(0, 100, 1 << 20);
+    while (!chunk.isEmpty()) {
+      all.addAll(chunk);
+      chunk = next(last(chunk), 100, 1 << 20);
     }
     return all;
   }

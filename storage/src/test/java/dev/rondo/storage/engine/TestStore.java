@@ -20,7 +20,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.memory.RowMemory;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.Mutation.Outcome;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.Store.Commit;
 import dev.rondo.storage.store.StoreSettings;
@@ -370,35 +370,35 @@ public final class TestStore implements AutoCloseable {
     flush(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15);
   }
 
-  ScanPage page(int database, long cursor, int maxRows) {
-    CompletableFuture<ScanPage> answer = new CompletableFuture<>();
+  ScanChunk chunk(int database, long cursor, int maxRows) {
+    CompletableFuture<ScanChunk> answer = new CompletableFuture<>();
     store.scan(database, cursor, maxRows, completing(answer));
     return await(answer);
   }
 
-  /** All rows of a database, page by page. */
-  List<ScanPage.Row> scan(int database, int maxRows) {
-    List<ScanPage.Row> rows = new ArrayList<>();
-    long cursor = ScanPage.END;
+  /** All rows of a database, chunk by chunk. */
+  List<ScanChunk.Row> scan(int database, int maxRows) {
+    List<ScanChunk.Row> rows = new ArrayList<>();
+    long cursor = ScanChunk.END;
     do {
-      ScanPage page = page(database, cursor, maxRows);
-      rows.addAll(page.rows());
-      cursor = page.nextCursor();
-    } while (cursor != ScanPage.END);
+      ScanChunk chunk = chunk(database, cursor, maxRows);
+      rows.addAll(chunk.rows());
+      cursor = chunk.nextCursor();
+    } while (cursor != ScanChunk.END);
     return rows;
   }
 
-  /** All rows of some slots, page by page. */
-  List<ScanPage.Row> scanSlots(int firstSlot, int lastSlot, int maxRows) {
-    List<ScanPage.Row> rows = new ArrayList<>();
-    long cursor = ScanPage.END;
+  /** All rows of some slots, chunk by chunk. */
+  List<ScanChunk.Row> scanSlots(int firstSlot, int lastSlot, int maxRows) {
+    List<ScanChunk.Row> rows = new ArrayList<>();
+    long cursor = ScanChunk.END;
     do {
-      CompletableFuture<ScanPage> answer = new CompletableFuture<>();
+      CompletableFuture<ScanChunk> answer = new CompletableFuture<>();
       store.scanSlots(firstSlot, lastSlot, cursor, maxRows, completing(answer));
-      ScanPage page = await(answer);
-      rows.addAll(page.rows());
-      cursor = page.nextCursor();
-    } while (cursor != ScanPage.END);
+      ScanChunk chunk = await(answer);
+      rows.addAll(chunk.rows());
+      cursor = chunk.nextCursor();
+    } while (cursor != ScanChunk.END);
     return rows;
   }
 
@@ -413,7 +413,7 @@ public final class TestStore implements AutoCloseable {
   SlotLeaves countedLeaves(int slot) {
     long[] sums = new long[SlotLeaves.COUNT];
     int tombstones = 0;
-    for (ScanPage.Row row : scanSlots(slot, slot, 1000)) {
+    for (ScanChunk.Row row : scanSlots(slot, slot, 1000)) {
       sums[SlotLeaves.leafOf(row.key())] += VersionHash.of(row.key(), row.entry());
       tombstones += row.entry().isTombstone() ? 1 : 0;
     }

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.PurgedPage;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.PurgedChunk;
+import dev.rondo.storage.store.ScanChunk;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -40,18 +40,18 @@ class TombstonePurgeTest {
     var unused = store.mutate(key, store.deleting());
   }
 
-  private PurgedPage purgePage(BiPredicate<Key, Entry> mayGo) {
-    CompletableFuture<PurgedPage> answer = new CompletableFuture<>();
-    store.store.purgeTombstones(0, LAST, ScanPage.END, mayGo, TestStore.completing(answer));
+  private PurgedChunk purgeChunk(BiPredicate<Key, Entry> mayGo) {
+    CompletableFuture<PurgedChunk> answer = new CompletableFuture<>();
+    store.store.purgeTombstones(0, LAST, ScanChunk.END, mayGo, TestStore.completing(answer));
     return TestStore.await(answer);
   }
 
   private List<Key> keys() {
-    return store.scanSlots(0, LAST, 100).stream().map(ScanPage.Row::key).toList();
+    return store.scanSlots(0, LAST, 100).stream().map(ScanChunk.Row::key).toList();
   }
 
   @Test
-  void purgesTheChosenTombstonesOfAPageWithOneCommit() {
+  void purgesTheChosenTombstonesOfAChunkWithOneCommit() {
     store.flush(1); // its physical id is not its number any more
     IntStream.range(0, 300).forEach(i -> bury(key(1, "written" + i)));
     store.writeTable();
@@ -65,10 +65,10 @@ class TombstonePurgeTest {
     assertThat(store.store.tombstones(1)).isEqualTo(500);
     long commits = store.store.statistics().commits();
 
-    PurgedPage page = purgePage((key, entry) -> key.database() == 1);
+    PurgedChunk chunk = purgeChunk((key, entry) -> key.database() == 1);
 
-    assertThat(page.purged()).isEqualTo(500);
-    assertThat(page.scanned().rows()).extracting(ScanPage.Row::key).hasSize(502).contains(any);
+    assertThat(chunk.purged()).isEqualTo(500);
+    assertThat(chunk.scanned().rows()).extracting(ScanChunk.Row::key).hasSize(502).contains(any);
     // the regular forcing of the log may commit a part
     assertThat(store.store.statistics().commits() - commits).isBetween(1L, 50L);
     assertThat(store.store.statistics().tombstones()).isOne();
@@ -86,8 +86,8 @@ class TombstonePurgeTest {
     bury(key(1, "k"));
     AtomicBoolean isWritten = new AtomicBoolean();
 
-    PurgedPage page =
-        purgePage(
+    PurgedChunk chunk =
+        purgeChunk(
             (key, entry) -> {
               if (!isWritten.getAndSet(true)) {
                 store.set(key(1, "k"), "again");
@@ -95,7 +95,7 @@ class TombstonePurgeTest {
               return true;
             });
 
-    assertThat(page.purged()).isOne();
+    assertThat(chunk.purged()).isOne();
     assertThat(keys()).containsExactly(key(1, "k"));
   }
 }

@@ -14,7 +14,7 @@ import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.RowKey;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.table.Family;
@@ -122,8 +122,8 @@ class UnreadableRowsTest {
     assertUnreadable(BAD, () -> store.read(BAD));
     assertUnreadable(BAD, () -> store.set(BAD, "new"));
     assertThat(store.get(GOOD)).isEqualTo("good");
-    List<ScanPage.Row> rows = store.scan(0, 10);
-    assertThat(rows).extracting(ScanPage.Row::key).containsExactlyInAnyOrder(BAD, GOOD);
+    List<ScanChunk.Row> rows = store.scan(0, 10);
+    assertThat(rows).extracting(ScanChunk.Row::key).containsExactlyInAnyOrder(BAD, GOOD);
     assertThat(rows).filteredOn(row -> row.entry().isUnreadable()).hasSize(1);
     assertThat(store.store.unreadable()).containsExactly(BAD);
     assertThat(store.store.statistics().unreadableRows()).isEqualTo(1);
@@ -287,7 +287,7 @@ class UnreadableRowsTest {
     store.close();
     damageLargestTable();
     store = TestStore.open(settings, ExpiryRules.NONE);
-    List<ScanPage.Row> found = store.scan(0, 100);
+    List<ScanChunk.Row> found = store.scan(0, 100);
     assertThat(found).hasSizeBetween(rows - 400, rows - 1);
     assertThat(store.store.isWhole(0, 16383)).isFalse();
     int unreadable = 0;

@@ -240,7 +240,7 @@ class RowMemoryTest {
 
   /** Sessions grow, and end in another order than they came. */
   @Test
-  void usesThePagesOfOneSizeForAnother() {
+  void usesTheSlabsOfOneSizeForAnother() {
     keys("small", 15_000).forEach(key -> cache(key, 600));
     List<Key> survivors = new ArrayList<>();
     Random random = new Random(1);

@@ -30,7 +30,7 @@ class RowKeyTest {
     byte[] row = RowKey.encode(key);
     assertThat(RowKey.decode(ByteCursor.wrap(row))).isEqualTo(key);
     assertThat(RowKey.database(row)).isEqualTo(255);
-    assertThat(RowKey.position(row)).isEqualTo(ScanPage.cursorAt(key.slot(), key.hash()));
+    assertThat(RowKey.position(row)).isEqualTo(ScanChunk.cursorAt(key.slot(), key.hash()));
     assertThat(RowKey.sizeOf(key)).isEqualTo(row.length);
   }
 

@@ -44,7 +44,7 @@ class MetaRowsTest {
   }
 
   @Test
-  void markOfOverflow() {
+  void overflowFlag() {
     assertThat(hex(MetaRows.overflownKey(0xfe00_0000_0000_000aL)))
         .isEqualTo("6f766572666c6f776e" + "fe0000000000000a");
   }

@@ -45,7 +45,7 @@ public final class MissingPods {
     int needed = 1 + numbers(layout, node -> node.state() == State.DOWN).max().orElse(-1);
     boolean leads =
         numbers(layout, Node::canBeAsked).min().orElse(-1) == pods.numberOf(layout.own().name());
-    waited = (leads && needed > 0) || (raised > asked && layout.isSettled()) ? waited + 1 : 0;
+    waited = (leads && needed > 0) || (raised > asked && layout.isStable()) ? waited + 1 : 0;
     if (waited < PATIENCE) {
       return;
     }

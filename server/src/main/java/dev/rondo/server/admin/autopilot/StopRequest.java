@@ -174,7 +174,7 @@ public final class StopRequest {
         leave.run();
       } catch (PlanRefusedException refused) {
         // while all nodes are up, waiting would not help
-        boolean isKept = layout.isSettled() && keepPod(set, own);
+        boolean isKept = layout.isStable() && keepPod(set, own);
         return "It cannot leave the ring%s: %s."
             .formatted(isKept ? ", so it keeps its pod" : "", refused.getMessage());
       }

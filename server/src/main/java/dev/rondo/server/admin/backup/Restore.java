@@ -18,7 +18,7 @@ import java.util.Optional;
  * <p>Restored keys are new writes of the target, with clocks of its own. This works for a cluster
  * of any size, after FLUSHALL and after deletions: an entry with its old clock would lose against
  * them. Repeating a restore changes nothing, because the hybrid time of the present entry decides.
- * The cost: siblings are settled by a restore, and each key takes the time of a write.
+ * The cost: siblings are resolved by a restore, and each key takes the time of a write.
  */
 public final class Restore {
   private static final int KEYS_PER_REPORT = 256;

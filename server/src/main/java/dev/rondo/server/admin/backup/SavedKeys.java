@@ -6,7 +6,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.RangeDifference;
 import dev.rondo.storage.entry.RangeLimits;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -110,7 +110,7 @@ public final class SavedKeys implements AutoCloseable {
   }
 
   private static long position(CheckpointReader reader) {
-    return ScanPage.cursorAt(reader.key().slot(), reader.key().hash());
+    return ScanChunk.cursorAt(reader.key().slot(), reader.key().hash());
   }
 
   private boolean isFlushed(Key key, Entry entry) {

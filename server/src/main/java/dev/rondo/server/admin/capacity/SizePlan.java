@@ -61,8 +61,8 @@ public record SizePlan(
   /** The rest of a row goes to the log, the table and the expiry index, and is compacted. */
   private static final int ROW_WRITES = 10;
 
-  /** A read from the disk fetches whole pages. */
-  private static final int PAGE_BYTES = 4096;
+  /** A read from the disk fetches whole blocks. */
+  private static final int DISK_BLOCK_BYTES = 4096;
 
   private static final double TOMBSTONE_SECONDS = 600;
   private static final double MICROS_PER_SECOND = 1e6;
@@ -205,7 +205,7 @@ public record SizePlan(
     double diskTraffic =
         writes * load.sessionBytes() * BODY_WRITES
             + (writes + 2 * ends) * ROW_BYTES * ROW_WRITES
-            + diskReads * (load.sessionBytes() + PAGE_BYTES);
+            + diskReads * (load.sessionBytes() + DISK_BLOCK_BYTES);
     int threads = ThreadPlan.readThreads(Config.defaults(), machine.cores(), MemoryPlan.of(memory));
     return new NodeLoad(
         diskReads,

@@ -25,7 +25,7 @@ import dev.rondo.server.redis.syntax.Numbers;
 import dev.rondo.server.support.json.Json;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.util.List;
 
 /** UNDOFLUSH, a command of Rondo's own, for {@code rondo undo-flush}: {@code cluster/UNDO.md}. */
@@ -38,7 +38,7 @@ public final class UndoCommands {
           "LIST",
           "    Return as JSON the flushes that can be undone, the latest first.",
           "STEP <flush> <until> <databases> <cursor> <last-slot> [FORCE]",
-          "    Restore the next page of keys, and return as JSON the next cursor and the counts.");
+          "    Restore the next chunk of keys, and return as JSON the next cursor and the counts.");
 
   /** What is known of flushes besides their rows. */
   public interface History {
@@ -75,8 +75,8 @@ public final class UndoCommands {
                     .summary("Returns as JSON the flushes that can be undone."),
                 CommandSpec.named("undoflush|step", -7, RONDO, this::step)
                     .flags(WRITE, DENYOOM, ADMIN, NOSCRIPT, NO_MULTI)
-                    .complexity("O(N) with N bytes in a page of keys")
-                    .summary("Restores the next page of the keys that a flush has removed."))
+                    .complexity("O(N) with N bytes in a chunk of keys")
+                    .summary("Restores the next chunk of the keys that a flush has removed."))
             .complexity("Depends on the subcommand")
             .summary("Undoes FLUSHALL and FLUSHDB."));
   }
@@ -96,7 +96,7 @@ public final class UndoCommands {
     long cursor = in.nextLong();
     int lastSlot = Numbers.within(0, Slots.COUNT - 1, in.nextLong(), "ERR Invalid slot");
     UndoScope scope = new UndoScope(since, until, databases, in.takeLast("FORCE"));
-    if (cursor < 0 || cursor >= ScanPage.cursorAt(lastSlot + 1, 0)) {
+    if (cursor < 0 || cursor >= ScanChunk.cursorAt(lastSlot + 1, 0)) {
       throw new CommandException("ERR invalid cursor");
     }
     undo.step(scope, cursor, lastSlot, answering(call));

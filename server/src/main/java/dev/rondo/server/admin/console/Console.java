@@ -24,11 +24,11 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves the console: its files to any browser, and below {@code /api} the JSON of its pages. */
+/** Serves the console: its files to any browser, and below {@code /api} the JSON of its web pages. */
 public final class Console implements HttpHandler {
   private static final Logger LOG = LoggerFactory.getLogger(Console.class);
 
-  /** Fewer than the server has threads: the probes need some while pages wait for a node. */
+  /** Fewer than the server has threads: the probes need some while API requests wait for a node. */
   private static final int MAX_OPEN_REQUESTS = 10;
 
   private static final String API = "/api/";
@@ -43,10 +43,10 @@ public final class Console implements HttpHandler {
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self';"
           + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
 
-  private final Map<String, Function<PageRequest, Object>> routes = new HashMap<>();
+  private final Map<String, Function<ApiRequest, Object>> routes = new HashMap<>();
   private final Semaphore openRequests = new Semaphore(MAX_OPEN_REQUESTS);
 
-  public Console(ConsoleAccess access, Pages pages) {
+  public Console(ConsoleAccess access, ConsoleApi api) {
     routes.put("GET session", access::state);
     routes.put("POST login", request -> Map.of("token", access.logIn(request)));
     routes.put(
@@ -55,14 +55,14 @@ public final class Console implements HttpHandler {
           access.logOut(request);
           return Map.of();
         });
-    routes.put("GET overview", pages::overview);
-    routes.put("GET history", pages::history);
-    routes.put("GET events", pages::events);
-    routes.put("GET ring", pages::ring);
-    routes.put("GET keys", pages::keys);
-    routes.put("GET key", pages::key);
-    routes.put("GET slow", pages::slowCommands);
-    routes.put("GET clients", pages::clients);
+    routes.put("GET overview", api::overview);
+    routes.put("GET history", api::history);
+    routes.put("GET events", api::events);
+    routes.put("GET ring", api::ring);
+    routes.put("GET keys", api::keys);
+    routes.put("GET key", api::key);
+    routes.put("GET slow", api::slowCommands);
+    routes.put("GET clients", api::clients);
   }
 
   @Override
@@ -88,11 +88,11 @@ public final class Console implements HttpHandler {
   }
 
   private Object answer(HttpExchange exchange, String name) throws IOException {
-    Function<PageRequest, Object> route = routes.get(exchange.getRequestMethod() + " " + name);
+    Function<ApiRequest, Object> route = routes.get(exchange.getRequestMethod() + " " + name);
     if (route == null) {
       throw notFound();
     }
-    PageRequest request = PageRequest.of(exchange);
+    ApiRequest request = ApiRequest.of(exchange);
     if (!openRequests.tryAcquire()) {
       throw new HttpError(HTTP_UNAVAILABLE, "Too many consoles are open on this node.");
     }

@@ -67,7 +67,7 @@ public final class ConsoleAccess {
     this.logins = new Logins(clock, random);
   }
 
-  State state(PageRequest request) {
+  State state(ApiRequest request) {
     return new State(
         find(request).map(Account::name).orElse(null),
         logins.find(request.token()).isPresent(),
@@ -76,11 +76,11 @@ public final class ConsoleAccess {
   }
 
   /** The user of a request. */
-  Account account(PageRequest request) {
+  Account account(ApiRequest request) {
     return find(request).orElseThrow(() -> new HttpError(HTTP_UNAUTHORIZED, "Log in first."));
   }
 
-  private Optional<Account> find(PageRequest request) {
+  private Optional<Account> find(ApiRequest request) {
     return logins
         .find(request.token())
         .or(() -> Optional.of(users.defaultAccount()).filter(Account::needsNoPassword))
@@ -92,7 +92,7 @@ public final class ConsoleAccess {
    * Elsewhere the browser must use a known name: with a name of its own that points here, a foreign
    * site could read the pages (DNS rebinding).
    */
-  private boolean admitsWithoutPassword(PageRequest request) {
+  private boolean admitsWithoutPassword(ApiRequest request) {
     boolean needCertificates =
         config.get(NetworkSettings.PORT) == 0
             && config.get(TlsSettings.PORT) != 0
@@ -108,12 +108,12 @@ public final class ConsoleAccess {
         || config.get(MonitoringSettings.CONSOLE_HOSTS).stream().anyMatch(name::equalsIgnoreCase);
   }
 
-  private boolean takesPassword(PageRequest request) {
+  private boolean takesPassword(ApiRequest request) {
     return request.isEncrypted() || config.get(TlsSettings.PORT) == 0;
   }
 
   /** Checks the fields {@code user} and {@code password}, and returns the token of the login. */
-  String logIn(PageRequest request) {
+  String logIn(ApiRequest request) {
     if (!takesPassword(request)) {
       throw new HttpError(
           HTTP_FORBIDDEN, "Clients use TLS, so the console accepts passwords only over TLS.");
@@ -140,14 +140,14 @@ public final class ConsoleAccess {
     return logins.begin(account);
   }
 
-  void logOut(PageRequest request) {
+  void logOut(ApiRequest request) {
     logins.end(request.token());
   }
 
   /**
    * The user of a request, who must be allowed to run the command that shows the same as a page.
    */
-  Account mayRun(PageRequest request, String... command) {
+  Account mayRun(ApiRequest request, String... command) {
     Account account = account(request);
     byte[][] arguments = Stream.of(command).map(Bytes::of).toArray(byte[][]::new);
     CommandSpec spec = Objects.requireNonNull(commands.resolve(arguments));
@@ -164,7 +164,7 @@ public final class ConsoleAccess {
   }
 
   /** Refuses the request unless its user may read a key and its metadata. */
-  void mayInspect(PageRequest request, byte[] key) {
+  void mayInspect(ApiRequest request, byte[] key) {
     Account account = mayRun(request, "ENTRY", Bytes.text(key));
     if (!account.mayRead(key)) {
       throw new HttpError(HTTP_FORBIDDEN, mayNotRead(account));

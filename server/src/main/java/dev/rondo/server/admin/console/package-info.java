@@ -1,8 +1,8 @@
 /**
- * The console in the browser: its files, its logins, and the JSON that its pages show.
+ * The console in the browser: its files, its logins, and the JSON that its web pages show.
  *
  * <p>{@link dev.rondo.server.admin.console.Console} routes the requests, {@code ConsoleAccess} has
- * the rules of access, and {@code Pages} asks the nodes. Nothing here changes the cluster. The
+ * the rules of access, and {@code ConsoleApi} asks the nodes. Nothing here changes the cluster. The
  * files are in this package's directory of the resources; they need no build.
  *
  * <p>The files build elements with {@code dom.js} and never from markup, which the page's content

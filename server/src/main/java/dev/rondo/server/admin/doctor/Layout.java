@@ -113,7 +113,7 @@ public record Layout(
   }
 
   /** Whether all nodes of the ring are up, and it does not change. */
-  public boolean isSettled() {
+  public boolean isStable() {
     return change == null && ringNodes().stream().allMatch(node -> node.state() == State.UP);
   }
 

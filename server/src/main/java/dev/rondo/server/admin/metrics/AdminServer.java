@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The HTTP pages for monitoring: {@code /metrics} is Prometheus's text, and each probe, such as
+ * The HTTP endpoints for monitoring: {@code /metrics} is Prometheus's text, and each probe, such as
  * {@code /health}, answers 200 or 503 with one line. These ask for no password. All other paths are
  * the console's. A connection that exceeds its threads and its queue is closed.
  */
@@ -46,9 +46,9 @@ public final class AdminServer implements AutoCloseable {
    */
   public record Health(boolean healthy, String text) {}
 
-  private record Page(int status, String type, String text) {
-    static Page plain(int status, String line) {
-      return new Page(status, "text/plain; charset=utf-8", line + "\n");
+  private record Response(int status, String type, String text) {
+    static Response plain(int status, String line) {
+      return new Response(status, "text/plain; charset=utf-8", line + "\n");
     }
   }
 
@@ -64,7 +64,7 @@ public final class AdminServer implements AutoCloseable {
    * Starts serving.
    *
    * @param address where; port 0 takes a free one
-   * @param tls encrypts the pages; null for none
+   * @param tls encrypts the connections; null for none
    * @param metrics gives the text of {@code /metrics}
    * @param probes by their paths
    * @param console serves all other paths
@@ -94,19 +94,19 @@ public final class AdminServer implements AutoCloseable {
     threads.allowCoreThreadTimeOut(true);
     UnfinishedRequests unfinished = new UnfinishedRequests();
     http.setExecutor(task -> threads.execute(() -> unfinished.run(task)));
-    Map<String, Supplier<Page>> pages = new HashMap<>();
-    pages.put(
-        "/metrics", () -> new Page(OK, "text/plain; version=0.0.4; charset=utf-8", metrics.get()));
-    probes.forEach((path, probe) -> pages.put(path, () -> page(probe.get())));
+    Map<String, Supplier<Response>> endpoints = new HashMap<>();
+    endpoints.put(
+        "/metrics", () -> new Response(OK, "text/plain; version=0.0.4; charset=utf-8", metrics.get()));
+    probes.forEach((path, probe) -> endpoints.put(path, () -> response(probe.get())));
     http.createContext(
         "/",
         exchange -> {
           unfinished.finish(exchange);
-          Supplier<Page> page = pages.get(exchange.getRequestURI().getPath());
-          if (page == null) {
+          Supplier<Response> endpoint = endpoints.get(exchange.getRequestURI().getPath());
+          if (endpoint == null) {
             console.handle(exchange);
           } else {
-            answer(exchange, page);
+            answer(exchange, endpoint);
           }
         });
     http.start();
@@ -134,26 +134,26 @@ public final class AdminServer implements AutoCloseable {
     threads.shutdownNow();
   }
 
-  private static Page page(Health now) {
-    return Page.plain(now.healthy() ? OK : UNAVAILABLE, now.text());
+  private static Response response(Health now) {
+    return Response.plain(now.healthy() ? OK : UNAVAILABLE, now.text());
   }
 
-  private static void answer(HttpExchange exchange, Supplier<Page> pages) throws IOException {
+  private static void answer(HttpExchange exchange, Supplier<Response> endpoint) throws IOException {
     boolean head = exchange.getRequestMethod().equals("HEAD");
-    Page page;
+    Response response;
     try {
-      page =
+      response =
           head || exchange.getRequestMethod().equals("GET")
-              ? pages.get()
-              : Page.plain(METHOD_NOT_ALLOWED, "method not allowed");
+              ? endpoint.get()
+              : Response.plain(METHOD_NOT_ALLOWED, "method not allowed");
     } catch (RuntimeException e) {
       LOG.error("event=admin-page-failed path={}", exchange.getRequestURI().getPath(), e);
-      page = Page.plain(INTERNAL_ERROR, "internal error");
+      response = Response.plain(INTERNAL_ERROR, "internal error");
     }
-    byte[] body = page.text().getBytes(StandardCharsets.UTF_8);
+    byte[] body = response.text().getBytes(StandardCharsets.UTF_8);
     try (exchange) {
-      exchange.getResponseHeaders().set("Content-Type", page.type());
-      exchange.sendResponseHeaders(page.status(), head ? -1 : body.length);
+      exchange.getResponseHeaders().set("Content-Type", response.type());
+      exchange.sendResponseHeaders(response.status(), head ? -1 : body.length);
       if (!head) {
         exchange.getResponseBody().write(body);
       }

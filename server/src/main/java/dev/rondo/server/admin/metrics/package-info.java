@@ -1,5 +1,5 @@
 /**
- * Counters, latencies, the slow log, INFO, and the metrics page for Prometheus.
+ * Counters, latencies, the slow log, INFO, and the metrics endpoint for Prometheus.
  *
  * <p>Event loops write to {@link dev.rondo.server.admin.metrics.ServerStatistics}, {@link
  * dev.rondo.server.admin.metrics.CommandStatistics} and {@link

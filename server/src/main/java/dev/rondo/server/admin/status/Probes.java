@@ -14,7 +14,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** The pages with which monitoring, load balancers and Kubernetes ask for a node's state. */
+/** The HTTP endpoints with which monitoring, load balancers and Kubernetes ask for a node's state. */
 public final class Probes {
   private static final long LOOP_SECONDS = 2;
 
@@ -87,7 +87,7 @@ public final class Probes {
     boolean counts =
         layout.isPlaced(layout.self())
             ? layout.own().state() == Layout.State.UP
-            : layout.isSettled();
+            : layout.isStable();
     return !ready.healthy()
             || counts
             || layout.nodes().stream().noneMatch(node -> node.state() == Layout.State.UP)

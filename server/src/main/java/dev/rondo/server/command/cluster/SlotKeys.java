@@ -3,10 +3,10 @@ package dev.rondo.server.command.cluster;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.scan.PageChain;
+import dev.rondo.server.command.scan.ChunkChain;
 import dev.rondo.server.redis.syntax.Numbers;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  * another node if this one is not a replica of the slot.
  */
 final class SlotKeys {
-  private static final int PAGE_KEYS = 1000;
+  private static final int CHUNK_KEYS = 1000;
 
   private SlotKeys() {}
 
@@ -64,24 +64,24 @@ final class SlotKeys {
   private static void walk(
       Invocation call,
       int slot,
-      Predicate<ScanPage> wantsMore,
+      Predicate<ScanChunk> wantsMore,
       BiConsumer<Long, ReplyWriter> reply) {
-    PageChain.read(
+    ChunkChain.read(
         call.keyspace(),
         call.session().database(),
-        ScanPage.cursorAt(slot, 0),
-        PAGE_KEYS,
+        ScanChunk.cursorAt(slot, 0),
+        CHUNK_KEYS,
         wantsMore,
         call.answering(reply));
   }
 
-  /** Whether the scan is still in the slot after a page. */
-  private static boolean isInside(int slot, ScanPage page) {
-    return page.nextCursor() >>> Integer.SIZE == slot;
+  /** Whether the scan is still in the slot after a chunk. */
+  private static boolean isInside(int slot, ScanChunk chunk) {
+    return chunk.nextCursor() >>> Integer.SIZE == slot;
   }
 
-  /** Counts keys. Pages arrive in sequence, possibly on different threads. */
-  private static final class Counter implements Predicate<ScanPage> {
+  /** Counts keys. Chunks arrive in sequence, possibly on different threads. */
+  private static final class Counter implements Predicate<ScanChunk> {
     private final int slot;
     private long keys;
 
@@ -90,14 +90,14 @@ final class SlotKeys {
     }
 
     @Override
-    public boolean test(ScanPage page) {
-      keys += page.rows().stream().filter(row -> row.key().slot() == slot).count();
-      return isInside(slot, page);
+    public boolean test(ScanChunk chunk) {
+      keys += chunk.rows().stream().filter(row -> row.key().slot() == slot).count();
+      return isInside(slot, chunk);
     }
   }
 
   /** As {@link Counter}, but collects the keys, up to a limit. */
-  private static final class Collector implements Predicate<ScanPage> {
+  private static final class Collector implements Predicate<ScanChunk> {
     private final int slot;
     private final long limit;
     private final List<byte[]> keys = new ArrayList<>();
@@ -108,13 +108,13 @@ final class SlotKeys {
     }
 
     @Override
-    public boolean test(ScanPage page) {
-      for (ScanPage.Row row : page.rows()) {
+    public boolean test(ScanChunk chunk) {
+      for (ScanChunk.Row row : chunk.rows()) {
         if (row.key().slot() == slot && keys.size() < limit) {
           keys.add(row.key().bytes());
         }
       }
-      return keys.size() < limit && isInside(slot, page);
+      return keys.size() < limit && isInside(slot, chunk);
     }
   }
 }

@@ -25,7 +25,7 @@ public final class SlotMoves {
   private final Supplier<ClusterReport> report;
 
   /** The last ring whose nodes were all up. So all nodes of a data centre push the same moves. */
-  private @Nullable ClusterReport settled;
+  private @Nullable ClusterReport stable;
 
   public SlotMoves(Sessions sessions, Supplier<ClusterReport> report) {
     this.sessions = sessions;
@@ -34,7 +34,7 @@ public final class SlotMoves {
 
   /** To be called regularly while no plan changes the ring that has this epoch. */
   public void follow(long epoch) {
-    ClusterReport before = settled;
+    ClusterReport before = stable;
     if (before != null && before.epoch() == epoch) {
       return;
     }
@@ -42,7 +42,7 @@ public final class SlotMoves {
     if (!now.ringNodes().stream().map(now::node).allMatch(SlotMoves::isUp)) {
       return;
     }
-    settled = now;
+    stable = now;
     if (before != null) {
       Map<Move, String> plain =
           moves(before.forClusterClients(false), now.forClusterClients(false));

@@ -4,11 +4,11 @@ import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.scan.PageChain;
+import dev.rondo.server.command.scan.ChunkChain;
 import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.server.redis.syntax.Numbers;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 record SlotStats(int first, int last, int order, int limit) {
   private static final String KEY_COUNT = "key-count";
   private static final int DEFAULT_LIMIT = 16;
-  private static final int PAGE_KEYS = 1000;
+  private static final int CHUNK_KEYS = 1000;
 
   static void run(Invocation call, ClusterReport report, Keyspace local) {
     SlotStats asked = parse(call);
@@ -34,14 +34,14 @@ record SlotStats(int first, int last, int order, int limit) {
           "ERR CLUSTER SLOT-STATS is not allowed in transactions and scripts");
     }
     long[] counts = new long[Slots.COUNT];
-    PageChain.read(
+    ChunkChain.read(
         local,
         call.session().database(),
-        ScanPage.cursorAt(asked.first, 0),
-        PAGE_KEYS,
-        page -> {
-          page.rows().forEach(row -> counts[row.key().slot()]++);
-          return page.nextCursor() >>> Integer.SIZE <= asked.last;
+        ScanChunk.cursorAt(asked.first, 0),
+        CHUNK_KEYS,
+        chunk -> {
+          chunk.rows().forEach(row -> counts[row.key().slot()]++);
+          return chunk.nextCursor() >>> Integer.SIZE <= asked.last;
         },
         call.answering((end, out) -> asked.write(report, counts, out)));
   }

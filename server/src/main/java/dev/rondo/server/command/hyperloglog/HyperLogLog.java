@@ -121,7 +121,7 @@ final class HyperLogLog {
     return noted >= 0 ? noted : Cardinality.estimate(values());
   }
 
-  /** The encoded value after a change, with the cached estimate marked invalid. */
+  /** The encoded value after a change, with the cached estimate flagged invalid. */
   byte[] changedBytes() {
     ByteBuffer bytes =
         ByteBuffer.allocate(HEADER_BYTES + registers.bytes().length)

@@ -8,15 +8,15 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * A page of HSCAN, SSCAN or ZSCAN.
+ * A chunk of HSCAN, SSCAN or ZSCAN.
  *
- * <p>As in Redis, a small collection is returned in one page, regardless of cursor and COUNT. A
+ * <p>As in Redis, a small collection is returned in one chunk, regardless of cursor and COUNT. A
  * larger one is scanned in the order of its elements' hashes, and the cursor is the hash to
  * continue from. So cursors survive restarts and changes: an element that exists throughout the
  * scan is returned, and only once unless the collection becomes small meanwhile.
  */
 public final class ElementScan {
-  /** Collections up to this size are returned in one page. */
+  /** Collections up to this size are returned in one chunk. */
   static final int MAX_WHOLE = 512;
 
   private static final long END = 0;
@@ -49,7 +49,7 @@ public final class ElementScan {
   }
 
   /**
-   * Selects a page.
+   * Selects a chunk.
    *
    * @param arguments the call's arguments; the options follow the cursor
    * @param shown whether the element at an index is visible

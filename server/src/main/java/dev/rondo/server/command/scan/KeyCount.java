@@ -4,7 +4,7 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.util.BitSet;
 
 /**
@@ -15,18 +15,18 @@ public final class KeyCount {
   /** All masters know the size of the database, so they choose the same method. */
   private static final long MAX_SCANNED_KEYS = 20_000;
 
-  private static final int PAGE_KEYS = 1000;
+  private static final int CHUNK_KEYS = 1000;
 
   /** Tombstones and the rows of other databases can make the scan of a few keys long. */
-  private static final int MAX_PAGES = 256;
+  private static final int MAX_CHUNKS = 256;
 
   private final Invocation call;
   private final BitSet slots;
   private final Completion<Long> done;
 
-  // Pages arrive in sequence, possibly on different threads.
+  // Chunks arrive in sequence, possibly on different threads.
   private long keys;
-  private int pages;
+  private int chunks;
 
   private KeyCount(Invocation call, BitSet slots, Completion<Long> done) {
     this.call = call;
@@ -49,16 +49,16 @@ public final class KeyCount {
       done.success(estimate(total, slots));
       return;
     }
-    PageChain.readSlots(
+    ChunkChain.readSlots(
         call,
         slots,
-        ScanPage.END,
-        PAGE_KEYS,
-        page -> {
-          keys += page.rows().size();
-          return ++pages < MAX_PAGES;
+        ScanChunk.END,
+        CHUNK_KEYS,
+        chunk -> {
+          keys += chunk.rows().size();
+          return ++chunks < MAX_CHUNKS;
         },
-        Completions.map(done, next -> next == ScanPage.END ? keys : estimate(total, slots)));
+        Completions.map(done, next -> next == ScanChunk.END ? keys : estimate(total, slots)));
   }
 
   /** The slots' share of a total, rounded so that the shares of all masters add up to it. */

@@ -1,7 +1,7 @@
 package dev.rondo.server.command.scan;
 
 import dev.rondo.server.redis.syntax.GlobPattern;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import org.jspecify.annotations.Nullable;
 
 /** The pattern filter of KEYS and MATCH. Immutable. */
@@ -26,7 +26,7 @@ final class KeyFilter {
     return pattern == null ? null : pattern.literalOrNull();
   }
 
-  boolean shows(ScanPage.Row row) {
+  boolean shows(ScanChunk.Row row) {
     return shows(row.key().bytes());
   }
 

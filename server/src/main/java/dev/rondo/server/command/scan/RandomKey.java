@@ -5,7 +5,7 @@ import dev.rondo.server.command.Invocation;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,7 +30,7 @@ final class RandomKey {
   RandomKey(Invocation call, RandomGenerator random) {
     this.call = call;
     this.random = random;
-    this.start = ScanPage.cursorAt(random.nextInt(Slots.COUNT), random.nextInt());
+    this.start = ScanChunk.cursorAt(random.nextInt(Slots.COUNT), random.nextInt());
   }
 
   void start() {
@@ -38,7 +38,7 @@ final class RandomKey {
         start,
         Completions.of(
             next -> {
-              if (next == ScanPage.END) {
+              if (next == ScanChunk.END) {
                 wrapAround();
               } else {
                 answer();
@@ -48,19 +48,19 @@ final class RandomKey {
   }
 
   private void wrapAround() {
-    read(ScanPage.END, Completions.of(next -> answer(), cause -> call.fail(cause)));
+    read(ScanChunk.END, Completions.of(next -> answer(), cause -> call.fail(cause)));
   }
 
   private void read(long cursor, Completion<Long> done) {
-    PageChain.read(
+    ChunkChain.read(
         call,
         cursor,
         CANDIDATES,
-        page -> {
-          for (ScanPage.Row row : page.rows()) {
+        chunk -> {
+          for (ScanChunk.Row row : chunk.rows()) {
             candidates.add(row.key());
           }
-          boolean roundTheRing = cursor != start && page.nextCursor() >= start;
+          boolean roundTheRing = cursor != start && chunk.nextCursor() >= start;
           return candidates.size() < CANDIDATES && !roundTheRing;
         },
         done);

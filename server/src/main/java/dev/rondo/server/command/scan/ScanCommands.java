@@ -8,7 +8,7 @@ import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -16,14 +16,14 @@ import java.util.random.RandomGenerator;
 
 /** Declares the commands that iterate over a database. */
 public final class ScanCommands {
-  /** The maximum number of keys per page. */
-  private static final int MAX_PAGE_KEYS = 1000;
+  /** The maximum number of keys per chunk. */
+  private static final int MAX_CHUNK_KEYS = 1000;
 
   /**
-   * The maximum number of partly filled pages per SCAN call. High enough to scan a database that is
+   * The maximum number of partly filled chunks per SCAN call. High enough to scan a database that is
    * sparse among the others in few calls, and low enough to keep each call short.
    */
-  private static final int MAX_SPARSE_PAGES = 64;
+  private static final int MAX_SPARSE_CHUNKS = 64;
 
   private final RandomGenerator random;
 
@@ -57,43 +57,43 @@ public final class ScanCommands {
     long cursor = ScanCursor.parse(call.argument(1));
     ScanOptions options = ScanOptions.parse(call.arguments(), 2);
     if (ScanCursor.isBeyondEnd(cursor) || isEmpty(call)) {
-      call.reply(out -> writeScan(out, ScanPage.END, List.of()));
+      call.reply(out -> writeScan(out, ScanChunk.END, List.of()));
       return;
     }
     Scan scan = new Scan(options);
-    PageChain.read(
+    ChunkChain.read(
         call,
         cursor,
-        scan.pageKeys,
+        scan.chunkKeys,
         scan::wantsMore,
         call.answering((next, out) -> writeScan(out, next, scan.found)));
   }
 
   /** The progress and results of one SCAN call. */
   private static final class Scan {
-    final int pageKeys;
+    final int chunkKeys;
     final List<byte[]> found = new ArrayList<>();
     private final ScanOptions options;
     private long keysToGo;
-    private int sparsePages;
+    private int sparseChunks;
 
     Scan(ScanOptions options) {
       this.options = options;
       this.keysToGo = options.count();
-      this.pageKeys = (int) Math.min(options.count(), MAX_PAGE_KEYS);
+      this.chunkKeys = (int) Math.min(options.count(), MAX_CHUNK_KEYS);
     }
 
-    boolean wantsMore(ScanPage page) {
-      for (ScanPage.Row row : page.rows()) {
+    boolean wantsMore(ScanChunk chunk) {
+      for (ScanChunk.Row row : chunk.rows()) {
         if (options.shows(row)) {
           found.add(row.key().bytes());
         }
       }
-      keysToGo -= page.rows().size();
-      if (page.rows().size() < pageKeys) {
-        sparsePages++;
+      keysToGo -= chunk.rows().size();
+      if (chunk.rows().size() < chunkKeys) {
+        sparseChunks++;
       }
-      return keysToGo > 0 && sparsePages < MAX_SPARSE_PAGES;
+      return keysToGo > 0 && sparseChunks < MAX_SPARSE_CHUNKS;
     }
   }
 
@@ -122,12 +122,12 @@ public final class ScanCommands {
       return;
     }
     List<byte[]> found = new ArrayList<>();
-    PageChain.read(
+    ChunkChain.read(
         call,
-        ScanPage.END,
-        MAX_PAGE_KEYS,
-        page -> {
-          for (ScanPage.Row row : page.rows()) {
+        ScanChunk.END,
+        MAX_CHUNK_KEYS,
+        chunk -> {
+          for (ScanChunk.Row row : chunk.rows()) {
             if (filter.shows(row)) {
               found.add(row.key().bytes());
             }

@@ -2,14 +2,14 @@ package dev.rondo.server.command.scan;
 
 import dev.rondo.server.command.CommandException;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 
 /**
  * SCAN's cursor as text: an unsigned 64-bit decimal. Parsed as leniently as by Redis with C's
  * strtoul: there may be a sign (a minus negates), an empty text is 0, and a zero byte ends it.
  */
 public final class ScanCursor {
-  private static final long LAST = ScanPage.cursorAt(Slots.COUNT - 1, -1);
+  private static final long LAST = ScanChunk.cursorAt(Slots.COUNT - 1, -1);
 
   private ScanCursor() {}
 

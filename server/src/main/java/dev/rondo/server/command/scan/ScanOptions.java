@@ -2,7 +2,7 @@ package dev.rondo.server.command.scan;
 
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.redis.syntax.Arguments;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +53,7 @@ record ScanOptions(KeyFilter filter, long count, @Nullable String typeName, bool
     return new ScanOptions(filter, count, typeName, withValues);
   }
 
-  boolean shows(ScanPage.Row row) {
+  boolean shows(ScanChunk.Row row) {
     return (typeName == null || typeName.equals(row.entry().type().redisName()))
         && filter.shows(row);
   }

@@ -65,7 +65,7 @@ final class ClaimCommands {
       StreamDelivery before = pending.delivery(id);
       if (entry == null) {
         if (before != null) {
-          pending.settle(id);
+          pending.removePending(id);
         }
       } else if (before == null ? options.force() : options.claims(before, nowMillis)) {
         pending.deliver(id, options.claimed(before, consumer, nowMillis));
@@ -145,7 +145,7 @@ final class ClaimCommands {
       StreamDelivery before = pending.delivery();
       StreamEntry entry = stream.find(pending.id());
       if (entry == null) {
-        changes.settle(pending.id());
+        changes.removePending(pending.id());
         deleted.add(pending.id());
       } else if (sweep.minIdleMillis() == 0
           || nowMillis - before.deliveredMillis() >= sweep.minIdleMillis()) {

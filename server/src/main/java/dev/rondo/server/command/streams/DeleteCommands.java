@@ -119,7 +119,7 @@ final class DeleteCommands {
         answers.add(NO_ENTRY);
         continue;
       }
-      pending.settle(id);
+      pending.removePending(id);
       boolean isReleased = removals.release(id);
       if (isReleased) {
         edits.delete(id);

@@ -226,7 +226,7 @@ final class GroupCommands {
           int acknowledged = 0;
           for (StreamId id : ids) {
             if (pending.delivery(id) != null) {
-              pending.settle(id);
+              pending.removePending(id);
               acknowledged++;
             }
           }

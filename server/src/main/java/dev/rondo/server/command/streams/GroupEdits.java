@@ -51,7 +51,7 @@ final class GroupEdits {
   }
 
   /** Removes an entry from the pending ones. */
-  void settle(StreamId id) {
+  void removePending(StreamId id) {
     removeFromOwners(id);
     edits.remove(StreamKeys.pending(group.name(), id));
     changed.put(id, Optional.empty());
@@ -91,7 +91,7 @@ final class GroupEdits {
     for (StreamId id : group.storedUnder(name)) {
       StreamDelivery delivery = group.delivery(id);
       if (delivery == null || Arrays.equals(delivery.consumer(), name)) {
-        settle(id);
+        removePending(id);
         removed++;
       } else {
         deliver(id, delivery);

@@ -42,7 +42,7 @@ final class Removals {
       case KEEPREF -> true;
       case ACKED -> !keepsAllFrom(id) && pendingIn(id).isEmpty();
       case DELREF -> {
-        pendingIn(id).forEach(group -> group.settle(id));
+        pendingIn(id).forEach(group -> group.removePending(id));
         yield true;
       }
     };

@@ -129,9 +129,9 @@ public final class Lcs {
           continue;
         }
         if (swapped && withoutShorter > withoutLonger) {
-          directions.markLeaveA(j, i);
+          directions.setLeaveA(j, i);
         } else if (!swapped && withoutLonger > withoutShorter) {
-          directions.markLeaveA(i, j);
+          directions.setLeaveA(i, j);
         }
       }
       int[] filled = row;
@@ -187,7 +187,7 @@ public final class Lcs {
       this.bits = new long[Math.toIntExact((((long) rows * columns) >> 6) + 1)];
     }
 
-    void markLeaveA(int i, int j) {
+    void setLeaveA(int i, int j) {
       long cell = cell(i, j);
       bits[(int) (cell >> 6)] |= 1L << cell;
     }

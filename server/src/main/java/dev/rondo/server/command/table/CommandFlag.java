@@ -33,7 +33,7 @@ public enum CommandFlag {
    * Runs at once inside MULTI instead of being queued: MULTI, EXEC, DISCARD, WATCH, QUIT, RESET.
    */
   CONTROLS_TRANSACTION(false),
-  /** Marks EXEC: if it is refused, the transaction is discarded. */
+  /** Identifies EXEC: if it is refused, the transaction is discarded. */
   ENDS_TRANSACTION(false),
   /** Works on more than the keys it names, so that EXEC has to lock all keys while it runs. */
   WHOLE_KEYSPACE(false),

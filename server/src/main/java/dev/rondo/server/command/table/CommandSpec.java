@@ -212,7 +212,7 @@ public final class CommandSpec {
   }
 
   /**
-   * Marks a write as idempotent: it may be retried when its outcome is unknown. The reply may be
+   * Declares a write idempotent: it may be retried when its outcome is unknown. The reply may be
    * that of the retry, so DEL may then count 0.
    */
   public CommandSpec repeatable() {
@@ -232,7 +232,7 @@ public final class CommandSpec {
   }
 
   /**
-   * Marks a blocking command; its handler makes one attempt. It waits for the keys with the flag
+   * Declares a blocking command; its handler makes one attempt. It waits for the keys with the flag
    * {@code access}.
    *
    * @param timeoutAt the position of the timeout among the arguments; -1 for the last
@@ -272,7 +272,7 @@ public final class CommandSpec {
     return this;
   }
 
-  /** Marks the command as deprecated, with the version and the replacement. */
+  /** Declares the command deprecated, with the version and the replacement. */
   public CommandSpec deprecated(String sinceVersion, String replacedBy) {
     deprecation = new Deprecation(sinceVersion, replacedBy);
     return this;
@@ -593,7 +593,7 @@ public final class CommandSpec {
     return name.toUpperCase(Locale.ROOT);
   }
 
-  /** Marks the calls that carry a large collection, which is sent to the replicas in steps. */
+  /** Identifies the calls that carry a large collection, which is sent to the replicas in steps. */
   public CommandSpec largePayloadWhen(BiPredicate<byte[][], LargeValues> condition) {
     largePayload = condition;
     return this;

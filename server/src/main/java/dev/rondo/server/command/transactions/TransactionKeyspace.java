@@ -11,7 +11,7 @@ import dev.rondo.server.redis.syntax.InvalidValueException;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -96,7 +96,7 @@ public final class TransactionKeyspace implements Keyspace, EnclosingTransaction
   }
 
   @Override
-  public void scan(int database, long cursor, int maxKeys, Completion<ScanPage> done) {
+  public void scan(int database, long cursor, int maxKeys, Completion<ScanChunk> done) {
     complete(() -> view.scan(database, cursor, maxKeys), done);
   }
 

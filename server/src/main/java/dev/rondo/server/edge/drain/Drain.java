@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The first step of a planned stop: the node serves on while its clients move to other nodes. The
- * Sentinel port and the readiness page report the stop by themselves.
+ * Sentinel port and the readiness probe report the stop by themselves.
  *
  * @param awaitNoClients waits for so many milliseconds at most; whether all clients have left
  */

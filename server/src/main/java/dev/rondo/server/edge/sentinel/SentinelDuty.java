@@ -11,7 +11,7 @@ public final class SentinelDuty {
   public static final int TICK_MILLIS = 50;
 
   /** A node is offered after it was ready for so long, so that clients do not move to and fro. */
-  static final int SETTLE_TICKS = 3000 / TICK_MILLIS;
+  static final int STABLE_TICKS = 3000 / TICK_MILLIS;
 
   /** A shorter loss of contact disconnects no client. */
   static final int DISCONNECT_TICKS = 500 / TICK_MILLIS;
@@ -68,9 +68,9 @@ public final class SentinelDuty {
       ports.notifySubscribers();
     }
     boolean isOpen = ports.open();
-    readyTicks = isOpen && fitness == Fitness.READY ? Math.min(readyTicks + 1, SETTLE_TICKS) : 0;
+    readyTicks = isOpen && fitness == Fitness.READY ? Math.min(readyTicks + 1, STABLE_TICKS) : 0;
     ticksSinceFull = ports.isFull() ? 0 : Math.min(ticksSinceFull + 1, FULL_TICKS);
-    node.offer(readyTicks == SETTLE_TICKS && ticksSinceFull == FULL_TICKS ? port : 0);
+    node.offer(readyTicks == STABLE_TICKS && ticksSinceFull == FULL_TICKS ? port : 0);
   }
 
   /**

@@ -344,8 +344,8 @@ public final class Tls implements AutoCloseable {
     return handler;
   }
 
-  /** The context for the HTTP pages: presents the current certificate, requires none of clients. */
-  public SSLContext forPages() {
+  /** The context for the HTTP endpoints: presents the current certificate, requires none of clients. */
+  public SSLContext forHttp() {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(new KeyManager[] {new CurrentKey(() -> contexts.own())}, null, null);

@@ -227,7 +227,7 @@ public final class BlockedClients implements Blocking, PutListener {
   }
 
   /**
-   * To be called after the session was marked as blocked, because a disconnecting client checks
+   * To be called after the session was flagged as blocked, because a disconnecting client checks
    * that.
    */
   private static boolean isGone(BlockedClient client) {

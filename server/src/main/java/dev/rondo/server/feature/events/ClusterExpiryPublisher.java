@@ -71,10 +71,10 @@ public final class ClusterExpiryPublisher implements ExpiryPublisher {
       ofOthers.addLast(new Ended(key, ended.unloaded()));
       return false;
     }
-    return markPublished(key, ended);
+    return notePublished(key, ended);
   }
 
-  private boolean markPublished(Key key, Entry ended) {
+  private boolean notePublished(Key key, Entry ended) {
     long end = ended.endMillis();
     long now = clock.millis();
     if (now - rotatedAtMillis > MEMORY_MILLIS || published.size() == MAX_REMEMBERED) {
@@ -118,7 +118,7 @@ public final class ClusterExpiryPublisher implements ExpiryPublisher {
     ofOthers.removeIf(
         ended -> {
           boolean isOurs = oursSinceMillis[ended.key().slot()] != NOT_OURS;
-          if (isOurs && markPublished(ended.key(), ended.entry())) {
+          if (isOurs && notePublished(ended.key(), ended.entry())) {
             ours.add(ended);
           }
           return isOurs;

@@ -11,7 +11,7 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.version.HybridClock;
 import java.time.InstantSource;
@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes keys while the data exceed a limit, in steps: read a page, choose the keys that the
- * policy ranks first, delete as many as needed, check again. One step at a time. Pages are read on
+ * Deletes keys while the data exceed a limit, in steps: read a chunk, choose the keys that the
+ * policy ranks first, delete as many as needed, check again. One step at a time. Chunks are read on
  * the store's threads; remaining chosen keys are deleted on the thread that starts the evictor.
  *
  * <p>In a cluster a node evicts only keys of the slots that it coordinates. So each key is deleted
@@ -41,16 +41,16 @@ import org.slf4j.LoggerFactory;
 final class Evictor {
   private static final Logger LOG = LoggerFactory.getLogger(Evictor.class);
 
-  /** How many keys of the first page are evicted if all its keys are evictable. */
-  private static final int CHOSEN_OF_PAGE = 32;
+  /** How many keys of the first chunk are evicted if all its keys are evictable. */
+  private static final int CHOSEN_OF_CHUNK = 32;
 
   private static final int CHOSEN_IN_A_HURRY = 256;
 
   /** How long leftover candidates may still be evicted without a new search. */
   private static final long CHOICE_MILLIS = 1000;
 
-  /** The size of further pages, for data of which few keys may be evicted. */
-  private static final int LONG_PAGE = 1000;
+  /** The size of further chunks, for data of which few keys may be evicted. */
+  private static final int LONG_CHUNK = 1000;
 
   /** After so many steps without a deletion the evictor pauses until it is started again. */
   private static final int MAX_FRUITLESS_STEPS = 8;
@@ -175,7 +175,7 @@ final class Evictor {
           Search current = search;
           if (current == null || current.scope != scope) {
             int slot = Search.randomSlot(coordinates, random);
-            current = new Search(scope, ScanPage.cursorAt(slot, random.nextInt()));
+            current = new Search(scope, ScanChunk.cursorAt(slot, random.nextInt()));
             search = current;
           }
           read(current);
@@ -217,11 +217,11 @@ final class Evictor {
 
   private void read(Search current) {
     // each step waits for the replicas, so it takes more keys while writes wait for it
-    int chosen = heldBack == NOTHING ? CHOSEN_OF_PAGE : CHOSEN_IN_A_HURRY;
-    int rows = current.isAtBeginning() ? chosen * ranking.samples() : LONG_PAGE;
-    Completion<ScanPage> done =
+    int chosen = heldBack == NOTHING ? CHOSEN_OF_CHUNK : CHOSEN_IN_A_HURRY;
+    int rows = current.isAtBeginning() ? chosen * ranking.samples() : LONG_CHUNK;
+    Completion<ScanChunk> done =
         Completions.of(
-            page -> guarded(() -> passed(current, page)),
+            chunk -> guarded(() -> passed(current, chunk)),
             cause -> {
               LOG.debug("no keys to evict could be read", cause);
               end();
@@ -233,10 +233,10 @@ final class Evictor {
     }
   }
 
-  private void passed(Search current, ScanPage page) {
+  private void passed(Search current, ScanChunk chunk) {
     Limits now = limits.get();
     long nowMillis = clock.millis();
-    for (ScanPage.Row row : page.rows()) {
+    for (ScanChunk.Row row : chunk.rows()) {
       if (row.key().isHidden() || row.entry().isMarked()) {
         continue;
       }
@@ -249,7 +249,7 @@ final class Evictor {
         current.add(candidate(row.key(), entry, policy.order(), nowMillis));
       }
     }
-    current.passed(page.nextCursor());
+    current.passed(chunk.nextCursor());
     if (current.size() >= 2 * ranking.samples() || (current.isOver() && current.size() > 0)) {
       exhausted.remove(current.scope);
       search = null;

@@ -4,7 +4,7 @@ import dev.rondo.server.config.EvictionPolicy.Order;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,12 +16,12 @@ import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 
 /**
- * One search for keys to evict: page by page from a random position of the ring, until there are
+ * One search for keys to evict: chunk by chunk from a random position of the ring, until there are
  * enough candidates. Not thread-safe.
  */
 final class Search {
-  /** After so many pages without an evictable key, a search ends. */
-  private static final int MAX_PAGES = 50;
+  /** After so many chunks without an evictable key, a search ends. */
+  private static final int MAX_CHUNKS = 50;
 
   private static final int MAX_DRAWS = 1000;
 
@@ -47,7 +47,7 @@ final class Search {
   private long cursor;
   private boolean wrapped;
   private boolean roundTheRing;
-  private int pages;
+  private int chunks;
 
   /**
    * @param scope a database, or {@link Limits#ALL_DATABASES}
@@ -71,25 +71,25 @@ final class Search {
     return slot;
   }
 
-  /** Where the next page begins. */
+  /** Where the next chunk begins. */
   long cursor() {
     return cursor;
   }
 
   boolean isAtBeginning() {
-    return pages == 0;
+    return chunks == 0;
   }
 
   void add(Candidate candidate) {
     candidates.put(candidate.key(), candidate);
   }
 
-  /** A page was read. */
+  /** A chunk was read. */
   void passed(long nextCursor) {
-    pages++;
+    chunks++;
     cursor = nextCursor;
-    if (nextCursor == ScanPage.END) {
-      roundTheRing = wrapped || start == ScanPage.END;
+    if (nextCursor == ScanChunk.END) {
+      roundTheRing = wrapped || start == ScanChunk.END;
       wrapped = true;
     } else if (wrapped) {
       roundTheRing = nextCursor >= start;
@@ -102,7 +102,7 @@ final class Search {
 
   /** Whether the search should end. */
   boolean isOver() {
-    return roundTheRing || pages >= MAX_PAGES;
+    return roundTheRing || chunks >= MAX_CHUNKS;
   }
 
   /** A search that continues where this one ended. */
@@ -112,7 +112,7 @@ final class Search {
 
   /**
    * The keys to evict: the top {@code 1/samples} of the candidates of each eviction order. On
-   * average an evicted key is thus the best of {@code samples} keys, as in Redis, and one page is
+   * average an evicted key is thus the best of {@code samples} keys, as in Redis, and one chunk is
    * enough for several evictions.
    *
    * @param samples the setting {@code maxmemory-samples}

@@ -24,7 +24,7 @@ final class UseCounts {
   private static final long MINUTE_MILLIS = 60_000;
   private static final int MINUTES = 0xFFFF;
 
-  /** Marks a cell that was used; below it 16 bits of minutes, and 8 bits of count. */
+  /** Is set in a cell that was used; below it 16 bits of minutes, and 8 bits of count. */
   private static final int USED = 1 << 24;
 
   private final int[] cells = new int[1 << CELL_BITS];

@@ -26,7 +26,7 @@ final class CjsonLibrary {
   private InvalidNumbers encodeInvalid = InvalidNumbers.REFUSED;
   private boolean decodeInvalid;
   private boolean keepBuffer;
-  private boolean marksArrays;
+  private boolean flagsArrays;
 
   CjsonLibrary() {
     reset();
@@ -43,7 +43,7 @@ final class CjsonLibrary {
     encodeInvalid = InvalidNumbers.REFUSED;
     decodeInvalid = true;
     keepBuffer = true;
-    marksArrays = false;
+    flagsArrays = false;
   }
 
   Map<String, LuaFunction> functions() {
@@ -78,7 +78,7 @@ final class CjsonLibrary {
     requireOne(arguments);
     return List.of(
         new JsonDecoder(
-                arguments.bytes(0), decodeDepth, decodeInvalid, marksArrays, arguments.budget())
+                arguments.bytes(0), decodeDepth, decodeInvalid, flagsArrays, arguments.budget())
             .decode());
   }
 
@@ -89,8 +89,8 @@ final class CjsonLibrary {
   }
 
   private List<LuaData> decodeArrayWithMetatable(LuaArguments arguments) {
-    marksArrays = flag(arguments, marksArrays);
-    return List.of(LuaData.of(marksArrays));
+    flagsArrays = flag(arguments, flagsArrays);
+    return List.of(LuaData.of(flagsArrays));
   }
 
   private List<LuaData> encodeSparseArray(LuaArguments arguments) {

@@ -56,18 +56,18 @@ final class JsonDecoder {
   private final String text;
   private final long maxDepth;
   private final boolean invalidNumbers;
-  private final boolean marksArrays;
+  private final boolean flagsArrays;
   private final CopyBudget budget;
   private int at;
   private long depth;
 
   /**
    * @param invalidNumbers whether to accept numbers that are not valid JSON
-   * @param marksArrays see {@link Table#isArray}
+   * @param flagsArrays see {@link Table#isArray}
    */
   JsonDecoder(
-      byte[] json, long maxDepth, boolean invalidNumbers, boolean marksArrays, CopyBudget budget) {
-    this.marksArrays = marksArrays;
+      byte[] json, long maxDepth, boolean invalidNumbers, boolean flagsArrays, CopyBudget budget) {
+    this.flagsArrays = flagsArrays;
     this.budget = budget;
     this.json = json;
     this.text = new String(json, StandardCharsets.ISO_8859_1);
@@ -149,7 +149,7 @@ final class JsonDecoder {
       token = next("value");
     }
     depth--;
-    return new Table(LuaData.listOf(values).fields(), marksArrays);
+    return new Table(LuaData.listOf(values).fields(), flagsArrays);
   }
 
   private static LuaFailure unexpected(String expected, Token found) {

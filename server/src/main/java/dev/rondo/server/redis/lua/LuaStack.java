@@ -157,20 +157,20 @@ final class LuaStack {
       fields.add(new Field(read(keyAt, 0), value));
       pop(1);
     }
-    return new Table(fields, isMarkedAsArray(index));
+    return new Table(fields, isFlaggedAsArray(index));
   }
 
-  private boolean isMarkedAsArray(int index) {
+  private boolean isFlaggedAsArray(int index) {
     if (natives.lua_getmetatable(thread, index) == 0) {
       return false;
     }
     natives.luaJ_rawgeti(thread, natives.getRegistryIndex(), arrayMetatable);
     natives.luaJ_pushstring(thread, "__is_cjson_array");
     natives.luaJ_rawget(thread, -3);
-    boolean isMarked =
+    boolean isFlagged =
         natives.lua_rawequal(thread, -3, -2) != 0 || natives.lua_toboolean(thread, -1) != 0;
     pop(3);
-    return isMarked;
+    return isFlagged;
   }
 
   /** The bytes of a string. */

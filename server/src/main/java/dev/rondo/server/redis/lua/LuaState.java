@@ -32,7 +32,7 @@ import party.iroiro.luajava.LuaNatives;
  * error in the script after Java has returned, so a Lua error never unwinds a Java frame.
  */
 public final class LuaState implements AutoCloseable {
-  /** The field with which Redis marks a command error as already counted in the statistics. */
+  /** The field with which Redis flags a command error as already counted in the statistics. */
   public static final String COUNTED = "ignore_error_stats_update";
 
   private static final String PRELUDE = "prelude.lua";
@@ -423,7 +423,7 @@ public final class LuaState implements AutoCloseable {
     return RAISE;
   }
 
-  /** Redis marks errors of commands so that they are counted once. */
+  /** Redis flags errors of commands so that they are counted once. */
   private static LuaData errorTable(LuaFailure failure) {
     LuaData.Field error = new LuaData.Field(LuaData.of("err"), LuaData.of(failure.text()));
     LuaData.Field counted = new LuaData.Field(LuaData.of(COUNTED), LuaData.TRUE);

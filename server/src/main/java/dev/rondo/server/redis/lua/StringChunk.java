@@ -14,7 +14,7 @@ import party.iroiro.luajava.LuaNatives;
  * bytes, is replaced.
  */
 final class StringChunk {
-  private static final String MARK = "the constant that is replaced";
+  private static final String PLACEHOLDER = "the constant that is replaced";
   private static final int SMALL_BYTES = 64 << 10;
 
   private final byte[] before;
@@ -22,16 +22,16 @@ final class StringChunk {
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(SMALL_BYTES);
 
   StringChunk(Lua lua) {
-    lua.load("return '" + MARK + "'");
+    lua.load("return '" + PLACEHOLDER + "'");
     ByteBuffer dumped = lua.dump();
     byte[] compiled = new byte[dumped.remaining()];
     dumped.get(compiled);
     lua.pop(1);
-    // The mark is also part of the chunk's name; the constant comes later, with its length before
+    // The placeholder is also part of the chunk's name; the constant comes later, with its length before
     // it.
-    int at = new String(compiled, StandardCharsets.ISO_8859_1).lastIndexOf(MARK);
+    int at = new String(compiled, StandardCharsets.ISO_8859_1).lastIndexOf(PLACEHOLDER);
     before = Arrays.copyOf(compiled, at - Long.BYTES);
-    behind = Arrays.copyOfRange(compiled, at + MARK.length() + 1, compiled.length);
+    behind = Arrays.copyOfRange(compiled, at + PLACEHOLDER.length() + 1, compiled.length);
   }
 
   void push(LuaNatives natives, long thread, byte[] bytes) {

@@ -41,11 +41,11 @@ import java.util.function.Consumer;
  *
  * <p>Numbers are lengths unless said otherwise, ids two of them; fixed bytes are little-endian
  * outside of ids. In a listpack {@code millis} and {@code sequence} are offsets from the block's
- * id, flag 1 marks a deleted entry, flag 2 says its fields are the block's, and {@code elements}
+ * id, flag 1 means a deleted entry, flag 2 says its fields are the block's, and {@code elements}
  * how many there are before it.
  */
 final class RdbStreamReader {
-  /** Marks an entry whose field names are those in its block's header. */
+  /** The flag of an entry whose field names are those in its block's header. */
   static final int SAME_FIELDS = 2;
 
   private static final int IS_DELETED = 1;

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * garbage faster than the collector expects. It grows back within some minutes. For one thread at a
  * time.
  *
- * <p>The lent pages are held by soft references. Many parts take much memory now and then:
+ * <p>The lent slabs are held by soft references. Many parts take much memory now and then:
  * requests, replies, SORT, imports. None has to ask for it. The cost: a request that needs more
  * than the free heap causes a full collection, and may empty that part of the cache. The memory of
  * Lua and of network buffers is outside the heap, and is not lent.

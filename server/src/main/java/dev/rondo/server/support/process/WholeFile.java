@@ -45,7 +45,7 @@ public final class WholeFile implements StateFile {
     return dispensable(dataDirectory, "MERGE"); // the previous release's inventory does not know it
   }
 
-  public static WholeFile marks(Path dataDirectory) {
+  public static WholeFile rollbackCounters(Path dataDirectory) {
     return dispensable(dataDirectory, "MARKS"); // the other members notice its loss
   }
 

@@ -67,7 +67,7 @@ final class JvmOptions {
     options.add("-XX:+PerfDisableSharedMem");
     // after an OutOfMemoryError the node's state may be inconsistent
     options.add("-XX:+ExitOnOutOfMemoryError");
-    // clients of the admin page must not block its threads: seconds for a request, for a response
+    // clients of the admin port must not block its threads: seconds for a request, for a response
     options.add("-Dsun.net.httpserver.maxReqTime=10");
     options.add("-Dsun.net.httpserver.maxRspTime=30");
     if (java.release() >= NATIVE_ACCESS_RELEASE) {
@@ -86,7 +86,7 @@ final class JvmOptions {
     // a fixed size: requests under way survive each collection, so more collections are no shorter
     options.add("-XX:NewSize=" + plan.youngBytes() / MB + "m");
     options.add("-XX:MaxNewSize=" + plan.youngBytes() / MB + "m");
-    // what survives two collections is a page of rows, which is not worth copying again
+    // what survives two collections is a slab of rows, which is not worth copying again
     options.add("-XX:MaxTenuringThreshold=2");
     // rows may fill nine tenths of the heap, which is no reason to mark it all the time
     options.add(
@@ -98,10 +98,10 @@ final class JvmOptions {
         "-XX:G1ConfidencePercent=" + (java.release() >= INVERTED_CONFIDENCE_RELEASE ? 99 : 1));
     // a node unloads no classes, and looking for them is most of the pause that ends marking
     options.add("-XX:-ClassUnloadingWithConcurrentMark");
-    // garbage between pages of rows would otherwise stay until a full collection
+    // garbage between slabs of rows would otherwise stay until a full collection
     options.add("-XX:+UnlockExperimentalVMOptions");
     options.add("-XX:G1MixedGCLiveThresholdPercent=95");
-    // large regions, because each wastes up to a page of rows
+    // large regions, because each wastes up to a slab of rows
     long region = Long.highestOneBit(Math.max(1, plan.heapBytes() / MIN_REGIONS / MB));
     options.add("-XX:G1HeapRegionSize=" + Math.min(region, MAX_REGION_MEGABYTES) + "m");
     if (java.hasHugePages()) {

@@ -9,7 +9,7 @@ import dev.rondo.server.redis.client.RedisValue;
 import dev.rondo.server.redis.client.ServerAddress;
 import dev.rondo.server.support.json.JsonReader;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -85,11 +85,11 @@ final class UndoRun implements AutoCloseable {
 
     Lane(int number) {
       this.firstSlot = number * LANE_SLOTS;
-      this.cursor = ScanPage.cursorAt(firstSlot, 0);
+      this.cursor = ScanChunk.cursorAt(firstSlot, 0);
     }
 
     int slotsDone() {
-      return ScanPage.slotOf(cursor) - firstSlot;
+      return ScanChunk.slotOf(cursor) - firstSlot;
     }
 
     boolean isDone() {

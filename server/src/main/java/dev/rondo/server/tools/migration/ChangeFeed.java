@@ -5,7 +5,7 @@ import java.io.Closeable;
 
 /** Adds the keys that clients change in a server to {@link DirtyKeys}, from its own thread. */
 interface ChangeFeed extends Closeable {
-  /** Starts the feed. Marks all keys as changed once later changes are certain to be noticed. */
+  /** Starts the feed. Flags all keys as changed once later changes are certain to be noticed. */
   void start();
 
   /** Why the server refuses the feed; empty if it does not. */

@@ -23,7 +23,7 @@ public final class DumpExport {
   private final RetryPolicy retries;
   private final DumpWriter file;
 
-  /** The keys of the current page that are in the file: Redis refuses a file with duplicates. */
+  /** The keys of the current chunk that are in the file: Redis refuses a file with duplicates. */
   private final Set<Key> written = new HashSet<>();
 
   private long scanned;
@@ -53,7 +53,7 @@ public final class DumpExport {
       ValueReader reader = new ValueReader(server);
       while (!scan.isDone()) {
         try {
-          scan.next(server, page -> write(page, reader));
+          scan.next(server, chunk -> write(chunk, reader));
           retries.succeeded();
         } catch (UncheckedIOException fileFailure) {
           throw new IOException(fileFailure.getMessage(), fileFailure);
@@ -66,13 +66,13 @@ public final class DumpExport {
     }
   }
 
-  private void write(List<Key> page, ValueReader reader) throws IOException {
+  private void write(List<Key> chunk, ValueReader reader) throws IOException {
     List<Key> wanted =
-        page.stream().filter(key -> selection.includes(key) && !written.contains(key)).toList();
+        chunk.stream().filter(key -> selection.includes(key) && !written.contains(key)).toList();
     pace.sent(reader.read(wanted, this::write));
-    scanned += page.size();
-    // a page that is read again may end earlier, and leave written keys to the next one
-    page.forEach(written::remove);
+    scanned += chunk.size();
+    // a chunk that is read again may end earlier, and leave written keys to the next one
+    chunk.forEach(written::remove);
   }
 
   private void write(Key key, byte @Nullable [] payload, long expireAtMillis) {

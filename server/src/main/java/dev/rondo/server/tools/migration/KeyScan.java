@@ -24,7 +24,7 @@ final class KeyScan {
   private String cursor = START;
 
   /** Receives keys. */
-  interface PageHandler {
+  interface ChunkHandler {
     void accept(List<Key> keys) throws IOException;
   }
 
@@ -47,8 +47,8 @@ final class KeyScan {
     return completed == masters * databases.size();
   }
 
-  /** Passes on the next keys, maybe none. After a failure, the same page is read again. */
-  void next(Server server, PageHandler handler) throws IOException {
+  /** Passes on the next keys, maybe none. After a failure, the same chunk is read again. */
+  void next(Server server, ChunkHandler handler) throws IOException {
     int database = databases.get(completed % databases.size());
     List<RedisValue> answer =
         server

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>All keys are scanned at the start, and whenever changes may have been missed: after a
  * FLUSHALL, a failover or a lost feed. If the target is empty they are copied and then compared;
  * otherwise they are compared, and copied if they differ. Keys that change meanwhile are copied
- * between two pages of the scan. One thread does all of this, so an older value never overtakes a
+ * between two chunks of the scan. One thread does all of this, so an older value never overtakes a
  * newer one.
  */
 final class LiveMigration implements MigrationTask {
@@ -217,7 +217,7 @@ final class LiveMigration implements MigrationTask {
         boolean isIdle = !copyChanged();
         if (sourceScan != null || targetScan != null) {
           compareSome(false);
-          scanPage();
+          scanChunk();
         } else if (isCutover && changes.size() < BATCH_KEYS) {
           Optional<List<Key>> different = finalRound();
           if (different.isPresent()) {
@@ -303,7 +303,7 @@ final class LiveMigration implements MigrationTask {
       }
     }
 
-    private void scanPage() throws IOException {
+    private void scanChunk() throws IOException {
       if (sourceScan != null && !sourceScan.isDone()) {
         sourceScan.next(targetIsEmpty ? server : verifier.source(), this::visitSource);
       } else if (targetScan != null && !targetScan.isDone()) {
@@ -320,26 +320,26 @@ final class LiveMigration implements MigrationTask {
       }
     }
 
-    private void visitSource(List<Key> page) throws IOException {
-      List<Key> own = page.stream().filter(LiveMigration.this::isOwn).toList();
+    private void visitSource(List<Key> chunk) throws IOException {
+      List<Key> own = chunk.stream().filter(LiveMigration.this::isOwn).toList();
       remember(own);
       if (targetIsEmpty) {
         copy(own.stream().filter(key -> !job.problems().isRefused(key)).toList());
       } else {
         changes.addAll(differing(withoutPending(own)));
       }
-      counts.done(VALUE_COST * page.size());
+      counts.done(VALUE_COST * chunk.size());
     }
 
     /** Copying a key that the source does not have deletes it. */
-    private void visitTarget(List<Key> page) throws IOException {
+    private void visitTarget(List<Key> chunk) throws IOException {
       changes.addAll(
           verifier.missing(
-              page.stream()
+              chunk.stream()
                   .map(job.selection()::inSource)
                   .filter(key -> isOwn(key) && (!job.keepsForeignKeys() || seen.contains(key)))
                   .toList()));
-      counts.done(page.size());
+      counts.done(chunk.size());
     }
 
     private void copySuspects() throws IOException {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A key that marks an incomplete migration in the target. From it, the next attempt knows that the
+ * A key in the target that shows that a migration is incomplete. From it, the next attempt knows that the
  * target's keys came from the same source, and may be deleted if the source no longer has them.
  */
 final class Marker {
@@ -30,7 +30,7 @@ final class Marker {
    * @param options those that decide which keys are written and deleted
    * @param history the source's replication ID, which survives a failover; empty if unknown
    */
-  record Mark(String source, String options, String history) {
+  record Attempt(String source, String options, String history) {
     /** The first line is for people. */
     String text() {
       return "from " + source + options + (history.isEmpty() ? "" : "\n" + history + options);

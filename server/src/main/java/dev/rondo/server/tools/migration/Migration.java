@@ -149,20 +149,20 @@ public final class Migration {
   }
 
   /**
-   * Checks that the target may be written to, and marks it.
+   * Checks that the target may be written to, and writes the marker.
    *
    * @return whether it has no keys
    */
   private boolean prepare(Server to, String source, String history, String formerHistory)
       throws IOException {
     Selection selection = options.selection();
-    Marker.Mark mark =
-        new Marker.Mark(source, selection + (options.replace() ? " --replace" : ""), history);
+    Marker.Attempt attempt =
+        new Marker.Attempt(source, selection + (options.replace() ? " --replace" : ""), history);
     Optional<String> earlier = Marker.read(to);
     long keys =
         to.sizes(selection::writesDatabase).values().stream().mapToLong(Long::longValue).sum()
             - (earlier.isPresent() && selection.writesDatabase(0) ? 1 : 0);
-    if (earlier.isPresent() && !mark.resumes(earlier.get(), formerHistory)) {
+    if (earlier.isPresent() && !attempt.resumes(earlier.get(), formerHistory)) {
       throw new IOException(
           "the target has an interrupted copy %s: complete that first, or delete the key rondo:import"
               .formatted(earlier.get().lines().findFirst().orElse("")));
@@ -175,7 +175,7 @@ public final class Migration {
     if (earlier.isPresent() && options.replace() && !history.isEmpty()) {
       problems.warn(DELETIONS_UNKNOWN);
     }
-    Marker.write(to, mark.text());
+    Marker.write(to, attempt.text());
     return keys <= 0;
   }
 
@@ -267,7 +267,7 @@ public final class Migration {
   }
 
   /**
-   * Ends the migration. Unless keys differ, the target is no longer marked as incomplete.
+   * Ends the migration. Unless keys differ, the marker is deleted from the target.
    *
    * @return keys that differ, which should be none
    * @throws IOException if the target has failed over

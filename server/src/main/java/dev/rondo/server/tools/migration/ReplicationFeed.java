@@ -31,10 +31,10 @@ import java.util.Locale;
 final class ReplicationFeed extends RedisSocketReplicator implements ChangeFeed {
   private static final int RETRY_MILLIS = 1_000;
 
-  /** The length of the mark at the end of a snapshot that is sent without its length. */
-  private static final int END_MARK_BYTES = 40;
+  /** The length of the marker at the end of a snapshot that is sent without its length. */
+  private static final int END_MARKER_BYTES = 40;
 
-  private static final String END_MARK = "$EOF:";
+  private static final String END_MARKER = "$EOF:";
 
   private final KeyPositions commandKeys;
   private final DirtyKeys changes;
@@ -145,8 +145,8 @@ final class ReplicationFeed extends RedisSocketReplicator implements ChangeFeed 
       }
     }
     ByteArrayOutputStream head = new ByteArrayOutputStream();
-    if (line.toString().startsWith(END_MARK)) {
-      skipTo(line.substring(END_MARK.length()).getBytes(ISO_8859_1), in, head);
+    if (line.toString().startsWith(END_MARKER)) {
+      skipTo(line.substring(END_MARKER.length()).getBytes(ISO_8859_1), in, head);
     } else if (line.charAt(0) == '$') {
       long length = Long.parseLong(line.substring(1));
       while (head.size() < Math.min(length, DumpProperties.HEAD_BYTES)) {
@@ -168,13 +168,13 @@ final class ReplicationFeed extends RedisSocketReplicator implements ChangeFeed 
   /**
    * @param head receives the first bytes
    */
-  private static void skipTo(byte[] mark, RedisInputStream in, ByteArrayOutputStream head)
+  private static void skipTo(byte[] marker, RedisInputStream in, ByteArrayOutputStream head)
       throws IOException {
-    if (mark.length != END_MARK_BYTES) {
+    if (marker.length != END_MARKER_BYTES) {
       throw new IOException("a snapshot with an unknown end");
     }
-    byte[] last = new byte[END_MARK_BYTES];
-    for (int at = 0; ; at = (at + 1) % END_MARK_BYTES) {
+    byte[] last = new byte[END_MARKER_BYTES];
+    for (int at = 0; ; at = (at + 1) % END_MARKER_BYTES) {
       int next = in.read();
       if (next < 0) {
         throw new EOFException();
@@ -183,16 +183,16 @@ final class ReplicationFeed extends RedisSocketReplicator implements ChangeFeed 
         head.write(next);
       }
       last[at] = (byte) next;
-      if (next == (mark[END_MARK_BYTES - 1] & 0xff) && endsWith(mark, last, at + 1)) {
+      if (next == (marker[END_MARKER_BYTES - 1] & 0xff) && endsWith(marker, last, at + 1)) {
         return;
       }
     }
   }
 
-  /** Whether the ring buffer, read starting at {@code from}, equals the mark. */
-  private static boolean endsWith(byte[] mark, byte[] ring, int from) {
-    for (int i = 0; i < mark.length; i++) {
-      if (ring[(from + i) % mark.length] != mark[i]) {
+  /** Whether the ring buffer, read starting at {@code from}, equals the marker. */
+  private static boolean endsWith(byte[] marker, byte[] ring, int from) {
+    for (int i = 0; i < marker.length; i++) {
+      if (ring[(from + i) % marker.length] != marker[i]) {
         return false;
       }
     }

@@ -48,7 +48,7 @@ final class SeenKeys {
     return index;
   }
 
-  /** Never 0, which marks a free slot. */
+  /** Never 0, which stands for a free slot. */
   private static long hashOf(Key key) {
     long start = Crc64.continued(-1, new byte[] {(byte) key.database()}, 0, 1);
     return Crc64.continued(start, key.bytes(), 0, key.bytes().length) | 1;

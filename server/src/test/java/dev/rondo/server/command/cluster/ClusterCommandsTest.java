@@ -472,7 +472,7 @@ final class ClusterCommandsTest {
   }
 
   @Test
-  void keysOfASlotBeyondAPage() {
+  void keysOfASlotBeyondAChunk() {
     CommandHarness client = member();
     int keys = 2500;
     for (int i = 0; i < keys; i++) {

@@ -104,7 +104,7 @@ final class HashCommandsTest {
     }
     Set<String> seen = new HashSet<>();
     String cursor = "0";
-    int pages = 0;
+    int chunks = 0;
     do {
       String[] reply = harness.run("HSCAN", "h", cursor, "COUNT", "50").split("\r\n", -1);
       cursor = reply[2];
@@ -113,12 +113,12 @@ final class HashCommandsTest {
           assertThat(seen.add(reply[i])).as(reply[i]).isTrue();
         }
       }
-      harness.run("HSET", "h", "comes" + pages, "v");
-      harness.run("HDEL", "h", "comes" + (pages - 1));
-      pages++;
+      harness.run("HSET", "h", "comes" + chunks, "v");
+      harness.run("HDEL", "h", "comes" + (chunks - 1));
+      chunks++;
     } while (!cursor.equals("0"));
     assertThat(seen).hasSize(2_000);
-    assertThat(pages).isBetween(20, 60);
+    assertThat(chunks).isBetween(20, 60);
   }
 
   @Test

@@ -8,8 +8,8 @@ import dev.rondo.storage.store.BulkReads;
 import dev.rondo.storage.store.Draft;
 import dev.rondo.storage.store.FlushedRows;
 import dev.rondo.storage.store.Mutation;
-import dev.rondo.storage.store.PurgedPage;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.PurgedChunk;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.Store.Commit;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A store in memory, so that a test decides how many rows of other databases a scan passes over,
- * and whether pages come at once or when the test says. Not thread-safe.
+ * and whether chunks come at once or when the test says. Not thread-safe.
  */
 final class MemoryStore implements Store, StoreTransaction.Rows {
   /** The rows of each position of the ring. */
@@ -42,37 +42,37 @@ final class MemoryStore implements Store, StoreTransaction.Rows {
 
   private final int[] sizes = new int[CommandHarness.DATABASES];
   private final int maxPassedOver;
-  private final Queue<Runnable> heldPages = new ArrayDeque<>();
-  private boolean holdsPages;
-  private int pagesRead;
+  private final Queue<Runnable> heldChunks = new ArrayDeque<>();
+  private boolean holdsChunks;
+  private int chunksRead;
 
   /**
-   * @param maxPassedOver how many rows of other databases a page passes over and continues
+   * @param maxPassedOver how many rows of other databases a chunk passes over and continues
    */
   MemoryStore(int maxPassedOver) {
     this.maxPassedOver = maxPassedOver;
   }
 
   static long position(Key key) {
-    return ScanPage.cursorAt(key.slot(), key.hash());
+    return ScanChunk.cursorAt(key.slot(), key.hash());
   }
 
-  /** From now on pages come when {@link #releasePage} is called. */
-  void holdPages() {
-    holdsPages = true;
+  /** From now on chunks come when {@link #releaseChunk} is called. */
+  void holdChunks() {
+    holdsChunks = true;
   }
 
-  /** Lets one page come; returns whether there was one. */
-  boolean releasePage() {
-    Runnable page = heldPages.poll();
-    if (page != null) {
-      page.run();
+  /** Lets one chunk come; returns whether there was one. */
+  boolean releaseChunk() {
+    Runnable chunk = heldChunks.poll();
+    if (chunk != null) {
+      chunk.run();
     }
-    return page != null;
+    return chunk != null;
   }
 
-  int pagesRead() {
-    return pagesRead;
+  int chunksRead() {
+    return chunksRead;
   }
 
   @Override
@@ -175,7 +175,7 @@ final class MemoryStore implements Store, StoreTransaction.Rows {
 
   @Override
   public void scanSlots(
-      int firstSlot, int lastSlot, long cursor, int maxRows, Completion<ScanPage> done) {
+      int firstSlot, int lastSlot, long cursor, int maxRows, Completion<ScanChunk> done) {
     throw new UnsupportedOperationException("no test needs it");
   }
 
@@ -185,7 +185,7 @@ final class MemoryStore implements Store, StoreTransaction.Rows {
       int lastSlot,
       long cursor,
       BiPredicate<Key, Entry> mayGo,
-      Completion<PurgedPage> done) {
+      Completion<PurgedChunk> done) {
     throw new UnsupportedOperationException("no test needs it");
   }
 
@@ -248,32 +248,32 @@ final class MemoryStore implements Store, StoreTransaction.Rows {
   }
 
   @Override
-  public void scan(int database, long cursor, int maxRows, Completion<ScanPage> done) {
-    if (holdsPages) {
-      heldPages.add(() -> done.success(scan(database, cursor, maxRows)));
+  public void scan(int database, long cursor, int maxRows, Completion<ScanChunk> done) {
+    if (holdsChunks) {
+      heldChunks.add(() -> done.success(scan(database, cursor, maxRows)));
     } else {
       done.success(scan(database, cursor, maxRows));
     }
   }
 
   @Override
-  public ScanPage scan(int database, long cursor, int maxRows) {
-    pagesRead++;
-    List<ScanPage.Row> page = new ArrayList<>();
+  public ScanChunk scan(int database, long cursor, int maxRows) {
+    chunksRead++;
+    List<ScanChunk.Row> chunk = new ArrayList<>();
     int passedOver = 0;
     for (Map.Entry<Long, Map<Key, Entry>> some : rows.tailMap(cursor, true).entrySet()) {
-      if (page.size() >= maxRows || passedOver > maxPassedOver) {
-        return new ScanPage(some.getKey(), page);
+      if (chunk.size() >= maxRows || passedOver > maxPassedOver) {
+        return new ScanChunk(some.getKey(), chunk);
       }
       for (Map.Entry<Key, Entry> row : some.getValue().entrySet()) {
         if (row.getKey().database() == database) {
-          page.add(new ScanPage.Row(row.getKey(), row.getValue().unloaded()));
+          chunk.add(new ScanChunk.Row(row.getKey(), row.getValue().unloaded()));
         } else {
           passedOver++;
         }
       }
     }
-    return new ScanPage(ScanPage.END, page);
+    return new ScanChunk(ScanChunk.END, chunk);
   }
 
   @Override
@@ -317,7 +317,7 @@ final class MemoryStore implements Store, StoreTransaction.Rows {
   }
 
   @Override
-  public void markRecovered() {}
+  public void setRecovered() {}
 
   @Override
   public boolean isSynced() {

@@ -3,7 +3,7 @@ package dev.rondo.server.command.keys;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.FlushedRows;
 import dev.rondo.storage.store.Retention;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.StoreTransaction;
 import java.util.List;
 
@@ -42,7 +42,7 @@ enum NoFlushedRows implements FlushedRows {
   }
 
   @Override
-  public ScanPage scan(List<Retention.Flushed> rows, long cursor, int lastSlot, int maxRows) {
+  public ScanChunk scan(List<Retention.Flushed> rows, long cursor, int lastSlot, int maxRows) {
     throw new UnsupportedOperationException();
   }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.scan.ScanCursor;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** SCAN and KEYS over databases of many pages. */
+/** SCAN and KEYS over databases of many chunks. */
 final class ScanTest {
   private static final Pattern BULK = Pattern.compile("\\$\\d+\r\n(.*?)\r\n");
   private static final RandomGenerator RANDOM = RandomGenerator.of("L64X128MixRandom");
@@ -73,7 +73,7 @@ final class ScanTest {
     int calls = walk(client, shown);
     assertThat(shown).containsExactly("lonely");
     assertThat(calls).isLessThan(10);
-    assertThat(store.pagesRead()).isBetween(400, 600);
+    assertThat(store.chunksRead()).isBetween(400, 600);
   }
 
   @Test
@@ -84,7 +84,7 @@ final class ScanTest {
     assertThat(client.run("scan", "0")).isEqualTo("*2\r\n$1\r\n0\r\n*0\r\n");
     assertThat(client.run("keys", "*")).isEqualTo("*0\r\n");
     assertThat(client.run("randomkey")).isEqualTo("$-1\r\n");
-    assertThat(store.pagesRead()).isZero();
+    assertThat(store.chunksRead()).isZero();
   }
 
   @Test
@@ -112,34 +112,34 @@ final class ScanTest {
 
   @Test
   void theLastPositionIsOfTheRing() {
-    assertThat(ScanPage.cursorAt(16_383, -1)).isEqualTo(70_368_744_177_663L);
+    assertThat(ScanChunk.cursorAt(16_383, -1)).isEqualTo(70_368_744_177_663L);
     assertThat(ScanCursor.isBeyondEnd(70_368_744_177_663L)).isFalse();
     assertThat(ScanCursor.isBeyondEnd(70_368_744_177_664L)).isTrue();
   }
 
   @Test
-  void keysChainsPagesThatComeAtOnce() {
-    // A page for each key: so many nested calls would not fit the stack.
+  void keysChainsChunksThatComeAtOnce() {
+    // A chunk for each key: so many nested calls would not fit the stack.
     MemoryStore store = new MemoryStore(0);
     KeysClient client = withKeys(store, 10_000);
     client.select(1);
     client.run("set", "one", "1");
     assertThat(client.run("keys", "o*")).isEqualTo("*1\r\n$3\r\none\r\n");
-    assertThat(store.pagesRead()).isGreaterThan(9_900);
+    assertThat(store.chunksRead()).isGreaterThan(9_900);
   }
 
   @Test
-  void keysChainsPagesThatComeLater() {
+  void keysChainsChunksThatComeLater() {
     MemoryStore store = new MemoryStore(3);
     KeysClient client = withKeys(store, 2500);
-    store.holdPages();
+    store.holdChunks();
     List<String> replies = new ArrayList<>();
     client.start(replies::add, "keys", "*");
-    assertThat(store.releasePage()).isTrue();
-    assertThat(store.releasePage()).isTrue();
+    assertThat(store.releaseChunk()).isTrue();
+    assertThat(store.releaseChunk()).isTrue();
     assertThat(replies).isEmpty();
-    assertThat(store.releasePage()).isTrue();
-    assertThat(store.releasePage()).isFalse();
+    assertThat(store.releaseChunk()).isTrue();
+    assertThat(store.releaseChunk()).isFalse();
     assertThat(replies).hasSize(1);
     assertThat(new TreeSet<>(bulks(replies.get(0)))).isEqualTo(names(2500));
   }
@@ -149,7 +149,7 @@ final class ScanTest {
     MemoryStore store = new MemoryStore(3);
     KeysClient client = withKeys(store, 100);
     assertThat(client.run("keys", "key:5")).isEqualTo("*1\r\n$5\r\nkey:5\r\n");
-    assertThat(store.pagesRead()).isZero();
+    assertThat(store.chunksRead()).isZero();
   }
 
   @Test

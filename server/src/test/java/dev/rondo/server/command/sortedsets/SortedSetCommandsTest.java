@@ -145,7 +145,7 @@ final class SortedSetCommandsTest {
     return line.startsWith("m");
   }
 
-  /** Members come and go between the pages; those that stay are all seen. */
+  /** Members come and go between the chunks; those that stay are all seen. */
   @Test
   void aScanOfALargeSetSeesWhatStays() {
     Set<String> staying = new TreeSet<>();
@@ -155,15 +155,15 @@ final class SortedSetCommandsTest {
     }
     Set<String> seen = new TreeSet<>();
     String cursor = "0";
-    int pages = 0;
+    int chunks = 0;
     do {
       List<String> lines = harness.run("ZSCAN", "z", cursor, "COUNT", "20").lines().toList();
       cursor = lines.get(2);
       lines.stream().filter(this::isMember).forEach(seen::add);
-      harness.run("ZREM", "z", "x" + pages);
-      harness.run("ZADD", "z", "1", "x" + ++pages);
+      harness.run("ZREM", "z", "x" + chunks);
+      harness.run("ZADD", "z", "1", "x" + ++chunks);
     } while (!cursor.equals("0"));
-    assertThat(pages).isGreaterThan(20);
+    assertThat(chunks).isGreaterThan(20);
     assertThat(seen).containsAll(staying);
   }
 }

@@ -34,8 +34,8 @@ import dev.rondo.storage.store.BulkReads;
 import dev.rondo.storage.store.Draft;
 import dev.rondo.storage.store.FlushedRows;
 import dev.rondo.storage.store.Mutation;
-import dev.rondo.storage.store.PurgedPage;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.PurgedChunk;
+import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.Store.Commit;
@@ -339,7 +339,7 @@ final class NetFixture implements AutoCloseable {
     }
 
     @Override
-    public void scan(int database, long cursor, int maxRows, Completion<ScanPage> done) {
+    public void scan(int database, long cursor, int maxRows, Completion<ScanChunk> done) {
       throw new UnsupportedOperationException();
     }
 
@@ -350,7 +350,7 @@ final class NetFixture implements AutoCloseable {
 
     @Override
     public void scanSlots(
-        int firstSlot, int lastSlot, long cursor, int maxRows, Completion<ScanPage> done) {
+        int firstSlot, int lastSlot, long cursor, int maxRows, Completion<ScanChunk> done) {
       throw new UnsupportedOperationException();
     }
 
@@ -360,7 +360,7 @@ final class NetFixture implements AutoCloseable {
         int lastSlot,
         long cursor,
         BiPredicate<Key, Entry> mayGo,
-        Completion<PurgedPage> done) {
+        Completion<PurgedChunk> done) {
       throw new UnsupportedOperationException();
     }
 
@@ -450,7 +450,7 @@ final class NetFixture implements AutoCloseable {
     }
 
     @Override
-    public void markRecovered() {}
+    public void setRecovered() {}
 
     @Override
     public boolean isSynced() {

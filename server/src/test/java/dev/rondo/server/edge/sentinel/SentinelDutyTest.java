@@ -42,7 +42,7 @@ class SentinelDutyTest implements Candidacy, SentinelDuty.Ports {
 
   @Test
   void aNodeIsOfferedWhileItHasBeenReadyForSomeTime() {
-    spend(SentinelDuty.SETTLE_TICKS - 1, Fitness.READY);
+    spend(SentinelDuty.STABLE_TICKS - 1, Fitness.READY);
     assertThat(isOpen).isTrue();
     assertThat(offered).isZero();
 
@@ -50,7 +50,7 @@ class SentinelDutyTest implements Candidacy, SentinelDuty.Ports {
     assertThat(offered).isEqualTo(PORT);
 
     spend(1, Fitness.SERVING);
-    spend(SentinelDuty.SETTLE_TICKS - 1, Fitness.READY);
+    spend(SentinelDuty.STABLE_TICKS - 1, Fitness.READY);
     assertThat(offered).isZero();
   }
 
@@ -77,7 +77,7 @@ class SentinelDutyTest implements Candidacy, SentinelDuty.Ports {
 
   @Test
   void aNodeThatIsCutOffPublishesNothingAndDisconnectsClientsForSomeTime() {
-    spend(SentinelDuty.SETTLE_TICKS, Fitness.READY);
+    spend(SentinelDuty.STABLE_TICKS, Fitness.READY);
     masters = Nodes.masters(1);
 
     spend(SentinelDuty.DISCONNECT_TICKS - 1, Fitness.CUT_OFF);

@@ -93,7 +93,7 @@ final class ScriptQueue {
         .anyMatch(each -> next(each.getKey(), each.getValue()) != null);
   }
 
-  /** Returns the next task and marks it as running; null for none. Slots are served round-robin. */
+  /** Returns the next task and flags it as running; null for none. Slots are served round-robin. */
   @Nullable Task next() {
     Task next = null;
     for (Map.Entry<Integer, Deque<Task>> each : waiting.entrySet()) {

@@ -14,10 +14,10 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends this node's marks to the live members, and keeps their latest answers. A mark is raised
+ * Sends this node's rollback counters to the live members, and keeps their latest answers. A counter is raised
  * after the first answer of a run, and regularly from then on. Thread-safe.
  */
-final class MarkExchange {
+final class RollbackCounterExchange {
   /** A copy of a running node's disk is exposed if the node ran so much longer. */
   private static final long RAISE_MILLIS = 10_000;
 
@@ -25,7 +25,7 @@ final class MarkExchange {
 
   private static final class Peer {
     /** Null until the member has answered, since it was last unreachable. */
-    RecoveryMessages.@Nullable MarkReply answer;
+    RecoveryMessages.@Nullable RollbackCounterReply answer;
 
     boolean isAsked;
     long raiseMillis = Long.MIN_VALUE;
@@ -34,31 +34,31 @@ final class MarkExchange {
   private final ClusterState state;
   private final Requests requests;
   private final Timers timers;
-  private final Marks marks;
-  private final BiConsumer<NodeId, RecoveryMessages.MarkReply> judge;
+  private final RollbackCounters counters;
+  private final BiConsumer<NodeId, RecoveryMessages.RollbackCounterReply> judge;
   private final Runnable whenAnswered;
   private final Map<NodeId, Peer> peers = new ConcurrentHashMap<>();
 
   /**
    * @param judge receives each answer before it has any effect here
    */
-  MarkExchange(
+  RollbackCounterExchange(
       ClusterState state,
       Requests requests,
       Timers timers,
-      Marks marks,
-      BiConsumer<NodeId, RecoveryMessages.MarkReply> judge,
+      RollbackCounters counters,
+      BiConsumer<NodeId, RecoveryMessages.RollbackCounterReply> judge,
       Runnable whenAnswered) {
     this.state = state;
     this.requests = requests;
     this.timers = timers;
-    this.marks = marks;
+    this.counters = counters;
     this.judge = judge;
     this.whenAnswered = whenAnswered;
   }
 
   /**
-   * Sends the marks that are due.
+   * Sends the counters that are due.
    *
    * @param live the other members that are live
    * @param needsAll whether to ask also those whose answers are known
@@ -73,9 +73,9 @@ final class MarkExchange {
             state.addressOf(member),
             ConnectionClass.GOSSIP,
             timers.deadlineIn(TIMEOUT_MILLIS),
-            id -> new RecoveryMessages.Mark(id, marks.toSend(member)),
+            id -> new RecoveryMessages.RollbackCounter(id, counters.toSend(member)),
             new ReplyCallback<>(
-                RecoveryMessages.MarkReply.class,
+                RecoveryMessages.RollbackCounterReply.class,
                 reply -> answered(member, peer, reply),
                 () -> failed(peer)));
       }
@@ -83,23 +83,23 @@ final class MarkExchange {
   }
 
   private synchronized boolean tryBegin(NodeId member, Peer peer, boolean isNeeded) {
-    RecoveryMessages.MarkReply last = peer.answer;
+    RecoveryMessages.RollbackCounterReply last = peer.answer;
     boolean isDue =
         isNeeded
             || last == null
-            || last.mark() < marks.toSend(member)
+            || last.counter() < counters.toSend(member)
             || timers.monotonicMillis() >= peer.raiseMillis;
     boolean begins = isDue && !peer.isAsked;
     peer.isAsked |= begins;
     return begins;
   }
 
-  private void answered(NodeId member, Peer peer, RecoveryMessages.MarkReply reply) {
+  private void answered(NodeId member, Peer peer, RecoveryMessages.RollbackCounterReply reply) {
     judge.accept(member, reply);
     synchronized (this) {
       long now = timers.monotonicMillis();
-      if (now >= peer.raiseMillis || marks.isUnknown(member, reply.mark())) {
-        marks.raise(member, reply.mark());
+      if (now >= peer.raiseMillis || counters.isUnknown(member, reply.counter())) {
+        counters.raise(member, reply.counter());
         peer.raiseMillis = now + RAISE_MILLIS;
       }
       peer.answer = reply;
@@ -117,7 +117,7 @@ final class MarkExchange {
     return state.isLive(member) && answerOf(member) != null;
   }
 
-  synchronized RecoveryMessages.@Nullable MarkReply answerOf(NodeId member) {
+  synchronized RecoveryMessages.@Nullable RollbackCounterReply answerOf(NodeId member) {
     Peer peer = peers.get(member);
     return peer == null ? null : peer.answer;
   }

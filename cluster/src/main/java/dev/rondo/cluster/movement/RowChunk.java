@@ -13,18 +13,18 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A page of rows as bytes: each is a {@link KeyedRow}, with the entry as {@link EntryCodec} writes
- * it. The previous release also requests pages of versions alone.
+ * A chunk of rows as bytes: each is a {@link KeyedRow}, with the entry as {@link EntryCodec} writes
+ * it. The previous release also requests chunks of versions alone.
  */
-final class RowPage {
-  /** About how long a page gets. */
+final class RowChunk {
+  /** About how long a chunk gets. */
   static final int BYTES = 1 << 20;
 
   private final List<KeyedRow> rows = new ArrayList<>();
   private int size;
   private final Function<Entry, byte[]> encoder;
 
-  RowPage(Function<Entry, byte[]> encoder) {
+  RowChunk(Function<Entry, byte[]> encoder) {
     this.encoder = encoder;
   }
 
@@ -42,26 +42,26 @@ final class RowPage {
   }
 
   byte[] toBytes() {
-    ByteBuffer page = ByteBuffer.allocate(size);
-    rows.forEach(row -> row.writeTo(page));
-    return page.array();
+    ByteBuffer chunk = ByteBuffer.allocate(size);
+    rows.forEach(row -> row.writeTo(chunk));
+    return chunk.array();
   }
 
   /**
-   * Decodes a page of whole rows and offers.
+   * Decodes a chunk of whole rows and offers.
    *
    * @throws IllegalArgumentException when the bytes are malformed
    */
-  static List<Row> read(byte[] page) {
+  static List<Row> read(byte[] chunk) {
     List<Row> rows = new ArrayList<>();
-    ByteBuffer in = ByteBuffer.wrap(page);
+    ByteBuffer in = ByteBuffer.wrap(chunk);
     try {
       while (in.hasRemaining()) {
         KeyedRow next = KeyedRow.read(in);
         rows.add(new Row(next.key(), OfferCodec.decodeRowOrOffer(next.bytes())));
       }
     } catch (BufferUnderflowException | StoreException e) {
-      throw new IllegalArgumentException("a page of rows is malformed", e);
+      throw new IllegalArgumentException("a chunk of rows is malformed", e);
     }
     return rows;
   }

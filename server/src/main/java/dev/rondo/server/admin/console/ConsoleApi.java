@@ -30,10 +30,10 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The contents of the pages. Each waits for other nodes for {@link Inquiry#PATIENCE_MILLIS} at
+ * The JSON that the web pages show. Each method waits for other nodes for {@link Inquiry#PATIENCE_MILLIS} at
  * most, and shows those that have answered. Thread-safe.
  */
-public final class Pages {
+public final class ConsoleApi {
   private final Doctor doctor;
   private final Inquiry inquiry;
   private final Histories histories;
@@ -41,7 +41,7 @@ public final class Pages {
   private final ConsoleAccess access;
 
   /**
-   * The first page.
+   * The overview.
    *
    * @param figures by the id of each node that answered
    * @param change the kind of the change of the ring; null for none
@@ -75,15 +75,15 @@ public final class Pages {
   public record Answers<T>(Map<String, T> answers, List<String> missing) {}
 
   /**
-   * A key's page.
+   * The details of a key.
    *
    * @param replicas their ids, in the order of the preference list
    * @param agreement one sentence, as {@code rondo key} prints it
    */
-  public record KeyPage(
+  public record KeyDetails(
       long slot, List<String> replicas, String agreement, Map<String, Activity.Copy> copies) {}
 
-  public Pages(
+  public ConsoleApi(
       Doctor doctor, Inquiry inquiry, Histories histories, EventList events, ConsoleAccess access) {
     this.histories = histories;
     this.events = events;
@@ -92,7 +92,7 @@ public final class Pages {
     this.access = access;
   }
 
-  Overview overview(PageRequest request) {
+  Overview overview(ApiRequest request) {
     access.account(request);
     doctor.refresh().join();
     Survey survey = doctor.survey();
@@ -122,12 +122,12 @@ public final class Pages {
         survey.layout().describeChange(Layout.Node::label).orElse(null));
   }
 
-  SlotMap ring(PageRequest request) {
+  SlotMap ring(ApiRequest request) {
     access.account(request);
     return SlotMap.of(doctor.layout());
   }
 
-  Answers<History.Samples> history(PageRequest request) {
+  Answers<History.Samples> history(ApiRequest request) {
     access.account(request);
     long after = request.number("after", Long.MAX_VALUE);
     Answers<History.Samples> all = new Answers<>(new LinkedHashMap<>(), new ArrayList<>());
@@ -144,12 +144,12 @@ public final class Pages {
   }
 
   /** They name users and settings. */
-  Map<String, List<EventList.Event>> events(PageRequest request) {
+  Map<String, List<EventList.Event>> events(ApiRequest request) {
     access.mayRun(request, "ACL", "LOG");
     return Map.of("events", events.all());
   }
 
-  Answers<Activity.Keys> keys(PageRequest request) {
+  Answers<Activity.Keys> keys(ApiRequest request) {
     Predicate<String> isVisible = keysOf(access.mayRun(request, "HOTSPOTS"));
     return askAll(
         Topic.KEYS,
@@ -161,7 +161,7 @@ public final class Pages {
                 keys.large().stream().filter(large -> isVisible.test(large.key())).toList()));
   }
 
-  Answers<Activity.SlowCommands> slowCommands(PageRequest request) {
+  Answers<Activity.SlowCommands> slowCommands(ApiRequest request) {
     Predicate<String> isVisible = keysOf(access.mayRun(request, "SLOWLOG", "GET"));
     return askAll(
         Topic.SLOW,
@@ -182,12 +182,12 @@ public final class Pages {
                     .toList()));
   }
 
-  Answers<Activity.Clients> clients(PageRequest request) {
+  Answers<Activity.Clients> clients(ApiRequest request) {
     access.mayRun(request, "CLIENT", "LIST");
     return askAll(Topic.CLIENTS, List.of(), Activity.Clients.class, clients -> clients);
   }
 
-  KeyPage key(PageRequest request) {
+  KeyDetails key(ApiRequest request) {
     byte[] key = KeyText.parse(request.text("key"));
     access.mayInspect(request, key);
     long database = request.number("database", access.databases() - 1L);
@@ -206,7 +206,7 @@ public final class Pages {
                 Activity.Copy.class,
                 copy -> copy)
             .answers();
-    return new KeyPage(
+    return new KeyDetails(
         slot,
         replicas.stream().map(NodeId::toString).toList(),
         Agreement.of(copies.values().stream().map(Activity.Copy::fields).toList(), replicas.size()),

@@ -6,4 +6,4 @@ package dev.rondo.storage.store;
  * @param scanned the rows as they were before
  * @param purged how many of them were removed
  */
-public record PurgedPage(ScanPage scanned, int purged) {}
+public record PurgedChunk(ScanChunk scanned, int purged) {}

@@ -13,18 +13,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The marks that this node has sent and received, and the file that keeps them. A mark is a counter
+ * The rollback counters that this node has sent and received, and the file that keeps them. Each is a number
  * for one other member, which is sent only when it is on the disk. So a member that knows a higher
- * mark than the disk has seen a later state of the disk. Thread-safe.
+ * counter than the disk has seen a later state of the disk. Thread-safe.
  */
-final class Marks {
-  private static final Logger LOG = LoggerFactory.getLogger(Marks.class);
+final class RollbackCounters {
+  private static final Logger LOG = LoggerFactory.getLogger(RollbackCounters.class);
 
   private final StateFile file;
   private final Store store;
   private final ContactHistory ledger;
 
-  /** The marks to send: those of the last save that has ended. */
+  /** The counters to send: those of the last save that has ended. */
   private Map<NodeId, Long> durable;
 
   private boolean isChanged;
@@ -34,7 +34,7 @@ final class Marks {
   /**
    * @param store has the threads that may wait for the disk
    */
-  Marks(StateFile file, Store store) {
+  RollbackCounters(StateFile file, Store store) {
     this.file = file;
     this.store = store;
     this.ledger = load(file);
@@ -46,7 +46,7 @@ final class Marks {
     try {
       return bytes == null ? new ContactHistory() : ContactHistory.decode(bytes);
     } catch (IllegalArgumentException damaged) {
-      LOG.warn("the marks cannot be decoded, so this node recovers: {}", damaged.getMessage());
+      LOG.warn("the rollback counters cannot be decoded, so this node recovers: {}", damaged.getMessage());
       ContactHistory empty = new ContactHistory();
       empty.wentBack = true;
       return empty;
@@ -63,20 +63,20 @@ final class Marks {
     return durable.getOrDefault(member, 0L);
   }
 
-  /** Notes a member's mark, and returns the highest one that it has ever sent. */
-  synchronized long hear(NodeId member, long mark) {
+  /** Notes a member's counter, and returns the highest one that it has ever sent. */
+  synchronized long hear(NodeId member, long counter) {
     ContactHistory.Row row = ledger.of(member);
-    isChanged |= mark > row.heard;
-    row.heard = Math.max(row.heard, mark);
+    isChanged |= counter > row.heard;
+    row.heard = Math.max(row.heard, counter);
     return row.heard;
   }
 
-  /** Whether a member knows a mark that this disk has never had. */
-  synchronized boolean isUnknown(NodeId member, long mark) {
-    return mark > ledger.of(member).told;
+  /** Whether a member knows a counter that this disk has never had. */
+  synchronized boolean isUnknown(NodeId member, long counter) {
+    return counter > ledger.of(member).told;
   }
 
-  /** The next mark for a member will be higher than the one that it knows. */
+  /** The next counter for a member will be higher than the one that it knows. */
   synchronized void raise(NodeId member, long known) {
     ContactHistory.Row row = ledger.of(member);
     isChanged |= known >= row.told;
@@ -144,7 +144,7 @@ final class Marks {
 
   private synchronized void failed(Throwable cause) {
     if (!hasFailed) {
-      LOG.warn("the marks cannot be saved, trying again", cause);
+      LOG.warn("the rollback counters cannot be saved, trying again", cause);
     }
     isChanged = true;
     isSaving = false;

@@ -3,7 +3,7 @@ package dev.rondo.server.node;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.server.admin.console.Console;
 import dev.rondo.server.admin.console.ConsoleAccess;
-import dev.rondo.server.admin.console.Pages;
+import dev.rondo.server.admin.console.ConsoleApi;
 import dev.rondo.server.admin.doctor.HealthMeters;
 import dev.rondo.server.admin.metrics.AdminServer;
 import dev.rondo.server.admin.metrics.NodeMetrics;
@@ -29,15 +29,15 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connects the HTTP pages for the console, metrics and health with the parts of a node. */
-final class AdminPages {
-  private static final Logger LOG = LoggerFactory.getLogger(AdminPages.class);
+/** Connects the HTTP endpoints for the console, metrics and health with the parts of a node. */
+final class AdminEndpoints {
+  private static final Logger LOG = LoggerFactory.getLogger(AdminEndpoints.class);
 
   private record Port(int number, boolean isEncrypted) {}
 
-  private AdminPages() {}
+  private AdminEndpoints() {}
 
-  /** Serves the pages, if {@code admin-port} or {@code console-tls-port} is set. */
+  /** Serves the endpoints, if {@code admin-port} or {@code console-tls-port} is set. */
   static void open(
       NodeParts parts, NodeDoctor doctor, CommandTable commands, BooleanSupplier isStopping)
       throws IOException {
@@ -76,7 +76,7 @@ final class AdminPages {
     Console console =
         new Console(
             access,
-            new Pages(
+            new ConsoleApi(
                 doctor.doctor(),
                 doctor.inquiry(),
                 doctor.histories(),
@@ -84,14 +84,14 @@ final class AdminPages {
                 access));
     String host = config.get(MonitoringSettings.ADMIN_BIND);
     for (Port port : ports) {
-      AdminServer pages =
+      AdminServer server =
           AdminServer.start(
               new InetSocketAddress(host, port.number()),
-              port.isEncrypted() ? Objects.requireNonNull(base.tls()).forPages() : null,
+              port.isEncrypted() ? Objects.requireNonNull(base.tls()).forHttp() : null,
               scrape,
               probes.byPath(),
               console);
-      base.resources().add(pages, AdminServer::close);
+      base.resources().add(server, AdminServer::close);
       LOG.info(
           "the console is at {}://{}/",
           port.isEncrypted() ? "https" : "http",

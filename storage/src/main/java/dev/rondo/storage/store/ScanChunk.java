@@ -10,7 +10,7 @@ import java.util.List;
  * @param nextCursor where to continue; {@link #END} when there are no more
  * @param rows the rows, also expired ones and tombstones, without contents
  */
-public record ScanPage(long nextCursor, List<Row> rows) {
+public record ScanChunk(long nextCursor, List<Row> rows) {
   /** The cursor for the beginning, and the next cursor at the end. */
   public static final long END = 0;
 

@@ -3,19 +3,19 @@ package dev.rondo.storage.memory;
 import java.util.Arrays;
 
 /**
- * The use of a page of {@link Cells}, which has cells of one size. Changed under its size's lock.
+ * The use of a slab of {@link Cells}, which has cells of one size. Changed under its size's lock.
  */
-final class CellPage {
+final class Slab {
   /** This object and the headers of its arrays. */
   private static final int OVERHEAD_BYTES = 144;
 
   final int number;
   final int cellBytes;
 
-  /** The index of its size; negative for a page with one cell of any size. */
+  /** The index of its size; negative for a slab with one cell of any size. */
   final int size;
 
-  /** Its index among the pages of its size with free cells; negative if it is not there. */
+  /** Its index among the slabs of its size with free cells; negative if it is not there. */
   int place = -1;
 
   /** Whether its cells are being moved away. */
@@ -29,13 +29,13 @@ final class CellPage {
   private int firstFree;
   private int used;
 
-  CellPage(int number, int size, int cellBytes, int pageBytes) {
+  Slab(int number, int size, int cellBytes, int slabBytes) {
     this.number = number;
     this.size = size;
     this.cellBytes = cellBytes;
 
-    this.owners = new int[pageBytes / cellBytes];
-    this.weightBytes = OVERHEAD_BYTES + pageBytes + (long) Integer.BYTES * owners.length;
+    this.owners = new int[slabBytes / cellBytes];
+    this.weightBytes = OVERHEAD_BYTES + slabBytes + (long) Integer.BYTES * owners.length;
     Arrays.setAll(owners, cell -> ~(cell + 1));
   }
 

@@ -5,36 +5,36 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The arrays of the pages of {@link Cells}, by number. Those of lent memory are held softly, so
+ * The arrays of the slabs of {@link Cells}, by number. Those of lent memory are held softly, so
  * that the collector takes them when the heap is full. One reference serves a <i>group</i> of
- * pages: a look-up mostly waits for memory, and few references stay in the processor's cache.
+ * slabs: a look-up mostly waits for memory, and few references stay in the processor's cache.
  *
- * <p>Changed by one thread at a time. The latch of a cell's owner publishes its page to others.
+ * <p>Changed by one thread at a time. The latch of a cell's owner publishes its slab to others.
  */
-final class PageArrays {
-  /** A thread that uses a page during a collection may keep its whole group alive. */
-  private static final int GROUP_PAGES = 32;
+final class SlabArrays {
+  /** A thread that uses a slab during a collection may keep its whole group alive. */
+  private static final int GROUP_SLABS = 32;
 
   private final boolean isLent;
 
-  /** The pages that are not lent. */
-  private volatile byte[][] kept = new byte[GROUP_PAGES][];
+  /** The slabs that are not lent. */
+  private volatile byte[][] kept = new byte[GROUP_SLABS][];
 
-  /** Each is the soft reference of an array of lent pages. */
+  /** Each is the soft reference of an array of lent slabs. */
   private volatile @Nullable SoftReference<?>[] groups = new SoftReference<?>[1];
 
-  PageArrays(boolean isLent) {
+  SlabArrays(boolean isLent) {
     this.isLent = isLent;
   }
 
-  /** Null if there is no such page, or the collector has taken it. */
+  /** Null if there is no such slab, or the collector has taken it. */
   byte @Nullable [] get(int number) {
     if (!isLent) {
       byte[][] all = kept;
       return number < all.length ? all[number] : null;
     }
-    byte[][] group = group(number / GROUP_PAGES);
-    return group == null ? null : group[number % GROUP_PAGES];
+    byte[][] group = group(number / GROUP_SLABS);
+    return group == null ? null : group[number % GROUP_SLABS];
   }
 
   private byte @Nullable [][] group(int index) {
@@ -43,22 +43,22 @@ final class PageArrays {
     return held == null ? null : (byte[][]) held.get();
   }
 
-  @SuppressWarnings("NullAway") // there is null for each missing page
+  @SuppressWarnings("NullAway") // there is null for each missing slab
   void set(int number, byte @Nullable [] bytes) {
     if (!isLent) {
       kept = number < kept.length ? kept : Arrays.copyOf(kept, 2 * number);
       kept[number] = bytes;
       return;
     }
-    int index = number / GROUP_PAGES;
+    int index = number / GROUP_SLABS;
     byte[][] group = group(index);
     if (group == null) {
-      group = new byte[GROUP_PAGES][];
+      group = new byte[GROUP_SLABS][];
       if (index >= groups.length) {
         groups = Arrays.copyOf(groups, 2 * index);
       }
       groups[index] = new SoftReference<>(group);
     }
-    group[number % GROUP_PAGES] = bytes;
+    group[number % GROUP_SLABS] = bytes;
   }
 }

@@ -20,7 +20,7 @@ import java.util.Objects;
  *     ports of a host
  * @param fields of the query, or of a posted form
  */
-record PageRequest(
+record ApiRequest(
     InetSocketAddress from,
     boolean isEncrypted,
     String host,
@@ -28,12 +28,12 @@ record PageRequest(
     Map<String, String> fields) {
   private static final int MAX_FORM_BYTES = 8192;
 
-  static PageRequest of(HttpExchange exchange) throws IOException {
+  static ApiRequest of(HttpExchange exchange) throws IOException {
     String form = Objects.requireNonNullElse(exchange.getRequestURI().getRawQuery(), "");
     if (exchange.getRequestMethod().equals("POST")) {
       form = new String(exchange.getRequestBody().readNBytes(MAX_FORM_BYTES), UTF_8);
     }
-    return new PageRequest(
+    return new ApiRequest(
         exchange.getRemoteAddress(),
         exchange instanceof HttpsExchange,
         header(exchange, "Host"),

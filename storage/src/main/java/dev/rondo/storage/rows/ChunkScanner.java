@@ -7,7 +7,7 @@ import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.RowKey;
-import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.ScanChunk;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -19,17 +19,17 @@ import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads pages of rows in the order of slots and hashes. Only versions are decoded. A scan of one
+ * Reads chunks of rows in the order of slots and hashes. Only versions are decoded. A scan of one
  * database skips the slots, and the parts of slots, in which it has no rows or only deleted ones.
  */
-public final class PageScanner {
-  /** After skipping so many rows, a page ends even if it is not full. */
+public final class ChunkScanner {
+  /** After skipping so many rows, a chunk ends even if it is not full. */
   public static final int MAX_PASSED_ROWS = 10_000;
 
   private final RowScanner scanner;
   private final SlotCounts slots;
 
-  public PageScanner(RowScanner scanner, SlotCounts slots) {
+  public ChunkScanner(RowScanner scanner, SlotCounts slots) {
     this.scanner = scanner;
     this.slots = slots;
   }
@@ -70,12 +70,12 @@ public final class PageScanner {
 
     /** The place from which to continue. */
     private long from(long cursor) {
-      return Math.max(cursor, ScanPage.cursorAt(firstSlot, 0));
+      return Math.max(cursor, ScanChunk.cursorAt(firstSlot, 0));
     }
 
     /** The place after the last that is wanted. */
     private long end() {
-      return ScanPage.cursorAt(lastSlot + 1, 0);
+      return ScanChunk.cursorAt(lastSlot + 1, 0);
     }
   }
 
@@ -85,43 +85,43 @@ public final class PageScanner {
   }
 
   /**
-   * Reads a page.
+   * Reads a chunk.
    *
    * @param more changes that replace the visible rows
    */
-  ScanPage scan(Range range, long cursor, int maxRows, Overlay more) {
+  ScanChunk scan(Range range, long cursor, int maxRows, Overlay more) {
     long from = range.from(cursor);
     NavigableMap<byte[], StoredRow> changed = new TreeMap<>(Arrays::compareUnsigned);
     BiConsumer<Key, StoredRow> add =
         (key, row) -> {
-          long position = ScanPage.cursorAt(key.slot(), key.hash());
+          long position = ScanChunk.cursorAt(key.slot(), key.hash());
           if (range.wants(key.database()) && position >= from && position < range.end()) {
             changed.put(RowKey.encode(key), row);
           }
         };
     more.forEach(add);
-    Page page = new Page(range, maxRows);
+    Chunk chunk = new Chunk(range, maxRows);
     boolean readsAll = range.onlyId() == Range.SEVERAL || !changed.isEmpty();
     boolean all =
-        readsAll ? read(new Run(from, range.end()), changed, page) : readUsedSlots(from, page);
-    return new ScanPage(all ? ScanPage.END : page.lastPosition + 1, page.rows);
+        readsAll ? read(new Run(from, range.end()), changed, chunk) : readUsedSlots(from, chunk);
+    return new ScanChunk(all ? ScanChunk.END : chunk.lastPosition + 1, chunk.rows);
   }
 
   /** A part of the table to read, as positions; the end is not included. */
   private record Run(long from, long end) {}
 
-  private boolean readUsedSlots(long from, Page page) {
-    SlotCounts.OfDatabase database = slots.of(page.range.onlyId());
+  private boolean readUsedSlots(long from, Chunk chunk) {
+    SlotCounts.OfDatabase database = slots.of(chunk.range.onlyId());
     if (database == null) {
       return true;
     }
-    page.usedSlots = database;
+    chunk.usedSlots = database;
     long next = from;
-    int slot = database.firstUsed(ScanPage.slotOf(from));
+    int slot = database.firstUsed(ScanChunk.slotOf(from));
     while (slot < Slots.COUNT) {
       int end = database.endOfRun(slot);
-      Run run = new Run(Math.max(next, ScanPage.cursorAt(slot, 0)), ScanPage.cursorAt(end, 0));
-      if (!read(run, new TreeMap<>(Arrays::compareUnsigned), page)) {
+      Run run = new Run(Math.max(next, ScanChunk.cursorAt(slot, 0)), ScanChunk.cursorAt(end, 0));
+      if (!read(run, new TreeMap<>(Arrays::compareUnsigned), chunk)) {
         break;
       }
       next = run.end();
@@ -129,80 +129,80 @@ public final class PageScanner {
     }
     boolean all = slot == Slots.COUNT;
     // slots that were read from the beginning to the end
-    int first = ScanPage.slotOf(from + 0xFFFF_FFFFL);
-    database.read(first, all ? Slots.COUNT : ScanPage.slotOf(page.lastPosition), page.rows);
+    int first = ScanChunk.slotOf(from + 0xFFFF_FFFFL);
+    database.read(first, all ? Slots.COUNT : ScanChunk.slotOf(chunk.lastPosition), chunk.rows);
     return all;
   }
 
-  /** Adds a run's rows to the page; true when all have been added. */
-  private boolean read(Run run, NavigableMap<byte[], StoredRow> changed, Page page) {
-    int lastSlot = ScanPage.slotOf(run.end() - 1);
-    return scanner.scan(lastSlot, page.range.onlyOnce(), rows -> merge(rows, run, changed, page));
+  /** Adds a run's rows to the chunk; true when all have been added. */
+  private boolean read(Run run, NavigableMap<byte[], StoredRow> changed, Chunk chunk) {
+    int lastSlot = ScanChunk.slotOf(run.end() - 1);
+    return scanner.scan(lastSlot, chunk.range.onlyOnce(), rows -> merge(rows, run, changed, chunk));
   }
 
-  /** Fills the page from both sources; true when both are at their end. */
+  /** Fills the chunk from both sources; true when both are at their end. */
   private static boolean merge(
-      MergedRows rows, Run run, NavigableMap<byte[], StoredRow> changed, Page page) {
-    Range range = page.range;
-    for (boolean more = rows.seek(RowKey.firstAt(run.from())); more; more = next(rows, page)) {
+      MergedRows rows, Run run, NavigableMap<byte[], StoredRow> changed, Chunk chunk) {
+    Range range = chunk.range;
+    for (boolean more = rows.seek(RowKey.firstAt(run.from())); more; more = next(rows, chunk)) {
       byte[] rowKey = rows.rowKey();
       long position = rows.position();
       if (position >= run.end()) {
         break;
       }
-      if (!addChangedBefore(rowKey, changed, page)) {
+      if (!addChangedBefore(rowKey, changed, chunk)) {
         return false;
       }
-      if (!page.hasRoomAt(position)) {
+      if (!chunk.hasRoomAt(position)) {
         return false;
       }
       Key key = range.wants(RowKey.database(rowKey)) ? rows.key() : null;
       if (key == null) {
-        page.pass(position);
+        chunk.pass(position);
       } else if (changed.containsKey(rowKey)) {
-        page.add(position, key, changed.pollFirstEntry().getValue());
+        chunk.add(position, key, changed.pollFirstEntry().getValue());
       } else {
-        page.add(position, key, rows.version(key));
+        chunk.add(position, key, rows.version(key));
       }
     }
-    return addChangedBefore(null, changed, page);
+    return addChangedBefore(null, changed, chunk);
   }
 
   /** Moves on; to the database's next part of a slot if rows of others are in the way. */
-  private static boolean next(MergedRows rows, Page page) {
-    SlotCounts.OfDatabase database = page.usedSlots;
-    if (database != null && page.hasPassedLast) {
-      long used = database.firstUsedPosition(page.lastPosition);
-      if (used > page.lastPosition) {
-        return used < page.range.end() && rows.skipTo(RowKey.firstAt(used));
+  private static boolean next(MergedRows rows, Chunk chunk) {
+    SlotCounts.OfDatabase database = chunk.usedSlots;
+    if (database != null && chunk.hasPassedLast) {
+      long used = database.firstUsedPosition(chunk.lastPosition);
+      if (used > chunk.lastPosition) {
+        return used < chunk.range.end() && rows.skipTo(RowKey.firstAt(used));
       }
     }
     return rows.next();
   }
 
-  /** Adds the changed rows before a row, or all; false when the page was full before. */
+  /** Adds the changed rows before a row, or all; false when the chunk was full before. */
   private static boolean addChangedBefore(
-      byte @Nullable [] rowKey, NavigableMap<byte[], StoredRow> changed, Page page) {
+      byte @Nullable [] rowKey, NavigableMap<byte[], StoredRow> changed, Chunk chunk) {
     while (!changed.isEmpty()) {
       Map.Entry<byte[], StoredRow> first = changed.firstEntry();
       if (rowKey != null && Arrays.compareUnsigned(first.getKey(), rowKey) >= 0) {
         return true;
       }
       long position = RowKey.position(first.getKey());
-      if (!page.hasRoomAt(position)) {
+      if (!chunk.hasRoomAt(position)) {
         return false;
       }
-      page.add(position, RowKey.decode(ByteCursor.wrap(first.getKey())), first.getValue());
+      chunk.add(position, RowKey.decode(ByteCursor.wrap(first.getKey())), first.getValue());
       changed.pollFirstEntry();
     }
     return true;
   }
 
-  /** A page being filled. */
-  private static final class Page {
+  /** A chunk being filled. */
+  private static final class Chunk {
     private final Range range;
     private final int maxRows;
-    private final List<ScanPage.Row> rows = new ArrayList<>();
+    private final List<ScanChunk.Row> rows = new ArrayList<>();
     private long lastPosition = -1;
     private int passed;
     private boolean hasPassedLast;
@@ -210,7 +210,7 @@ public final class PageScanner {
     /** Null if no slot may be skipped. */
     private SlotCounts.@Nullable OfDatabase usedSlots;
 
-    Page(Range range, int maxRows) {
+    Chunk(Range range, int maxRows) {
       this.range = range;
       this.maxRows = maxRows;
     }
@@ -236,7 +236,7 @@ public final class PageScanner {
       int database = range.databaseOf().applyAsInt(key.database());
       Body body = row.body();
       boolean isLogged = body != null && body.isLogged();
-      rows.add(new ScanPage.Row(key.inDatabase(database), row.entry().unloaded(), isLogged));
+      rows.add(new ScanChunk.Row(key.inDatabase(database), row.entry().unloaded(), isLogged));
     }
   }
 }

@@ -8,14 +8,14 @@ import java.util.Set;
 
 /**
  * The rows of {@code meta} that name pages which no row of the table has: those of a draft, or the
- * parts of a large body. A mark is written before the first page, and deleted together with its
+ * parts of a large body. A marker is written before the first page, and deleted together with its
  * pages, or in the batch that has its row.
  */
-public final class DraftMarks {
+public final class DraftMarkers {
   private static final byte[] FIRST = "draft".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] END = "drafu".getBytes(StandardCharsets.US_ASCII);
 
-  private DraftMarks() {}
+  private DraftMarkers() {}
 
   public static byte[] key(Key physical, long collection) {
     byte[] prefix = PageKeys.prefix(physical, collection);
@@ -28,34 +28,34 @@ public final class DraftMarks {
         table.walkUntil(
             Family.META,
             END,
-            marks -> {
-              for (marks.seek(FIRST); marks.isValid(); marks.next()) {
-                if (!attached.contains(collectionOf(marks.key()))) {
-                  discard(table, marks.key());
+            markers -> {
+              for (markers.seek(FIRST); markers.isValid(); markers.next()) {
+                if (!attached.contains(collectionOf(markers.key()))) {
+                  discard(table, markers.key());
                 }
               }
               return true;
             });
   }
 
-  /** Deletes all marks; their pages are the caller's business. */
+  /** Deletes all markers; their pages are the caller's business. */
   public static void deleteAll(Table.Batch batch) {
     batch.deleteRange(Family.META, FIRST, END);
   }
 
-  /** Deletes a mark and its pages. */
-  public static void discard(Table table, byte[] mark) {
-    byte[] first = Arrays.copyOfRange(mark, FIRST.length, mark.length);
+  /** Deletes a marker and its pages. */
+  public static void discard(Table table, byte[] marker) {
+    byte[] first = Arrays.copyOfRange(marker, FIRST.length, marker.length);
     byte[] end = first.clone();
-    ByteBuffer.wrap(end).putLong(end.length - Long.BYTES, collectionOf(mark) + 1);
+    ByteBuffer.wrap(end).putLong(end.length - Long.BYTES, collectionOf(marker) + 1);
     table.write(
         batch -> {
           batch.deleteRange(Family.PAGES, first, end);
-          batch.delete(Family.META, mark);
+          batch.delete(Family.META, marker);
         });
   }
 
-  private static long collectionOf(byte[] mark) {
-    return ByteBuffer.wrap(mark).getLong(mark.length - Long.BYTES);
+  private static long collectionOf(byte[] marker) {
+    return ByteBuffer.wrap(marker).getLong(marker.length - Long.BYTES);
   }
 }
