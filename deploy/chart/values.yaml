@@ -109,7 +109,7 @@ autoscaling:
   enabled: false
   maxNodes: 12
   targetPercent: 70
-  # The "behavior" of a HorizontalPodAutoscaler. A new node takes load only when its data have arrived.
+  # The "behavior" of a HorizontalPodAutoscaler. A new node takes load only when its data has arrived.
   scaleUp:
     stabilizationWindowSeconds: 300
     policies: [{type: Percent, value: 100, periodSeconds: 900}]

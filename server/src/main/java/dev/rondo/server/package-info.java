@@ -13,8 +13,8 @@
  *   redis, support   Redis's formats and languages; helpers that know no node
  * </pre>
  *
- * <p>A handler runs on a keyspace of {@link dev.rondo.cluster}. Each package's Javadoc ends with the
- * packages that it may use. {@code ArchitectureTest} enforces these lists and the layers.
+ * <p>A handler runs on a keyspace of {@link dev.rondo.cluster}. Each package's Javadoc ends with
+ * the packages that it may use. {@code ArchitectureTest} enforces these lists and the layers.
  */
 @NullMarked
 package dev.rondo.server;

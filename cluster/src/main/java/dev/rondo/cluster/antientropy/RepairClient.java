@@ -103,7 +103,8 @@ final class RepairClient {
         RepairMessages.VersionsReply.class,
         chunk -> {
           ReplyCallback.requireOk(chunk.status());
-          return new Versions(RowList.decode(chunk.rows()), chunk.nextCursor(), chunk.settledUpTo());
+          return new Versions(
+              RowList.decode(chunk.rows()), chunk.nextCursor(), chunk.settledUpTo());
         },
         done);
   }

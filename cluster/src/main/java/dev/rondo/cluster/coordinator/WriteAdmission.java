@@ -225,7 +225,9 @@ public final class WriteAdmission {
           ClusterException.unavailable("the lease of a slot was not granted in time"));
     }
     boolean missesKeys =
-        request.keys().isEmpty() && leased > 0 && request.isForAny(slot -> !leases.isUpToDate(slot));
+        request.keys().isEmpty()
+            && leased > 0
+            && request.isForAny(slot -> !leases.isUpToDate(slot));
     return missesKeys
         ? new Decision.Wait(
             HANDOVER_MILLIS,

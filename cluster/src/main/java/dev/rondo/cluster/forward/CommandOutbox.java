@@ -18,9 +18,9 @@ import java.util.function.LongSupplier;
  * only on its event loop, except for {@link #replied}.
  *
  * <p>Lingering pays with five nodes; with three it saves little, and delays pipelines. Lingering
- * longer, or holding back replies, saves messages but no processor time. The cost: under load a
- * forwarded command may take two and a half round trips instead of one. A node that stops delays
- * the commands for other nodes by 3 ms, until it is suspected.
+ * longer, or holding back replies, saves messages but no CPU time. The cost: under load a forwarded
+ * command may take two and a half round trips instead of one. A node that stops delays the commands
+ * for other nodes by 3 ms, until it is suspected.
  */
 final class CommandOutbox {
   /** Fewer commands are no load, so none waits for them. */

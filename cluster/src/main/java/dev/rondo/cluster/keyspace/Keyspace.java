@@ -166,8 +166,8 @@ public interface Keyspace {
   }
 
   /**
-   * Returns a chunk of live keys after a cursor; see {@link dev.rondo.storage.store.Store#scan}. The
-   * entries are unloaded.
+   * Returns a chunk of live keys after a cursor; see {@link dev.rondo.storage.store.Store#scan}.
+   * The entries are unloaded.
    */
   void scan(int database, long cursor, int maxKeys, Completion<ScanChunk> done);
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * than the one that created it. An exception changes nothing and is passed to the caller.
  *
  * <p>Immutable entries make short-lived objects, about 1 KB for a touch. That costs little: an
- * event loop is no faster with a young generation that fits the processor's cache, nor without G1's
+ * event loop is no faster with a young generation that fits the CPU cache, nor without G1's
  * barriers.
  *
  * @param <T> the type of the result

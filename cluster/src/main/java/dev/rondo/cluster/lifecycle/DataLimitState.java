@@ -9,7 +9,7 @@ import dev.rondo.cluster.ring.RingNode;
 import java.util.List;
 
 /**
- * Decides whether a node yields its slots because its data have reached their limit. Only a
+ * Decides whether a node yields its slots because its data has reached its limit. Only a
  * coordinator refuses data, so yielding helps while the other replicas have room. Nodes with equal
  * limits reach them together, and then none must yield. Not thread-safe.
  */

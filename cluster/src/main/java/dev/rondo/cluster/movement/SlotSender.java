@@ -130,7 +130,8 @@ public final class SlotSender {
     private final RowChunk filled;
     private int at;
 
-    Filling(RingMessages.FetchRows pull, List<ScanChunk.Row> rows, long endCursor, ReplyTo replyTo) {
+    Filling(
+        RingMessages.FetchRows pull, List<ScanChunk.Row> rows, long endCursor, ReplyTo replyTo) {
       this.pull = pull;
       this.replyTo = replyTo;
       this.rows = rows;

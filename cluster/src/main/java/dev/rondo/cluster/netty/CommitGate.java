@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  * at once, the replies are sent immediately. Otherwise they wait here, in order, while the event
  * loop continues. If a commit fails, none of its replies is sent.
  *
- * <p>After 128 KB of requests and replies it commits early, while the bytes are in the processor's
- * cache. That costs more system calls, so the limit counts bytes and not requests.
+ * <p>After 128 KB of requests and replies it commits early, while the bytes are in the CPU's cache.
+ * That costs more system calls, so the limit counts bytes and not requests.
  */
 public final class CommitGate implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(CommitGate.class);

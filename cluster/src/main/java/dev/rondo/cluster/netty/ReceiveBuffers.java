@@ -7,8 +7,8 @@ import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import io.netty.util.concurrent.FastThreadLocal;
 
 /**
- * Lets all connections of an event loop read into one buffer. That stays in the processor's cache,
- * and is so large that few frames arrive in two pieces.
+ * Lets all connections of an event loop read into one buffer. That stays in the CPU cache, and is
+ * so large that few frames arrive in two pieces.
  */
 final class ReceiveBuffers extends DefaultMaxMessagesRecvByteBufAllocator {
   private static final int BYTES = 128 << 10;

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class Wire extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(Wire.class);
 
-  /** So many bytes leave at once, while they are in the processor's cache. */
+  /** So many bytes leave at once, while they are in the CPU cache. */
   private static final long EARLY_BYTES = 60 << 10;
 
   /** Receives the events of a connection. */

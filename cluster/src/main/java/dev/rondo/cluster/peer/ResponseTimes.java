@@ -5,10 +5,10 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Estimates the time within which 95 of 100 answers of a node arrive. A slower answer raises the
- * estimate by a step, a faster one lowers it by a nineteenth of that step, so it converges where one
- * of twenty answers is slower. Steps are a share of the estimate, because times differ by orders of
- * magnitude. It follows a change within some tens (slower) or hundreds (faster) of answers.
- * Thread-safe.
+ * estimate by a step, a faster one lowers it by a nineteenth of that step, so it converges where
+ * one of twenty answers is slower. Steps are a share of the estimate, because times differ by
+ * orders of magnitude. It follows a change within some tens (slower) or hundreds (faster) of
+ * answers. Thread-safe.
  */
 final class ResponseTimes {
   static final long MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);

@@ -86,7 +86,7 @@ public interface SlotLeases {
    */
   record Lease(long number, long lastTime) {}
 
-  /** Brings what is known of the slots of some keys into the processor's cache. */
+  /** Brings what is known of the slots of some keys into the CPU cache. */
   default void prefetch(List<Key> keys) {}
 
   /** The lease of a slot, if this node holds it now; otherwise null. */

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads this node's copy as the holder of the slot's lease. The result is a version of the present
- * term that a majority has confirmed, a leased version in a clean slot, or that an up-to-date slot has
- * no row. Any other row is written back first. At a mark the read waits. Thread-safe.
+ * term that a majority has confirmed, a leased version in a clean slot, or that an up-to-date slot
+ * has no row. Any other row is written back first. At a mark the read waits. Thread-safe.
  */
 public final class HolderReads {
   /** How often a read starts again because its key keeps changing. */

@@ -99,7 +99,8 @@ public final class Recovery {
     this.store = uses.local().store();
     this.counters = new RollbackCounters(uses.file(), store);
     this.exchange =
-        new RollbackCounterExchange(state, uses.requests(), uses.timers(), counters, this::judge, this::answered);
+        new RollbackCounterExchange(
+            state, uses.requests(), uses.timers(), counters, this::judge, this::answered);
     this.flushedUpTo = ownFlushes().stream().mapToLong(Long::longValue).toArray();
     this.settledUpTo = store.settledUpTo();
     this.isMerging = store.mayHaveLostWrites() || counters.wentBack() || counters.hasUnmerged();

@@ -14,8 +14,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends this node's rollback counters to the live members, and keeps their latest answers. A counter is raised
- * after the first answer of a run, and regularly from then on. Thread-safe.
+ * Sends this node's rollback counters to the live members, and keeps their latest answers. A
+ * counter is raised after the first answer of a run, and regularly from then on. Thread-safe.
  */
 final class RollbackCounterExchange {
   /** A copy of a running node's disk is exposed if the node ran so much longer. */

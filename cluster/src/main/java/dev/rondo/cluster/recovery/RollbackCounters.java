@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The rollback counters that this node has sent and received, and the file that keeps them. Each is a number
- * for one other member, which is sent only when it is on the disk. So a member that knows a higher
- * counter than the disk has seen a later state of the disk. Thread-safe.
+ * The rollback counters that this node has sent and received, and the file that keeps them. Each is
+ * a number for one other member, which is sent only when it is on the disk. So a member that knows
+ * a higher counter than the disk has seen a later state of the disk. Thread-safe.
  */
 final class RollbackCounters {
   private static final Logger LOG = LoggerFactory.getLogger(RollbackCounters.class);
@@ -46,7 +46,9 @@ final class RollbackCounters {
     try {
       return bytes == null ? new ContactHistory() : ContactHistory.decode(bytes);
     } catch (IllegalArgumentException damaged) {
-      LOG.warn("the rollback counters cannot be decoded, so this node recovers: {}", damaged.getMessage());
+      LOG.warn(
+          "the rollback counters cannot be decoded, so this node recovers: {}",
+          damaged.getMessage());
       ContactHistory empty = new ContactHistory();
       empty.wentBack = true;
       return empty;

@@ -1,9 +1,9 @@
 package dev.rondo.cluster.recovery;
 
 /**
- * Whether a node that has started still waits for the members' answers to its rollback counters. The wait is
- * short, because nearly every start is an ordinary one; a later answer can still begin a recovery.
- * Times are monotonic.
+ * Whether a node that has started still waits for the members' answers to its rollback counters.
+ * The wait is short, because nearly every start is an ordinary one; a later answer can still begin
+ * a recovery. Times are monotonic.
  */
 final class StartCheck {
   /** How long it waits for a live member, and for the first answer. */

@@ -33,7 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * the other one.
  *
  * <p>Fewer batches would do if all slots of a coordinator shared a replica. With five nodes such a
- * ring saves less than a tenth of the processor time, and it loses that property when a node joins.
+ * ring saves less than a tenth of the CPU time, and it loses that property when a node joins.
  */
 public final class ReplicaQueues {
   /** The load of one such period decides whether the node is busy in the next. */

@@ -78,7 +78,8 @@ record LocalCopy(Store store, int databases, LongSupplier epoch) implements Flus
             && latestFlush(scope) == scope.until()
             && store.isWhole(ScanChunk.slotOf(cursor), lastSlot);
     long end = ScanChunk.cursorAt(lastSlot + 1, 0);
-    return new Chunk(isComplete, chunk.nextCursor() == ScanChunk.END ? end : chunk.nextCursor(), rows);
+    return new Chunk(
+        isComplete, chunk.nextCursor() == ScanChunk.END ? end : chunk.nextCursor(), rows);
   }
 
   @Override

@@ -290,7 +290,8 @@ final class ForwardCodecTest {
     Entry entry =
         new Entry(
             DataType.STRING, VectorClock.EMPTY.increment(3), 1_700_000_000_000L, 9, Elements.NONE);
-    ScanChunk chunk = new ScanChunk(7, List.of(new ScanChunk.Row(new Key(2, Bytes.of("k")), entry)));
+    ScanChunk chunk =
+        new ScanChunk(7, List.of(new ScanChunk.Row(new Key(2, Bytes.of("k")), entry)));
     ScanChunk back = ForwardReplyCodec.decodeChunk(2, ForwardReplyCodec.chunk(chunk));
     assertThat(back).isEqualTo(chunk);
   }

@@ -479,7 +479,8 @@ final class RoutingTest {
       byte[] chunk =
           ForwardReplyCodec.chunk(
               new ScanChunk(ScanChunk.END, List.of(new ScanChunk.Row(named, stored))));
-      assertThat(List.of(read.join(), ForwardReplyCodec.decodeChunk(0, chunk).rows().get(0).entry()))
+      assertThat(
+              List.of(read.join(), ForwardReplyCodec.decodeChunk(0, chunk).rows().get(0).entry()))
           .map(Entry::loadedBytes)
           .containsOnly(stored.loadedBytes());
     }

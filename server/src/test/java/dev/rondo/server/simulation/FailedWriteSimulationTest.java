@@ -59,7 +59,9 @@ final class FailedWriteSimulationTest {
 
     private void awaitLease() {
       simulation.runUntil(
-          "A answers alone", Duration.ofSeconds(20), () -> a.node().leases().isUpToDate(ONE.slot()));
+          "A answers alone",
+          Duration.ofSeconds(20),
+          () -> a.node().leases().isUpToDate(ONE.slot()));
     }
 
     private Entry writtenByB(Key key) {

@@ -34,7 +34,9 @@ final class RestatementSimulationTest {
             .findFirst()
             .orElseThrow();
     simulation.runUntil(
-        "it holds the lease", Duration.ofSeconds(20), () -> holder.node().leases().isUpToDate(SLOT));
+        "it holds the lease",
+        Duration.ofSeconds(20),
+        () -> holder.node().leases().isUpToDate(SLOT));
     for (String line : List.of("SET {k}s old", "HSET {k}h old 0", "RPUSH {k}l old")) {
       assertThat(cluster.ask(holder, line).text()).isIn("OK", "1");
     }

@@ -42,7 +42,8 @@ record StoreProbe(DiskStore store, SimThreads threads) {
     CompletableFuture<ScanChunk> chunk = new CompletableFuture<>();
     threads.atOnce(
         () ->
-            store.scanSlots(0, Slots.COUNT - 1, ScanChunk.END, Integer.MAX_VALUE, completing(chunk)));
+            store.scanSlots(
+                0, Slots.COUNT - 1, ScanChunk.END, Integer.MAX_VALUE, completing(chunk)));
     if (!chunk.isDone()) {
       return Optional.empty();
     }

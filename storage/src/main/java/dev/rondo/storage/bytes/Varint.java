@@ -67,7 +67,7 @@ public final class Varint {
           ? readRest(first & 0x7F, 1, from)
           : readRest(valueOf(word), Long.BYTES, from.position(at + Long.BYTES));
     }
-    // no branch depends on the length, which the processor cannot predict
+    // no branch depends on the length, which the CPU cannot predict
     int lastByte = Long.numberOfTrailingZeros(ends) / Byte.SIZE;
     long bits = word & (ends ^ (ends - 1));
     if (bits >>> (lastByte * Byte.SIZE) == 0) {

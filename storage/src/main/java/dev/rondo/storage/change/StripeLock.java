@@ -32,7 +32,7 @@ final class StripeLock extends AbstractQueuedSynchronizer {
     return version;
   }
 
-  /** Reads both ends of this object, which may be in two lines of the processor's cache. */
+  /** Reads both ends of this object, which may be in two lines of the CPU cache. */
   long touch() {
     return getState() + version;
   }

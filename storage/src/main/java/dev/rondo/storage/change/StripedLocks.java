@@ -58,7 +58,7 @@ public final class StripedLocks {
     return all;
   }
 
-  /** Brings the locks of some keys into the processor's cache, by reads that overlap. */
+  /** Brings the locks of some keys into the CPU cache, by reads that overlap. */
   public void prefetch(List<Key> keys) {
     long sum = 0;
     for (int i = 0; i < keys.size(); i++) {

@@ -63,7 +63,7 @@ public final class OpenBatch {
   private List<BatchOperation> operations = new ArrayList<>();
   private Records records = new Records(Records.newBuffer());
 
-  /** The buffer of a batch that was written; it is still in the processor's cache. */
+  /** The buffer of a batch that was written; it is still in the CPU cache. */
   private final AtomicReference<@Nullable ByteCursor> spare = new AtomicReference<>();
 
   private final BitSet counted = new BitSet(DatabaseMap.IDS);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the log gets of a batch, in order. Small changes of rows are encoded when they are made:
- * outside the locks of the batch and the commit, and while they are in the processor's cache. Other
+ * outside the locks of the batch and the commit, and while they are in the CPU cache. Other
  * operations wait as they are. Not thread-safe.
  */
 public final class Records {

@@ -34,7 +34,7 @@ public final class MerkleLeaves {
 
   private final long[][] sums = new long[Slots.COUNT][];
 
-  /** Whether a slot has sums; this fits the processor's cache, and that array does not. */
+  /** Whether a slot has sums; this fits the CPU cache, and that array does not. */
   private final BitSet isKnown = new BitSet(Slots.COUNT);
 
   private final int[] tombstones = new int[Slots.COUNT];

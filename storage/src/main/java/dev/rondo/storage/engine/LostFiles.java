@@ -133,7 +133,7 @@ final class LostFiles {
   }
 
   /**
-   * Data are lost.
+   * Data is lost.
    *
    * @throws StoreException CORRUPT if the store must not open without them
    */
@@ -141,7 +141,7 @@ final class LostFiles {
     if (!onLoss.opens()) {
       throw refusal(loss);
     }
-    LOG.error("*** DATA ARE LOST *** {}. The node starts with what is left", loss);
+    LOG.error("*** DATA IS LOST *** {}. The node starts with what is left", loss);
     try {
       DurableFiles.write(root.resolve(UNFINISHED), new byte[0]);
     } catch (IOException e) {

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files that a data directory must have. Each has an empty <i>marker</i>, which is made after the
- * file's name is on the disk, and is gone from the disk before the file is deleted. So no crash
+ * The files that a data directory must have. Each has an empty <i>marker</i>, which is made after
+ * the file's name is on the disk, and is gone from the disk before the file is deleted. So no crash
  * leaves a marker without its file, and a full disk does not prevent a deletion. Thread-safe.
  */
 public final class Inventory {

@@ -33,7 +33,7 @@ final class Cells {
   static final int MAX_CELL_BYTES = 16 << 10;
   private static final int ALIGNMENT = 8;
 
-  /** Of the processor's cache. */
+  /** Of the CPU cache. */
   private static final int LINE_BYTES = 64;
 
   /** In slabs of 128 KB each size is a fortieth above the last; smaller slabs have fewer sizes. */
@@ -234,8 +234,8 @@ final class Cells {
   }
 
   /**
-   * Reads the beginnings of some cells, from which the processor goes on by itself. The loops are
-   * short, so that it waits for many addresses at once.
+   * Reads the beginnings of some cells, from which the CPU goes on by itself. The loops are short,
+   * so that it waits for many addresses at once.
    */
   int touch(long[] addresses) {
     byte[][] found = new byte[addresses.length][];

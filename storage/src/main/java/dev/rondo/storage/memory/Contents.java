@@ -41,7 +41,7 @@ final class Contents {
   private static final long OBJECT = 3L << KIND_SHIFT;
   private static final long ADDRESS_MASK = (1L << Cells.ADDRESS_BITS) - 1;
 
-  /** The last cell that a thread has borrowed; it stays in the processor's cache. */
+  /** The last cell that a thread has borrowed; it stays in the CPU cache. */
   private static final ThreadLocal<ByteCursor> BORROWED =
       ThreadLocal.withInitial(() -> ByteCursor.allocate(Cells.MAX_CELL_BYTES));
 

@@ -221,7 +221,7 @@ final class Head {
     LONG.set(bytes, at + CONTENTS, handle);
   }
 
-  // Uses. Nothing is written that has not changed, so that readers share the processor's caches.
+  // Uses. Nothing is written that has not changed, so that readers share the CPU caches.
 
   /** In seconds since 1970. */
   int lastUse() {

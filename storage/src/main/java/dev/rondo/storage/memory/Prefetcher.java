@@ -1,11 +1,11 @@
 package dev.rondo.storage.memory;
 
 /**
- * Brings rows into the processor's cache before they are used.
+ * Brings rows into the CPU cache before they are used.
  *
  * <p>A look-up mostly waits for memory: for the index, then for the head, then for the body. The
- * processor can wait for many addresses at once, if no address depends on another. So each step is
- * made for several rows before the next one.
+ * CPU can wait for many addresses at once, if no address depends on another. So each step is made
+ * for several rows before the next one.
  *
  * <p>No latch is held. What is read here may be stale, and only chooses further addresses.
  */

@@ -23,7 +23,7 @@ final class RowTable {
 
   private static final int MAX_PARTS = 1024;
 
-  /** Few parts stay in the processor's cache, and small ones grow quickly. */
+  /** Few parts stay in the CPU cache, and small ones grow quickly. */
   private static final int KEPT_BYTES_PER_PART = 2 << 20;
 
   private static final int MIN_PARTS = 128;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The arrays of the slabs of {@link Cells}, by number. Those of lent memory are held softly, so
  * that the collector takes them when the heap is full. One reference serves a <i>group</i> of
- * slabs: a look-up mostly waits for memory, and few references stay in the processor's cache.
+ * slabs: a look-up mostly waits for memory, and few references stay in the CPU cache.
  *
  * <p>Changed by one thread at a time. The latch of a cell's owner publishes its slab to others.
  */

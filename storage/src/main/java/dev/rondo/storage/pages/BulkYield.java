@@ -3,9 +3,8 @@ package dev.rondo.storage.pages;
 import java.util.function.LongSupplier;
 
 /**
- * Gives the processor to waiting threads during long work on one collection. If all cores are busy,
- * Linux otherwise lets an event loop wait for milliseconds, and in a cluster a request passes
- * several.
+ * Gives the CPU to waiting threads during long work on one collection. If all cores are busy, Linux
+ * otherwise lets an event loop wait for milliseconds, and in a cluster a request passes several.
  */
 final class BulkYield {
   /** Some milliseconds of work. Shorter work does not yield, because that delays it. */
@@ -14,7 +13,7 @@ final class BulkYield {
   /** About a tenth of a millisecond. */
   static final int PAGES_PER_TURN = 8;
 
-  /** A client that waits for the processor makes no requests, so the yielding lasts a while. */
+  /** A client that waits for the CPU makes no requests, so the yielding lasts a while. */
   static final int PAGES_AFTER_REQUEST = 1024;
 
   private final LongSupplier requests;

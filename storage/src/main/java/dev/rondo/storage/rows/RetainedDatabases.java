@@ -117,7 +117,8 @@ public final class RetainedDatabases implements FlushedRows {
     }
     BitSet ids = new Retention(rows, List.of()).ids();
     ChunkScanner.Range range =
-        new ChunkScanner.Range(id -> ids.get(id) ? id : -1, ScanChunk.slotOf(cursor), lastSlot, true);
+        new ChunkScanner.Range(
+            id -> ids.get(id) ? id : -1, ScanChunk.slotOf(cursor), lastSlot, true);
     ScanChunk chunk = scanner.scan(range, cursor, maxRows, changed -> {});
     rows.forEach(this::requireRetained);
     return chunk;

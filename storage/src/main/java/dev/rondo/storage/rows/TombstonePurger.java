@@ -46,7 +46,8 @@ public final class TombstonePurger {
    *
    * @param mayGo receives logical keys
    */
-  public PurgedChunk purge(int firstSlot, int lastSlot, long cursor, BiPredicate<Key, Entry> mayGo) {
+  public PurgedChunk purge(
+      int firstSlot, int lastSlot, long cursor, BiPredicate<Key, Entry> mayGo) {
     long[] versions = locks.versions();
     Range range = new Range(id -> databases.isInUse(id) ? id : -1, firstSlot, lastSlot, true);
     ScanChunk chunk = scanner.scan(range, cursor, CHUNK_ROWS, changed -> {});

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * which they were added. To deliver them, read from the beginning, send, and remove what has
  * arrived.
  *
- * <p>A log has a limit of hints and of bytes. Beyond it a hint is dropped, and the target is flagged
- * as overflown: then delivering its hints is not enough, and anti-entropy has to find what else it
- * misses. The flag stays until {@link #repaired}, also after restarts.
+ * <p>A log has a limit of hints and of bytes. Beyond it a hint is dropped, and the target is
+ * flagged as overflown: then delivering its hints is not enough, and anti-entropy has to find what
+ * else it misses. The flag stays until {@link #repaired}, also after restarts.
  *
  * <p>All methods may be called on any thread, also on event loops; none waits for the disk. Changes
  * become durable with the store's next {@link dev.rondo.storage.store.Store#commit}, together with
@@ -84,8 +84,8 @@ public interface HintStore {
   long dropped(long target);
 
   /**
-   * The target has everything that it missed, without hints: removes the overflow flag, unless
-   * more hints were dropped meanwhile.
+   * The target has everything that it missed, without hints: removes the overflow flag, unless more
+   * hints were dropped meanwhile.
    *
    * @param droppedBefore the value of {@link #dropped} when the repair began
    */

@@ -35,8 +35,8 @@ public interface Store extends MerkleStore, AutoCloseable {
   void read(Key key, boolean needsElements, Completion<@Nullable Entry> done);
 
   /**
-   * Brings the rows of some keys into the processor's cache, if they are in memory. Keys that are
-   * used next are then found several times faster than one by one.
+   * Brings the rows of some keys into the CPU cache, if they are in memory. Keys that are used next
+   * are then found several times faster than one by one.
    */
   default void prefetch(List<Key> keys, boolean withContents) {}
 

@@ -31,7 +31,9 @@ public interface StoreThreads extends AutoCloseable {
   /** Runs a task on a thread that may wait for the disk. */
   void execute(Task task);
 
-  /** Runs a step of background work on a chunk of rows, so that no client's read waits behind it. */
+  /**
+   * Runs a step of background work on a chunk of rows, so that no client's read waits behind it.
+   */
   void executeScan(Task task);
 
   /** Runs a task that reads many rows. Such tasks wait for each other, and delay no others. */

@@ -87,7 +87,7 @@ public final class TableWriter implements AutoCloseable {
   public void start() {
     if (!memory.generations().current().isEmpty()) {
       isAsked = true;
-      schedule(RETRY_MILLIS); // the rest of the start needs the processors
+      schedule(RETRY_MILLIS); // the rest of the start needs the CPUs
     }
   }
 

@@ -1,5 +1,5 @@
 /**
- * A small social network. All its data are in Rondo; each class that stores some is a short recipe:
+ * A small social network. All its data is in Rondo; each class that stores some is a short recipe:
  *
  * <ul>
  *   <li>{@link dev.rondo.examples.social.SessionConfiguration}: sessions

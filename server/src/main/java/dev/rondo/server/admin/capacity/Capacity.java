@@ -5,8 +5,8 @@ package dev.rondo.server.admin.capacity;
  *
  * @param disk the share of the space for data, without {@code min-free-disk}
  * @param memory the share of the Java heap after a garbage collection, without caches
- * @param operations the share of {@code capacity-operations}, or, when that is not set, of the
- *     processors' time
+ * @param operations the share of {@code capacity-operations}, or, when that is not set, of the CPU
+ *     time
  * @param maxmemory the share of {@code maxmemory}, or of a database's limit if that is higher
  */
 public record Capacity(double disk, double memory, double operations, double maxmemory) {

@@ -159,7 +159,7 @@ public record SizePlan(
       }
     }
     throw new IllegalArgumentException(
-        "%d nodes of %d processors are too few for this load; the limit: %s"
+        "%d nodes of %d CPUs are too few for this load; the limit: %s"
             .formatted(
                 MAX_NODES,
                 machine.cores(),

@@ -24,7 +24,9 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves the console: its files to any browser, and below {@code /api} the JSON of its web pages. */
+/**
+ * Serves the console: its files to any browser, and below {@code /api} the JSON of its web pages.
+ */
 public final class Console implements HttpHandler {
   private static final Logger LOG = LoggerFactory.getLogger(Console.class);
 

@@ -30,8 +30,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON that the web pages show. Each method waits for other nodes for {@link Inquiry#PATIENCE_MILLIS} at
- * most, and shows those that have answered. Thread-safe.
+ * The JSON that the web pages show. Each method waits for other nodes for {@link
+ * Inquiry#PATIENCE_MILLIS} at most, and shows those that have answered. Thread-safe.
  */
 public final class ConsoleApi {
   private final Doctor doctor;

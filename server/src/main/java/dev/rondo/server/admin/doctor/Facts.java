@@ -70,7 +70,7 @@ public record Facts(
       long dataBytes, long freeBytes, long reservedBytes, boolean isFull, boolean isWritable) {}
 
   /**
-   * How the data fit the memory.
+   * How the data fits the memory.
    *
    * @param storedBytes the size of all keys and values
    * @param cacheBytes how much the caches can hold

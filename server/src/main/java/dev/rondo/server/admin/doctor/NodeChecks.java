@@ -157,9 +157,9 @@ final class NodeChecks {
         waiting
             .map(
                 fresh ->
-                    "Start it again. If its data are lost, let %s take its place:"
+                    "Start it again. If its data is lost, let %s take its place:"
                         .formatted(fresh.label()))
-            .orElse("Start it again. If its data are lost, start a new node to take its place:"),
+            .orElse("Start it again. If its data is lost, start a new node to take its place:"),
         "rondo replace %s %s"
             .formatted(node.id(), waiting.map(fresh -> fresh.id().toString()).orElse("NEW-ID")));
   }
@@ -180,7 +180,7 @@ final class NodeChecks {
         "%s are free, and min-free-disk is %s."
             .formatted(bytes(disk.freeBytes()), bytes(disk.reservedBytes()));
     String remedy =
-        "Enlarge the disk, delete other files, or add a node. This shows what the data need:";
+        "Enlarge the disk, delete other files, or add a node. This shows what the data needs:";
     long room = disk.freeBytes() - disk.reservedBytes();
     if (disk.isFull()) {
       found(
@@ -226,7 +226,7 @@ final class NodeChecks {
           Check.MEMORY_TOO_SMALL,
           "The data of %s no longer fit its memory: %d %% of its reads wait for the disk. It stores %s, and its caches hold %s."
               .formatted(name, percent, bytes(memory.storedBytes()), bytes(memory.cacheBytes())),
-          "Raise node-memory, or add a node. This shows what the data need:",
+          "Raise node-memory, or add a node. This shows what the data needs:",
           "rondo plan --help");
     }
   }

@@ -41,7 +41,7 @@ public record Survey(Layout layout, Map<NodeId, Facts> facts, Set<NodeId> silent
     return own == null || own.disk().isWritable();
   }
 
-  /** Whether a node's data have reached their limit, as far as is known. */
+  /** Whether a node's data has reached its limit, as far as is known. */
   boolean isFull(Node node) {
     Facts own = facts.get(node.id());
     return own != null && own.memory().fullDatabases() != null;

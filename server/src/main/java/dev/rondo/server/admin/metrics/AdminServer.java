@@ -96,7 +96,8 @@ public final class AdminServer implements AutoCloseable {
     http.setExecutor(task -> threads.execute(() -> unfinished.run(task)));
     Map<String, Supplier<Response>> endpoints = new HashMap<>();
     endpoints.put(
-        "/metrics", () -> new Response(OK, "text/plain; version=0.0.4; charset=utf-8", metrics.get()));
+        "/metrics",
+        () -> new Response(OK, "text/plain; version=0.0.4; charset=utf-8", metrics.get()));
     probes.forEach((path, probe) -> endpoints.put(path, () -> response(probe.get())));
     http.createContext(
         "/",
@@ -138,7 +139,8 @@ public final class AdminServer implements AutoCloseable {
     return Response.plain(now.healthy() ? OK : UNAVAILABLE, now.text());
   }
 
-  private static void answer(HttpExchange exchange, Supplier<Response> endpoint) throws IOException {
+  private static void answer(HttpExchange exchange, Supplier<Response> endpoint)
+      throws IOException {
     boolean head = exchange.getRequestMethod().equals("HEAD");
     Response response;
     try {

@@ -125,7 +125,7 @@ public record NodeFigures(
    * @param maxmemory the setting; 0 for no limit
    * @param maxmemoryPolicy the setting
    * @param isLimitInForce false while an older store waits for {@code maxmemory} to be confirmed
-   * @param exceededMillis for how long data were above a limit since start
+   * @param exceededMillis for how long the data was above a limit since start
    * @param exceededNowMillis for how long they have been now; 0 when they are not
    */
   public record StoredData(

@@ -101,7 +101,7 @@ public final class NodeMetrics implements AutoCloseable {
         ServerFigures::keyspaceMisses);
     counter(
         "evicted.keys",
-        "Keys deleted to keep stored data within their limits.",
+        "Keys deleted to keep stored data within its limits.",
         statistics,
         ServerFigures::evictedKeys);
     Gauge.builder("rondo.memory.peak.bytes", statistics, s -> s.figures().peakMemoryBytes())

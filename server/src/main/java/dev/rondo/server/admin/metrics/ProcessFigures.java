@@ -10,8 +10,8 @@ package dev.rondo.server.admin.metrics;
  * @param nonHeapBytes classes and compiled code
  * @param residentBytes resident set of the process, 0 when unknown
  * @param machineBytes memory of the machine or container
- * @param userCpuSeconds processor time in user mode
- * @param systemCpuSeconds processor time in the kernel
+ * @param userCpuSeconds CPU time in user mode
+ * @param systemCpuSeconds CPU time in the kernel
  */
 public record ProcessFigures(
     long heapUsedBytes,

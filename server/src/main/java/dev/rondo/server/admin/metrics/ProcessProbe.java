@@ -13,15 +13,13 @@ import java.util.function.LongSupplier;
 
 /**
  * Reads the process's figures from the Java runtime and, on Linux, from /proc. Where /proc is
- * missing, the resident set is 0 and all processor time counts as user time. Any thread may call
- * it; a call reads two small files.
+ * missing, the resident set is 0 and all CPU time counts as user time. Any thread may call it; a
+ * call reads two small files.
  */
 public final class ProcessProbe {
   private static final long NANOS_A_SECOND = 1_000_000_000L;
 
-  /**
-   * Linux reports processor time in ticks of 10 ms to programs, whatever the kernel's own tick is.
-   */
+  /** Linux reports CPU time in ticks of 10 ms to programs, whatever the kernel's own tick is. */
   private static final double TICKS_A_SECOND = 100;
 
   private final Path proc;

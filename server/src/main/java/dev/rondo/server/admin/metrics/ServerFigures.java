@@ -13,7 +13,7 @@ package dev.rondo.server.admin.metrics;
  * @param writes writes to sockets
  * @param keyspaceHits keys that reading commands found
  * @param keyspaceMisses keys that reading commands did not find
- * @param evictedKeys keys deleted to keep stored data within their limits
+ * @param evictedKeys keys deleted to keep stored data within its limits
  * @param commandsPerSecond average of the last 1.6 seconds
  * @param inputBytesPerSecond average of the last 1.6 seconds
  * @param outputBytesPerSecond average of the last 1.6 seconds

@@ -58,7 +58,7 @@ public final class LoadHistory {
             now.reads() - last.reads(),
             now.diskReads() - last.diskReads(),
             now.diskBytes(),
-            Math.round(1000 * capacity.sampleProcessor()),
+            Math.round(1000 * capacity.sampleCpu()),
             Math.round(1000 * capacity.now().used()),
             IntStream.range(0, databases).mapToLong(store::size).sum()));
     last = now;

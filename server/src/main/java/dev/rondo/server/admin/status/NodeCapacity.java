@@ -3,8 +3,8 @@ package dev.rondo.server.admin.status;
 import com.sun.management.OperatingSystemMXBean;
 import dev.rondo.server.admin.capacity.BigKeys;
 import dev.rondo.server.admin.capacity.Capacity;
+import dev.rondo.server.admin.capacity.CpuUse;
 import dev.rondo.server.admin.capacity.LoadMeter;
-import dev.rondo.server.admin.capacity.ProcessorUse;
 import dev.rondo.server.admin.limits.MaxMemoryConfig;
 import dev.rondo.server.admin.metrics.LoadMetrics;
 import dev.rondo.server.config.Config;
@@ -28,8 +28,8 @@ public final class NodeCapacity {
   private final Store store;
   private final LoadMeter load;
   private final MaxMemoryConfig limits;
-  private final ProcessorUse processor =
-      new ProcessorUse(
+  private final CpuUse cpu =
+      new CpuUse(
           System::nanoTime,
           ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)::getProcessCpuTime);
 
@@ -92,14 +92,12 @@ public final class NodeCapacity {
 
   private double operations() {
     long bound = config.get(MonitoringSettings.CAPACITY_OPERATIONS);
-    return share(bound == 0 ? processor.cores() / ownCores() : load.load(1).operations() / bound);
+    return share(bound == 0 ? cpu.cores() / ownCores() : load.load(1).operations() / bound);
   }
 
-  /**
-   * To be called every few seconds; returns the share of the node's processors that was used since.
-   */
-  double sampleProcessor() {
-    return processor.sample() / ownCores();
+  /** To be called every few seconds; returns the share of the node's CPUs that was used since. */
+  double sampleCpu() {
+    return cpu.sample() / ownCores();
   }
 
   private double ownCores() {

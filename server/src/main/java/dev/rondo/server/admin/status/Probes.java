@@ -14,7 +14,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** The HTTP endpoints with which monitoring, load balancers and Kubernetes ask for a node's state. */
+/**
+ * The HTTP endpoints with which monitoring, load balancers and Kubernetes ask for a node's state.
+ */
 public final class Probes {
   private static final long LOOP_SECONDS = 2;
 

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Keeps the encoded reply of CLUSTER SLOTS until the ring or a member changes: PHP's clients ask
- * for it with every page. Thread-safe.
+ * for it on every web request. Thread-safe.
  */
 final class SlotsReply {
   /** Clients of one kind get the same bytes. */

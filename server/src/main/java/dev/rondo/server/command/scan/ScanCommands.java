@@ -20,8 +20,8 @@ public final class ScanCommands {
   private static final int MAX_CHUNK_KEYS = 1000;
 
   /**
-   * The maximum number of partly filled chunks per SCAN call. High enough to scan a database that is
-   * sparse among the others in few calls, and low enough to keep each call short.
+   * The maximum number of partly filled chunks per SCAN call. High enough to scan a database that
+   * is sparse among the others in few calls, and low enough to keep each call short.
    */
   private static final int MAX_SPARSE_CHUNKS = 64;
 

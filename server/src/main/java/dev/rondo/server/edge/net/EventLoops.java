@@ -23,8 +23,8 @@ import java.util.function.LongSupplier;
 /**
  * The threads that serve clients and other nodes.
  *
- * <p>By default there is one less than processors. The table, the collectors and the system need a
- * processor, too. With two loops on two cores, one waits for a time slice so often that the slowest
+ * <p>By default there is one fewer than the CPUs. The table, the collectors and the system need a
+ * CPU, too. With two loops on two cores, one waits for a time slice so often that the slowest
  * hundredth of the replies takes two to three times as long. The cost: on two cores, a second loop
  * serves up to half as many pipelined requests again.
  */

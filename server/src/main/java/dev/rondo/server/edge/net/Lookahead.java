@@ -17,7 +17,7 @@ import java.util.concurrent.Executor;
  */
 final class Lookahead {
 
-  /** A long group also runs its code while that is in the processor's cache. */
+  /** A long group also runs its code while that is in the CPU cache. */
   static final int MAX_COMMANDS = 64;
 
   /** The values of a group are still in that cache when they are stored. */

@@ -344,7 +344,9 @@ public final class Tls implements AutoCloseable {
     return handler;
   }
 
-  /** The context for the HTTP endpoints: presents the current certificate, requires none of clients. */
+  /**
+   * The context for the HTTP endpoints: presents the current certificate, requires none of clients.
+   */
   public SSLContext forHttp() {
     try {
       SSLContext context = SSLContext.getInstance("TLS");

@@ -80,9 +80,9 @@ public record TlsContexts(
   }
 
   /**
-   * BoringSSL takes about half the processor time of Java's own TLS. Java's is used where there is
-   * no library for the processor, and for keys that BoringSSL cannot use. An authority with an
-   * Edwards key most likely certifies such keys.
+   * BoringSSL takes about half the CPU time of Java's own TLS. Java's is used where there is no
+   * library for the CPU, and for keys that BoringSSL cannot use. An authority with an Edwards key
+   * most likely certifies such keys.
    */
   private static SslProvider provider(List<Credentials> own, List<X509Certificate> authorities) {
     boolean areCommon =

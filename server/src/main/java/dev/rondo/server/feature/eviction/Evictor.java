@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes keys while the data exceed a limit, in steps: read a chunk, choose the keys that the
+ * Deletes keys while the data exceeds a limit, in steps: read a chunk, choose the keys that the
  * policy ranks first, delete as many as needed, check again. One step at a time. Chunks are read on
  * the store's threads; remaining chosen keys are deleted on the thread that starts the evictor.
  *

@@ -205,13 +205,13 @@ public final class MaxMemory implements DataLimit {
     }
   }
 
-  /** How long the data have exceeded a limit now, in milliseconds; 0 when they do not. */
+  /** How long the data has exceeded a limit now, in milliseconds; 0 when it does not. */
   public long exceededNowMillis() {
     long since = exceededSinceMillis;
     return since == 0 ? 0 : Math.max(0, clock.millis() - since);
   }
 
-  /** How long the data have exceeded a limit since the start or a reset, in milliseconds. */
+  /** How long the data has exceeded a limit since the start or a reset, in milliseconds. */
   public long exceededMillis() {
     return exceededMillisBefore.get() + exceededNowMillis();
   }

@@ -325,7 +325,7 @@ public final class LuaState implements AutoCloseable {
     function("randomseed", 0, this::seed);
     function("tick", 0, this::tick);
     function("exceeded", 0, this::exceeded);
-    function("clock", 0, arguments -> List.of(LuaData.of(processorSeconds())));
+    function("clock", 0, arguments -> List.of(LuaData.of(cpuSeconds())));
     library("bit", 0, BitLibrary.functions());
     library("cjson", MAX_DEPTH, cjson.functions());
     library("cmsgpack", MAX_DEPTH, CmsgpackLibrary.functions());
@@ -343,7 +343,7 @@ public final class LuaState implements AutoCloseable {
   }
 
   /** For {@code os.clock}: only this thread counts, because other scripts run at the same time. */
-  private static double processorSeconds() {
+  private static double cpuSeconds() {
     return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() / 1e9;
   }
 

@@ -27,7 +27,8 @@ final class StringChunk {
     byte[] compiled = new byte[dumped.remaining()];
     dumped.get(compiled);
     lua.pop(1);
-    // The placeholder is also part of the chunk's name; the constant comes later, with its length before
+    // The placeholder is also part of the chunk's name; the constant comes later, with its length
+    // before
     // it.
     int at = new String(compiled, StandardCharsets.ISO_8859_1).lastIndexOf(PLACEHOLDER);
     before = Arrays.copyOf(compiled, at - Long.BYTES);

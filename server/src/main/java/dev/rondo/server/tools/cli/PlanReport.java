@@ -62,7 +62,7 @@ record PlanReport(SizePlan.Load load, SizePlan.Machine machine, Costs.Run run, S
     double memory = plan.memoryBytes() / GB;
     return List.of(
         text("%,d nodes, each with", plan.nodes()),
-        text("  %,d processors", machine.cores()),
+        text("  %,d CPUs", machine.cores()),
         text("  %,.0f GB of memory, of which node-memory %.0fgb", Math.ceil(memory * 1.25), memory),
         text(
             "  %,.0f GB of disk (SSD), for %,.0f MB and %,.0f reads per second",

@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A key in the target that shows that a migration is incomplete. From it, the next attempt knows that the
- * target's keys came from the same source, and may be deleted if the source no longer has them.
+ * A key in the target that shows that a migration is incomplete. From it, the next attempt knows
+ * that the target's keys came from the same source, and may be deleted if the source no longer has
+ * them.
  */
 final class Marker {
   private static final String NAME = "rondo:import";

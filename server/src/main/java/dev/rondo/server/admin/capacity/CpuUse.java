@@ -6,10 +6,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * How many processors this process keeps busy. It comes from regular samples, so reading it changes
+ * How many CPUs this process keeps busy. It comes from regular samples, so reading it changes
  * nothing. Thread-safe.
  */
-public final class ProcessorUse {
+public final class CpuUse {
   private static final long WINDOW_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private record Sample(long nanos, long usedNanos) {
@@ -23,9 +23,9 @@ public final class ProcessorUse {
   private final Deque<Sample> samples = new ArrayDeque<>();
 
   /**
-   * @param usedNanos the processor time of the process
+   * @param usedNanos the CPU time of the process
    */
-  public ProcessorUse(LongSupplier nanoClock, LongSupplier usedNanos) {
+  public CpuUse(LongSupplier nanoClock, LongSupplier usedNanos) {
     this.nanoClock = nanoClock;
     this.usedNanos = usedNanos;
     samples.add(new Sample(nanoClock.getAsLong(), usedNanos.getAsLong()));

@@ -7,10 +7,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-class ProcessorUseTest {
+class CpuUseTest {
   private final AtomicLong now = new AtomicLong();
   private final AtomicLong used = new AtomicLong(TimeUnit.HOURS.toNanos(1));
-  private final ProcessorUse use = new ProcessorUse(now::get, used::get);
+  private final CpuUse use = new CpuUse(now::get, used::get);
 
   private void halfAMinuteWith(long cores) {
     now.addAndGet(TimeUnit.SECONDS.toNanos(30));
