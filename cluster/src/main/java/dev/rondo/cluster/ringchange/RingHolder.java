@@ -169,7 +169,7 @@ public final class RingHolder implements SharedState {
       declaredLost = true;
       LOG.error(
           "this node was declared lost, and ring {} does not include it. Its data stays on its"
-              + " disk and is not sent to other nodes, because some keys may have been deleted since."
+              + " disk and is not sent to other nodes, because keys may have been deleted since."
               + " Stop it; if it may have data that no other node has, run 'rondo restore"
               + " --data-dir'; then start it with an empty data directory",
           newer.epoch());
