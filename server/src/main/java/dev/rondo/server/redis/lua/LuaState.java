@@ -32,7 +32,7 @@ import party.iroiro.luajava.LuaNatives;
  * error in the script after Java has returned, so a Lua error never unwinds a Java frame.
  */
 public final class LuaState implements AutoCloseable {
-  /** The field with which Redis marks a command error as already counted in the statistics. */
+  /** The field with which Redis flags a command error as already counted in the statistics. */
   public static final String COUNTED = "ignore_error_stats_update";
 
   private static final String PRELUDE = "prelude.lua";
@@ -325,7 +325,7 @@ public final class LuaState implements AutoCloseable {
     function("randomseed", 0, this::seed);
     function("tick", 0, this::tick);
     function("exceeded", 0, this::exceeded);
-    function("clock", 0, arguments -> List.of(LuaData.of(processorSeconds())));
+    function("clock", 0, arguments -> List.of(LuaData.of(cpuSeconds())));
     library("bit", 0, BitLibrary.functions());
     library("cjson", MAX_DEPTH, cjson.functions());
     library("cmsgpack", MAX_DEPTH, CmsgpackLibrary.functions());
@@ -343,7 +343,7 @@ public final class LuaState implements AutoCloseable {
   }
 
   /** For {@code os.clock}: only this thread counts, because other scripts run at the same time. */
-  private static double processorSeconds() {
+  private static double cpuSeconds() {
     return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() / 1e9;
   }
 
@@ -423,7 +423,7 @@ public final class LuaState implements AutoCloseable {
     return RAISE;
   }
 
-  /** Redis marks errors of commands so that they are counted once. */
+  /** Redis flags errors of commands so that they are counted once. */
   private static LuaData errorTable(LuaFailure failure) {
     LuaData.Field error = new LuaData.Field(LuaData.of("err"), LuaData.of(failure.text()));
     LuaData.Field counted = new LuaData.Field(LuaData.of(COUNTED), LuaData.TRUE);
