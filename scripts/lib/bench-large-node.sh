@@ -77,7 +77,7 @@ scenario_join() {
   figure "  gigabytes sent" "$sent" 1000000000
   figure "  bytes that the sender read, over those that it sent" $(($(read_bytes "$rondo_port") - before)) "$sent"
 
-  coproc checked { run_java CheckedLoad 127.0.0.1 "$rondo_port"; }
+  coproc checked { workload checked 127.0.0.1 "$rondo_port"; }
   echo rate 2000 >&"${checked[1]}"
   begun=$(now_millis)
   join_node "$rondo_port" 3
@@ -100,8 +100,8 @@ scenario_churn() {
   redis-cli -p "$rondo_port" config set flush-undo-time 0 >/dev/null # retained data would count as disk use
   redis-cli -p "$rondo_port" flushall >/dev/null
   filled[$rondo_port]=""
-  run_java EachKey other $((keys / 10)) "$bytes" SET RANDOM | redis-cli -p "$rondo_port" -n 1 --pipe >/dev/null
-  run_java ChurnLoad "$keys" "${minutes:-60}" | redis-cli -p "$rondo_port" --pipe >&2 &
+  workload fill other $((keys / 10)) "$bytes" SET RANDOM | redis-cli -p "$rondo_port" -n 1 --pipe >/dev/null
+  workload churn "$keys" "${minutes:-60}" | redis-cli -p "$rondo_port" --pipe >&2 &
   writer=$!
   pids+=("$writer")
   for ((minute = 1; ; minute++)); do

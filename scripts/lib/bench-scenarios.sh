@@ -196,7 +196,7 @@ scenario_failover() {
 
 scenario_several() {
   printf '\n| one client | %s | rondo | ratio | lowest and highest ratio |\n| --- | --- | --- | --- | --- |\n' "$other"
-  run_java TransactionLoad several "$rounds" "$redis_port" "$rondo_port"
+  workload several "$rounds" "$redis_port" "$rondo_port"
 }
 
 # The version that the tests use, in a directory that stays.

@@ -4,6 +4,9 @@
 # Expects: servers.sh, and that script's here, servers, port, batches, requests and jobs
 # shellcheck disable=SC2154  # these are the sourcing script's
 
+# shellcheck source=scripts/lib/load.sh
+source "$here/scripts/lib/load.sh"
+
 die() {
   echo "$tool: $*" >&2
   exit 1
@@ -44,8 +47,7 @@ measure_column() {
       echo "bytes between all nodes for a push of 1 byte|1,024|$(push_bytes)" ;;
     *) die "a column is redis, node or cluster, not $kind" ;;
   esac
-  java -XX:+UseSerialGC -cp "${RONDO_LIB:-$lib}/*" "$here/scripts/lib/LargeValues.java" \
-    "$port" "$elements" "$batches" "$requests" "$jobs"
+  run_load -XX:+UseSerialGC collections "$port" "$elements" "$batches" "$requests" "$jobs"
   if [ "$kind" = cluster ]; then
     echo "suspected nodes|0|$(cat "$work"/cluster/*/log | grep -c 'is suspected')"
     "$here/scripts/cluster" stop --dir "$work/cluster" >&2
@@ -58,11 +60,8 @@ measure_column() {
 }
 
 print_targets() {
-  # shellcheck disable=SC2034  # root is for build.sh
-  local server root=$here
-  # shellcheck source=scripts/lib/build.sh
-  source "$here/scripts/lib/build.sh"
-  build_if_needed
+  local server
+  build_load
   port=${port:-$(free_port)}
   for server in $servers; do
     : >"$work/$server"

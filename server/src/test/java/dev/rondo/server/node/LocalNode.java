@@ -65,7 +65,7 @@ public final class LocalNode implements AutoCloseable {
   }
 
   /** A port that is free, and whose bus port is. */
-  static int freePort() {
+  public static int freePort() {
     return ThreadLocalRandom.current()
         .ints(PORTS, FIRST_PORT, FIRST_PORT + PORTS)
         .filter(port -> TAKEN.add(port) && isFree(port) && isFree(port + BUS_OFFSET))

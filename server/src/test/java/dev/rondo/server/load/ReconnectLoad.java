@@ -1,9 +1,12 @@
+package dev.rondo.server.load;
+
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.nio.NioIoHandler;
@@ -16,36 +19,47 @@ import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Connects many clients at once over TLS to a server on this machine, and measures the PINGs of a
- * client that was connected before. No client tries a second time. Needs Rondo's jars.
- *
- * <p>Arguments: port, clients, a directory made by scripts/certificates.
+ * Connects many TLS clients at once, and measures the PINGs of a client that was connected before.
+ * No client retries. It uses Netty, because blocking clients would need a thread each.
  */
 final class ReconnectLoad {
   private static final int PING_PAUSE_MILLIS = 5;
 
   private ReconnectLoad() {}
 
-  public static void main(String[] arguments) throws Exception {
-    int port = Integer.parseInt(arguments[0]);
+  static void run(Load load) throws Exception {
+    String directory = load.arguments().get(3);
     SslContext tls =
         SslContextBuilder.forClient()
-            .trustManager(InsecureTrustManagerFactory.INSTANCE) // leaves the processor to the server
-            .keyManager(new File(arguments[2], "client.crt"), new File(arguments[2], "client.key"))
+            .trustManager(InsecureTrustManagerFactory.INSTANCE) // leaves the CPU to the server
+            .keyManager(new File(directory, "client.crt"), new File(directory, "client.key"))
             .build();
-    Client connected = new Client(onNewThread(port), tls);
-    connected.reply.join();
+    EventLoopGroup threads = new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory());
+    Bootstrap server =
+        new Bootstrap()
+            .channel(NioSocketChannel.class)
+            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 0)
+            .remoteAddress("127.0.0.1", load.number(1));
+    try {
+      // This client has a thread of its own, so the handshakes of the others do not delay it.
+      Client connected = new Client(server.clone(threads.next()), tls);
+      connected.reply.join();
+      measure(load, connected, server.clone(threads.next()), tls);
+    } finally {
+      threads.shutdownGracefully(0, 0, TimeUnit.SECONDS).await();
+    }
+  }
 
-    Bootstrap others = onNewThread(port);
-    long begin = System.nanoTime();
+  private static void measure(Load load, Client connected, Bootstrap others, SslContext tls)
+      throws Exception {
+    long began = System.nanoTime();
     List<CompletableFuture<Boolean>> replies =
-        Stream.generate(() -> new Client(others, tls).reply)
-            .limit(Integer.parseInt(arguments[1]))
-            .toList();
-    var all = CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new));
+        Stream.generate(() -> new Client(others, tls).reply).limit(load.number(2)).toList();
+    var all = CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new));
     List<Double> millis = new ArrayList<>();
     do {
       millis.add(connected.timePing() / 1e6);
@@ -53,23 +67,15 @@ final class ReconnectLoad {
     } while (!all.isDone());
 
     millis.sort(null);
-    System.out.printf(
-        "%d of %d served in %.1f s; PING meanwhile: median %.1f, 99 %% %.1f, longest %.1f ms%n",
-        replies.stream().filter(CompletableFuture::join).count(),
-        replies.size(),
-        (System.nanoTime() - begin) / 1e9,
-        millis.get(millis.size() / 2),
-        millis.get(millis.size() * 99 / 100),
-        millis.get(millis.size() - 1));
-    System.exit(0);
-  }
-
-  private static Bootstrap onNewThread(int port) {
-    return new Bootstrap()
-        .group(new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()))
-        .channel(NioSocketChannel.class)
-        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 0)
-        .remoteAddress("127.0.0.1", port);
+    load.print(
+        Load.format(
+            "%d of %d served in %.1f s; PING meanwhile: median %.1f, 99 %% %.1f, longest %.1f ms",
+            replies.stream().filter(CompletableFuture::join).count(),
+            replies.size(),
+            (System.nanoTime() - began) / 1e9,
+            millis.get(millis.size() / 2),
+            millis.get(millis.size() * 99 / 100),
+            millis.get(millis.size() - 1)));
   }
 
   /** Connects and sends a PING. */
@@ -87,18 +93,17 @@ final class ReconnectLoad {
     }
 
     long timePing() {
-      long begin = System.nanoTime();
+      long began = System.nanoTime();
       reply = new CompletableFuture<>();
       ping(channel);
       if (!channel.isActive() || !reply.join()) {
-        System.err.println("the connected client is not served");
-        System.exit(1);
+        throw new IllegalStateException("the connected client is not served");
       }
-      return System.nanoTime() - begin;
+      return System.nanoTime() - began;
     }
 
     private static void ping(Channel to) {
-      to.writeAndFlush(ByteBufUtil.writeAscii(to.alloc(), "PING\r\n"));
+      var unused = to.writeAndFlush(ByteBufUtil.writeAscii(to.alloc(), "PING\r\n"));
     }
 
     @Override

@@ -1,0 +1,29 @@
+# shellcheck shell=bash disable=SC2154  # here is the sourcing script's
+# Builds and runs the load tool in the server's test sources, for the other scripts to source.
+#
+# Expects: here       the working tree
+
+load_package=dev/rondo/server/load
+load_main=${load_package//\//.}.Load
+load_classes=$here/server/target/fast/test-classes
+load_jars=${RONDO_LIB:-$here/server/target/rondo/lib}
+
+# Call this before the first server starts, so that the build disturbs no measurement.
+# A subshell, so that the names of build.sh do not replace the caller's.
+build_load() (
+  root=$here main=$load_classes/$load_package/Load.class
+  die() { echo "$(basename "$0"): $*" >&2; exit 1; }
+  # shellcheck source=scripts/lib/build.sh
+  source "$root/scripts/lib/build.sh"
+  build_if_needed
+  if [[ ! -e $main || -n $(find "$root/server/src/test/java/$load_package" -newer "$main" -name '*.java') ]]; then
+    echo "building the load tool..." >&2
+    (cd "$root" && ./mvnw -B -ntp -q -Pfast -pl server -am test-compile) >&2 || die "the build failed, see above."
+  fi
+)
+
+run_load() { # [JVM options] workload arguments...
+  local options=()
+  while [[ $1 == -* ]]; do options+=("$1"); shift; done
+  java "${options[@]}" -cp "$load_classes:$load_jars/*" "$load_main" "$@"
+}
