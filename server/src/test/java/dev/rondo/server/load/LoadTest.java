@@ -47,12 +47,18 @@ class LoadTest {
     writeSelfSigned(certificate, key);
     node = new LocalNode(directory);
     node.start(
-        "--cluster-enabled", "yes",
-        "--flush-undo-time", "0",
-        "--tls-port", "" + TLS_PORT,
-        "--tls-cert-file", certificate,
-        "--tls-key-file", key,
-        "--tls-ca-cert-file", certificate);
+        "--cluster-enabled",
+        "yes",
+        "--flush-undo-time",
+        "0",
+        "--tls-port",
+        "" + TLS_PORT,
+        "--tls-cert-file",
+        certificate,
+        "--tls-key-file",
+        key,
+        "--tls-ca-cert-file",
+        certificate);
   }
 
   @AfterEach
