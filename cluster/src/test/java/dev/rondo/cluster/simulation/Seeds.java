@@ -29,8 +29,8 @@ public final class Seeds {
   /** The second since 1970 from which on no seed begins. */
   private static final String UNTIL_PROPERTY = "rondo.simulation.until";
 
-  /** After so many failed seeds no more are tried. */
-  private static final int MAX_FAILURES = 10;
+  /** After so many failed seeds no more are tried. Rule removal needs only one. */
+  private static final int MAX_FAILURES = Integer.getInteger("rondo.simulation.failures", 10);
 
   private Seeds() {}
 

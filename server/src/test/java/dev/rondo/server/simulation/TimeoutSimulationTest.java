@@ -90,11 +90,11 @@ final class TimeoutSimulationTest {
   void timeoutWaitsForWorkThatOutlivesItsConnection() {
     scenes(
         s -> {
-          s.delay(s.b, s.a, 200);
+          s.delay(s.b, s.a, 100);
           List<CompletableFuture<Answer>> answers = new ArrayList<>();
           List<String> keys = beginPayments(s, s.b, answers);
           s.pass(10);
-          s.b.disconnected(s.a.id(), s.a.machine.address());
+          s.b.node().abandoned(s.a.id(), Long.MAX_VALUE);
           answers.forEach(answer -> assertTimeout(s, answer));
           List<String> seen = keys.stream().map(key -> s.reply(s.c, FINAL_READ, key)).toList();
           s.pass(3000);
@@ -110,6 +110,8 @@ final class TimeoutSimulationTest {
         s -> {
           String account = s.keyOf(s.a);
           String id = s.keyOf(s.c);
+          // the final read of a missing key writes a version, which alone would fail the late mark
+          s.reply(s.c, "SET %s 0", id);
           CompletableFuture<Answer> paid =
               s.begin(s.b, lines(PayingClients.Way.SCRIPT, account, id));
           s.pass(CommitScene.HOP_MILLIS + 2); // A has sent its read of the id
@@ -118,8 +120,9 @@ final class TimeoutSimulationTest {
           s.delay(s.a, s.c, CommitScene.HOP_MILLIS);
           s.b.disconnected(s.a.id(), s.a.machine.address());
           assertTimeout(s, paid);
-          assertThat(s.reply(s.c, FINAL_READ, id)).isEqualTo(Answer.NIL);
-          assertStayAbsent(s, List.of(account, id));
+          assertThat(s.reply(s.c, FINAL_READ, id)).isEqualTo("0");
+          assertStayAbsent(s, List.of(account));
+          assertThat(s.reply(s.a, "GET %s", id)).isEqualTo("0");
         });
   }
 
