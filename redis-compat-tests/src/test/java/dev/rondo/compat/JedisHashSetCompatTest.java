@@ -2,7 +2,7 @@ package dev.rondo.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.rondo.compat.support.ClusterClientsToo;
 import java.util.ArrayList;
@@ -106,7 +106,7 @@ class JedisHashSetCompatTest extends JedisTestCase {
   /** Redis knows this since 7.4. */
   @Test
   void fieldsExpire() {
-    assumeThat(server().name()).as("servers that know it").isNotEqualTo("redis");
+    assumeFalse(server().name().equals("redis"), "the server is too old for this command");
     jedis().hset("h", Map.of("a", "1", "b", "2"));
     assertThat(jedis().hexpire("h", 500, "a", "none")).containsExactly(1L, -2L);
     assertThat(jedis().httl("h", "a", "b").get(0)).isBetween(400L, 500L);

@@ -95,7 +95,7 @@ class ScriptTest extends AgainstEachServer {
 
   @Test
   void waitingCommandsAnswerAtOnce() {
-    assumeTrue(isAtLeast(8));
+    assumeTrue(isAtLeast(8), "the server is older than Redis 8");
     try (RawClient client = server().connect()) {
       client.call("RPUSH", "{w}list", "a");
       client.call("XGROUP", "CREATE", "{w}stream", "g", "$", "MKSTREAM");
@@ -124,7 +124,7 @@ class ScriptTest extends AgainstEachServer {
 
   @Test
   void arraysOfJsonMayStayArrays() {
-    assumeTrue(isAtLeast(8.4));
+    assumeTrue(isAtLeast(8.4), "the server is older than Redis 8.4");
     String script =
         """
         cjson.decode_array_with_array_mt(true)
@@ -165,7 +165,7 @@ class ScriptTest extends AgainstEachServer {
 
   @Test
   void aClientGetsItsReplyBeforeItsOwnMessage() {
-    assumeTrue(isAtLeast(7.2));
+    assumeTrue(isAtLeast(7.2), "the server is older than Redis 7.2");
     try (RawClient client = server().connect()) {
       client.call("HELLO", "3");
       client.call("SUBSCRIBE", "own");
@@ -177,7 +177,7 @@ class ScriptTest extends AgainstEachServer {
 
   @Test
   void malformedCommandsAreNotAnalysed() {
-    assumeTrue(isAtLeast(8));
+    assumeTrue(isAtLeast(8), "the server is older than Redis 8");
     try (RawClient client = server().connect()) {
       assertThat(eval(client, "return redis.acl_check_cmd('eval', 'script')", "0"))
           .startsWith("-ERR Wrong number of args for redis.acl_check_cmd()");

@@ -53,7 +53,10 @@ class RecordingTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "rondo.recording.write", matches = "true")
+  @EnabledIfSystemProperty(
+      named = "rondo.recording.write",
+      matches = "true",
+      disabledReason = "it rewrites a recording")
   void write() throws IOException {
     try (RedisUnderTest redis = ServerKind.REDIS.start()) {
       write(redis, Grammar.load(7.0), ROUNDS, Recording.OF_REDIS_7);
@@ -61,7 +64,10 @@ class RecordingTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "rondo.recording.write", matches = "true")
+  @EnabledIfSystemProperty(
+      named = "rondo.recording.write",
+      matches = "true",
+      disabledReason = "it rewrites a recording")
   void writeOfRedis8() throws IOException {
     try (RedisUnderTest redis = RedisProcess.startVersion8()) {
       write(redis, Grammar.load(8.8).since(7.4), 2 * ROUNDS, Recording.OF_REDIS_8);

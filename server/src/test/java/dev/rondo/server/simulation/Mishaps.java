@@ -235,6 +235,11 @@ final class Mishaps {
       note("by " + error);
       node.machine.jumpWallClock(error);
       correctClock = () -> node.machine.jumpWallClock(error.negated());
+      // clocks often go wrong in an outage, and then the first nodes have no majority for a time
+      if (random.nextBoolean()) {
+        note("during an outage");
+        restartAll();
+      }
     }
   }
 

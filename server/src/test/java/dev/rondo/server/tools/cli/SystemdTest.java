@@ -36,7 +36,7 @@ class SystemdTest {
   @ParameterizedTest
   @ValueSource(strings = {"systemd", "auto"})
   void hearsThatTheNodeIsReadyAndThatItStops(String supervised) throws InterruptedException {
-    assumeTrue(Epoll.isAvailable());
+    assumeTrue(Epoll.isAvailable(), "only Linux has epoll");
     String path = directory.resolve("notify").toString();
     BlockingQueue<String> heard = new LinkedBlockingQueue<>();
     EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
