@@ -51,9 +51,9 @@ scenario_join() {
   fill "$rondo_port" get
 
   load "$rondo_port" get 1 100000 >/dev/null
-  ticks=$(processor_ticks "$rondo_port") before=$(read_bytes "$rondo_port")
+  ticks=$(cpu_ticks "$rondo_port") before=$(read_bytes "$rondo_port")
   load "$rondo_port" get 1 200000 >/dev/null
-  figure "a random GET: microseconds of processor time" $((($(processor_ticks "$rondo_port") - ticks) * 1000000 / hz)) 200000
+  figure "a random GET: microseconds of CPU time" $((($(cpu_ticks "$rondo_port") - ticks) * 1000000 / hz)) 200000
   figure "  bytes read from the disk" $(($(read_bytes "$rondo_port") - before)) 200000
 
   for _ in 1 2; do read_hot "$rondo_port" >/dev/null; done
@@ -67,12 +67,12 @@ scenario_join() {
   figure "a full backup: seconds" "$backup" 1000
   rm -rf "$work/backups"
 
-  begun=$(now_millis) ticks=$(processor_ticks "$rondo_port") before=$(read_bytes "$rondo_port")
+  begun=$(now_millis) ticks=$(cpu_ticks "$rondo_port") before=$(read_bytes "$rondo_port")
   join_node "$rondo_port" 2 --move-bandwidth 100gb
   figure "a join that takes all sessions, from the node's start: seconds" $(($(now_millis) - begun)) 1000
   figure "  over the backup" $(($(now_millis) - begun)) "$backup"
-  figure "  processor seconds of the sender" $(($(processor_ticks "$rondo_port") - ticks)) "$hz"
-  figure "  of the new node" "$(rondo_pids=("${pids[-1]}") && processor_ticks "$joined_port")" "$hz"
+  figure "  CPU seconds of the sender" $(($(cpu_ticks "$rondo_port") - ticks)) "$hz"
+  figure "  of the new node" "$(rondo_pids=("${pids[-1]}") && cpu_ticks "$joined_port")" "$hz"
   sent=$(sed -n 's/.*bytesTaken=\([0-9]*\).*/\1/p' "$work/joined-2.log")
   figure "  gigabytes sent" "$sent" 1000000000
   figure "  bytes that the sender read, over those that it sent" $(($(read_bytes "$rondo_port") - before)) "$sent"

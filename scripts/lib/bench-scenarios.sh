@@ -60,9 +60,9 @@ scenario_idle() {
   for_each_key "$rondo_port" idle 200000 DEL
   settle "$rondo_port"
   for ((round = 1; round <= rounds; round++)); do
-    ticks=$(processor_ticks "$rondo_port")
+    ticks=$(cpu_ticks "$rondo_port")
     sleep "$seconds"
-    awk -v t=$(($(processor_ticks "$rondo_port") - ticks)) -v all=$((hz * seconds)) 'BEGIN { print 100 * t / all }'
+    awk -v t=$(($(cpu_ticks "$rondo_port") - ticks)) -v all=$((hz * seconds)) 'BEGIN { print 100 * t / all }'
   done | summary "idle after 200,000 deletions: percent of a core"
 }
 
@@ -74,7 +74,7 @@ scenario_cold() {
     n=$(requests_of rondo "$test" 16 "$seconds")
     for ((round = 1; round <= rounds; round++)); do measure rondo "$test" 16 "$n"; done >"$work/cold"
     cut -d' ' -f4 "$work/cold" | summary "$test of $keys keys: requests per second"
-    cut -d' ' -f8 "$work/cold" | summary "$test of $keys keys: microseconds of processor time"
+    cut -d' ' -f8 "$work/cold" | summary "$test of $keys keys: microseconds of CPU time"
   done
 }
 
@@ -224,7 +224,7 @@ queue_round() { # seconds clients prefix port process...
 
 queue_figures() { # name file
   cut -d' ' -f1 "$2" | summary "$1: jobs a second"
-  cut -d' ' -f4 "$2" | summary "  microseconds of processor time for a job"
+  cut -d' ' -f4 "$2" | summary "  microseconds of CPU time for a job"
   cut -d' ' -f3 "$2" | summary "  the least jobs of a client, in percent of the mean"
   awk '{ sum += $2 } END { printf "%-64s %7d\n", "  errors", sum }' "$2"
 }
@@ -252,7 +252,7 @@ compare_queues() { # name server name server
 }
 
 # One cluster runs at a time, with the little inlining of scripts/cluster: the compilers of its nodes
-# would otherwise take the processors during the rounds of all servers.
+# would otherwise take the CPUs during the rounds of all servers.
 compare_queues_of_cluster() { # name nodes prefix
   local port dir=$work/cluster-of-$2
   port=$(free_port)

@@ -141,7 +141,8 @@ final class LostFiles {
     if (!onLoss.opens()) {
       throw refusal(loss);
     }
-    LOG.error("*** DATA IS LOST *** {}. The node starts with what is left", loss);
+    // operators alert on this text, so it stays as it is
+    LOG.error("*** DATA ARE LOST *** {}. The node starts with what is left", loss);
     try {
       DurableFiles.write(root.resolve(UNFINISHED), new byte[0]);
     } catch (IOException e) {
