@@ -173,4 +173,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 50Gi}
-# Written by "scripts/chart generate" from deploy/chart: b7b3d12d5a53e18b
+# Written by "scripts/chart generate" from deploy/chart: 1ced3b8eada91b48

@@ -32,7 +32,8 @@ class RedisServerTest {
   }
 
   @BeforeAll
-  static void start() throws IOException {
+  static void start() throws IOException, InterruptedException {
+    assertThat(RedisServer.isInstalled()).as("redis-server 7.0 is installed").isTrue();
     redis = RedisServer.start(directory);
   }
 

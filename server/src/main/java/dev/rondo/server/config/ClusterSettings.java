@@ -115,7 +115,8 @@ public final class ClusterSettings {
           "cluster-replicas",
           integer(1, 16),
           3,
-          "Replication factor (N): the number of replicas of each key.");
+          "Replication factor (N): the number of replicas of each key. It is fixed when the cluster"
+              + " is bootstrapped.");
 
   public static final Setting<String> NODE_NAME =
       fixed(

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
  * No client retries. It uses Netty, because blocking clients would need a thread each.
  */
 final class ReconnectLoad {
-  private static final int PING_PAUSE_MILLIS = 5;
+  private static final long PING_PAUSE_NANOS = 5_000_000;
 
   private ReconnectLoad() {}
 
@@ -63,7 +64,7 @@ final class ReconnectLoad {
     List<Double> millis = new ArrayList<>();
     do {
       millis.add(connected.timePing() / 1e6);
-      Thread.sleep(PING_PAUSE_MILLIS);
+      LockSupport.parkNanos(PING_PAUSE_NANOS); // paces the PINGs
     } while (!all.isDone());
 
     millis.sort(null);

@@ -45,7 +45,7 @@ public final class ConfigSharing {
     return new CommandSpec[] {
       of("share", -4, this::share)
           .secrets(ConfigCommands::secrets)
-          .summary("Changes settings on all nodes, for good."),
+          .summary("Permanently changes settings on all nodes."),
       of("shared", 2, this::shared).summary("Shows the settings of all nodes."),
       of("unshare", -3, this::unshare)
           .summary("Lets each node return to its own values of settings.")

@@ -133,7 +133,10 @@ final class NodeChecks {
         && layout.isPlaced(node.id())) {
       String what = change.kind().equals("replace") ? "A replacement" : "Its removal";
       found(
-          Check.NODE_DOWN, text, what + " is under way. Wait for its end:", "rondo doctor --wait");
+          Check.NODE_DOWN,
+          text,
+          what + " is in progress. Wait until it ends:",
+          "rondo doctor --wait");
       return;
     }
     if (layout.ranges().stream().noneMatch(range -> range.replicas().contains(node.id()))) {

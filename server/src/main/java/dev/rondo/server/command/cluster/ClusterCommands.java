@@ -36,7 +36,7 @@ public final class ClusterCommands {
       HelpReply.of(
           "CLUSTER",
           "CANCEL",
-          "    Cancel the change of the ring that is under way. Rondo's own.",
+          "    Cancel the ring change that is in progress. Rondo's own.",
           "COUNTKEYSINSLOT <slot>",
           "    Count the keys of a slot, in the selected database.",
           "FORGET <node-id>",
@@ -61,7 +61,7 @@ public final class ClusterCommands {
           "    Show a line for each node:",
           "    <id> <ip:port@bus-port> <flags> <master> <ping> <pong> <epoch> <link> <slot> ...",
           "PLAN",
-          "    Show the change of the ring that is under way, and this node's part. Rondo's own.",
+          "    Show the ring change that is in progress, and this node's part. Rondo's own.",
           "RANGES",
           "    Show each range of slots with the nodes that hold it. Rondo's own.",
           "REPAIR [START|RANGES]",

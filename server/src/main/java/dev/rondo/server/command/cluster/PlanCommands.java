@@ -60,7 +60,7 @@ final class PlanCommands {
           4,
           call -> changes.get().reweigh(node(call, 2), weight(call)),
           "Gives a node another weight."),
-      row("plan", 2, this::plan, "Shows the change of the ring that is under way.")
+      row("plan", 2, this::plan, "Shows the ring change that is in progress.")
           .flags(STALE)
           .tips("nondeterministic_output")
     };

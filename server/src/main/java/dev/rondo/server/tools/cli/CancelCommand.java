@@ -11,7 +11,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "cancel",
     description = {
-      "Cancels the topology change that is in progress.",
+      "Cancels the ring change that is in progress.",
       "The cluster keeps its previous ring."
     },
     sortOptions = false)

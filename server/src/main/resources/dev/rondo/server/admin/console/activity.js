@@ -17,7 +17,7 @@ export const eventsPage = {
   periodMillis: 2000,
   load: () => get('events'),
   view: (overview, data) => [
-    heading('Events', 'Node failures and recoveries, topology changes, flushes, and changes to settings and users.'),
+    heading('Events', 'Node failures and recoveries, ring changes, flushes, and changes to settings and users.'),
     data && section('Latest', 'Newest first', data.events.length
       ? table([
         ['Event', (row) => (row.user ? h('code', row.text) : row.text), 'main'],

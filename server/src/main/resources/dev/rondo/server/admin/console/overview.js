@@ -46,7 +46,7 @@ function banner({verdict, plan}) {
       icon(verdict.status),
       h('div',
         h('h1', {id: 'verdict'}, titleOf(verdict)),
-        h('p', capital(partsOf(verdict)[1]), ' ', plan && h('a', {href: '#/ring'}, `A topology change is in progress (${plan}).`))),
+        h('p', capital(partsOf(verdict)[1]), ' ', plan && h('a', {href: '#/ring'}, `A ring change is in progress (${plan}).`))),
       h('p.tally', h('strong', `${up} of ${verdict.nodes.length}`), verdict.nodes.length === 1 ? 'node up' : 'nodes up')),
     urgent.length > 0 && h('ul.findings', urgent.map((each) => finding(verdict, each))));
 }

@@ -28,7 +28,7 @@ export const ringPage = {
         h('div',
           section('Slots by live replicas', '', levels(ring)),
           section('Slots by node', '', owners(overview.verdict, ring)),
-          section('Topology change', '', change(overview)))),
+          section('Ring change', '', change(overview)))),
       section('Repair', 'Anti-entropy repair compares the replicas in the background', repair(overview)),
     ];
   },
