@@ -5,6 +5,16 @@ function attribute(name) {
   return substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 4)
 }
 
+function list(title, prerequisites,    reason, found) {
+  for (reason in count) {
+    # the wording of Prerequisites and its callers
+    if ((reason ~ /is not installed|is missing|this user may not|only Linux/) != prerequisites) continue
+    if (!found++) { print title; fflush() }
+    printf "%5d  %s (%s)\n", count[reason], reason, classes[reason] | "sort -k2"
+  }
+  close("sort -k2")
+}
+
 /^ *<testcase / {
   tests++
   class = attribute("classname")
@@ -21,13 +31,13 @@ function attribute(name) {
     reason = $0
     sub(/^.*CDATA\[[^ ]*: /, "", reason)
   }
-  sub(/^Assumption failed: /, "", reason)
+  sub(/^Assumption failed: |^.* ==&gt; /, "", reason)
   count[reason]++
   if (!listed[reason, class]++) classes[reason] = classes[reason] (count[reason] > 1 ? ", " : "") class
 }
 
 END {
-  for (reason in count) printf "test: skipped %3d: %s (%s)\n", count[reason], reason, classes[reason] | "sort -k4"
-  close("sort -k4")
+  list("test: skipped because the case does not apply to one of the servers, or to this run:", 0)
+  list("test: skipped because this machine lacks something; see scripts/install-test-tools:", 1)
   printf "test: %d tests, %d failed, %d skipped\n", tests, failed, skipped
 }

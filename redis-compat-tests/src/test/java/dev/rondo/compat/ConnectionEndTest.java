@@ -137,7 +137,7 @@ class ConnectionEndTest extends AgainstEachServer {
 
   @Test
   void aChangedKeepAliveIsThatOfNewClients() throws IOException {
-    Assumptions.assumeTrue(Files.isReadable(Path.of("/proc/net/tcp")), "Linux only");
+    Assumptions.assumeTrue(Files.isReadable(Path.of("/proc/net/tcp")), "only Linux has /proc");
     set("tcp-keepalive", "50");
     try (RawClient client = server().connect()) {
       client.call("PING");

@@ -15,7 +15,10 @@ public final class Prerequisites {
 
   private Prerequisites() {}
 
-  /** Skips or fails the test unless the condition holds. The reason says what is missing. */
+  /**
+   * Skips or fails the test unless the condition holds. The reason says what "is not installed" or
+   * "is missing", by which scripts/test lists it apart.
+   */
   public static void require(boolean isPresent, String reason) {
     if (isPresent) {
       return;

@@ -258,7 +258,7 @@ public final class RondoProcess extends ServerProcess {
 
   /** Skips a test when there is nothing to run. */
   public static void requirePackaged() {
-    Prerequisites.require(isPackaged(), "no packaged Rondo server in " + libDirectory());
+    Prerequisites.require(isPackaged(), "the packaged server is missing in " + libDirectory());
   }
 
   /** Where the packaged server's jars are expected. */

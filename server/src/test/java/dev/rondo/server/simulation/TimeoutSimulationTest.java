@@ -117,6 +117,7 @@ final class TimeoutSimulationTest {
           s.pass(CommitScene.HOP_MILLIS + 2); // A has sent its read of the id
           s.delay(s.a, s.c, 700);
           s.untilMarked(account);
+          s.pass(3); // the request for the other mark may leave a moment later
           s.delay(s.a, s.c, CommitScene.HOP_MILLIS);
           s.b.disconnected(s.a.id(), s.a.machine.address());
           assertTimeout(s, paid);
