@@ -13,7 +13,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +24,7 @@ class TlsTest {
   private final Config config = Config.defaults();
   private Instant now = Instant.now();
   private TestCertificates files;
-  private Tls tls;
+  @AutoClose private Tls tls;
 
   @BeforeEach
   void open() {
@@ -37,11 +37,6 @@ class TlsTest {
             new Config.Change("tls-key-file", files.file("node.key").toString()),
             new Config.Change("tls-ca-cert-file", files.file("ca.crt").toString())));
     tls = Tls.open(config, () -> now);
-  }
-
-  @AfterEach
-  void close() {
-    tls.close();
   }
 
   private String serial() {
