@@ -66,8 +66,11 @@ public final class Fences {
     this.lastOffsetNanos = offsetNanos();
   }
 
-  /** The fence of a batch that has just arrived. */
-  public Fence of(NodeId sender, ForwardMessages.ForwardBatch batch) {
+  /**
+   * The fence of a batch that has just arrived. A relayed batch comes without a grant, because this
+   * node cannot measure how long it has waited at the relay, which may have been suspended.
+   */
+  public Fence of(NodeId sender, ForwardMessages.ForwardBatch batch, boolean isRelayed) {
     long offsetNanos = offsetNanos();
     if (Math.abs(offsetNanos - lastOffsetNanos) >= SUSPENDED_NANOS) {
       trustedFromMillis = timers.monotonicMillis() + DISTRUST_MILLIS;
@@ -77,7 +80,7 @@ public final class Fences {
       return Fence.NONE;
     }
     long untilMillis =
-        batch.sentMillis() < trustedFromMillis
+        isRelayed || batch.sentMillis() < trustedFromMillis
             ? Long.MIN_VALUE
             : batch.sentMillis() + Grants.FIRST_MILLIS;
     return new BatchFence(sender, batch.id(), new Grant(untilMillis, offsetNanos));

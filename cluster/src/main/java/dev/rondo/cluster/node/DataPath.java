@@ -188,7 +188,7 @@ final class DataPath {
   }
 
   private void runForwarded(NodeId from, ForwardMessages.ForwardBatch batch, ReplyTo replyTo) {
-    Fence fence = fences.of(from, batch);
+    Fence fence = fences.of(from, batch, replyTo.isRelayed());
     ReplyTo replies = keyspace.streams().whileAnswering(from, batch.parts(), replyTo);
     fences.watch(fence, forwarded.run(batch, fence, replies));
   }

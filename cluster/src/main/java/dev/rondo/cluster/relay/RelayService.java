@@ -47,12 +47,21 @@ public final class RelayService {
         relay.message() instanceof Message.Timed timed
             ? timed.sentAt(relay.sentMillis())
             : relay.message();
-    inbox.receive(
-        relay.from(),
-        message,
-        reply -> replyTo.send(new RelayReply(relay.id(), relay.to(), Status.OK, reply)));
+    inbox.receive(relay.from(), message, new ThroughRelay(relay, replyTo));
     if (!(message instanceof Message.Request)) {
       replyTo.send(new RelayReply(relay.id(), relay.to(), Status.OK, null));
+    }
+  }
+
+  private record ThroughRelay(Relay relay, ReplyTo hop) implements ReplyTo {
+    @Override
+    public void send(Message.Reply reply) {
+      hop.send(new RelayReply(relay.id(), relay.to(), Status.OK, reply));
+    }
+
+    @Override
+    public boolean isRelayed() {
+      return true;
     }
   }
 

@@ -10,6 +10,11 @@ public interface Inbox {
   @FunctionalInterface
   interface ReplyTo {
     void send(Message.Reply reply);
+
+    /** Whether the request came through a third node. */
+    default boolean isRelayed() {
+      return false;
+    }
   }
 
   /** Receives a message; each part of a request must be answered exactly once. */

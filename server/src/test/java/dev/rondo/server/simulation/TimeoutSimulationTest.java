@@ -85,6 +85,26 @@ final class TimeoutSimulationTest {
     }
   }
 
+  /** The clock of a suspended relay stands still, so what it passes on afterwards looks new. */
+  @Test
+  void workInTheSocketOfASuspendedRelayIsFencedOff() {
+    scenes(
+        s -> {
+          s.cluster.network.cut(s.b.machine, s.a.machine);
+          s.pass(3000);
+          String account = s.keyOf(s.a);
+          assertThat(s.reply(s.b, "INCR %s", account)).isEqualTo("1");
+          s.c.suspend();
+          assertTimeout(s, s.begin(s.b, lines(PayingClients.Way.SCRIPT_OF_ONE_KEY, account, "")));
+          s.cluster.network.heal();
+          s.pass(3000);
+          assertThat(s.reply(s.b, FINAL_READ, account)).isEqualTo("1");
+          s.endFaults();
+          s.pass(3000);
+          assertThat(s.reply(s.b, "GET %s", account)).isEqualTo("1");
+        });
+  }
+
   /** A keeps its term, and nobody suspects it. The sender must outwait the time it has granted. */
   @Test
   void timeoutWaitsForWorkThatOutlivesItsConnection() {
