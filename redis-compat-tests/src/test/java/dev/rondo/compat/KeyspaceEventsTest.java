@@ -32,6 +32,9 @@ class KeyspaceEventsTest extends AgainstEachServer {
 
   @AfterEach
   void switchOff() {
+    if (isSkipped()) {
+      return;
+    }
     try (RawClient client = server().connect()) {
       client.call("CONFIG", "SET", "notify-keyspace-events", "");
     }

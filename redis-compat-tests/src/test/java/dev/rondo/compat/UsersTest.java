@@ -28,6 +28,9 @@ class UsersTest extends AgainstEachServer {
 
   @AfterEach
   void deleteUsers() {
+    if (isSkipped()) {
+      return;
+    }
     clients.forEach(RawClient::close);
     clients.clear();
     try (RawClient admin = server().connect()) {

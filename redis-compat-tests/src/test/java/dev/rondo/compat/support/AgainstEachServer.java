@@ -176,6 +176,11 @@ public abstract class AgainstEachServer {
     return server;
   }
 
+  /** Whether this run has no server. JUnit calls the methods that clean up after a test anyway. */
+  protected final boolean isSkipped() {
+    return absence != null;
+  }
+
   /** The server, if it was started. */
   final Optional<RedisUnderTest> startedServer() {
     return Optional.ofNullable(server);
