@@ -19,7 +19,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestReporter;
@@ -46,12 +47,13 @@ class RedisCliScriptTest {
   private static final String END = "<end-of-part>";
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
-  private final RedisUnderTest cluster;
-  private final RedisUnderTest redis;
-  private final RedisUnderTest rondo;
-  private final Script script;
+  private RedisUnderTest cluster;
+  @AutoClose private RedisUnderTest redis;
+  private RedisUnderTest rondo;
+  private Script script;
 
-  RedisCliScriptTest(SharedServers shared) {
+  @BeforeAll
+  void start(SharedServers shared) {
     Prerequisites.requireProgram("redis-cli");
     cluster = shared.get(ServerKind.CLUSTER);
     redis = ServerKind.REDIS.start();
@@ -60,11 +62,6 @@ class RedisCliScriptTest {
       Terms terms = Terms.ofCluster(ReferenceVersion.of(redis));
       script = Script.draw(terms, SEED, ROUNDS, reference);
     }
-  }
-
-  @AfterAll
-  void stop() {
-    redis.close();
   }
 
   @Test

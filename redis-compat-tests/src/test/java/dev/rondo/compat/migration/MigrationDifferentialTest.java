@@ -43,6 +43,7 @@ class MigrationDifferentialTest {
   @BeforeAll
   static void start() {
     RondoProcess.requirePackaged();
+    RedisProcess.requireVersion8();
     cluster = RondoCluster.startPatient(IS_FULL ? 3 : 1);
   }
 

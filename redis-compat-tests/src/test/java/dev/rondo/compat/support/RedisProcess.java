@@ -46,14 +46,14 @@ public final class RedisProcess extends ServerProcess {
    * is none.
    */
   public static RedisProcess startVersion8(String... options) {
-    RedisProcess redis = new RedisProcess(version8(), List.of(options));
+    RedisProcess redis = new RedisProcess(requireVersion8(), List.of(options));
     redis.start();
     return redis;
   }
 
   /** Starts a Sentinel of Redis 8 that monitors a master alone. */
   public static RedisProcess startSentinel(String name, RedisProcess master) throws IOException {
-    RedisProcess sentinel = new RedisProcess(version8(), List.of("--sentinel"));
+    RedisProcess sentinel = new RedisProcess(requireVersion8(), List.of("--sentinel"));
     sentinel.sentinelFile =
         Optional.of(
             Files.writeString(
@@ -63,7 +63,8 @@ public final class RedisProcess extends ServerProcess {
     return sentinel;
   }
 
-  private static Path version8() {
+  /** Returns the path of Redis 8, and skips the test if there is none. */
+  public static Path requireVersion8() {
     Optional<Path> executable =
         Stream.of(
                 Optional.ofNullable(System.getenv("REDIS8_SERVER")).map(Path::of),
