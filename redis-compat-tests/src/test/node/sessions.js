@@ -30,7 +30,7 @@ const clients = {
       sentinelCommandTimeout: 500,
       disconnectTimeout: 200,
     });
-    // a change of the master that is announced while it reconnects would end it for good
+    // a change of the master that is announced while it reconnects would end it permanently
     return client.on("error", report).on("end", () => client.connect().catch(report));
   },
   "node-redis": () => {

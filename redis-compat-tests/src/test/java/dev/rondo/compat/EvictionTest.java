@@ -67,7 +67,7 @@ class EvictionTest {
       write(node, "sess:", 1_000);
       write(node, "cache:", Effort.of(10_000, 50_000));
 
-      // a sixteenth above the limit writes wait; those under way may still add a little
+      // a sixteenth above the limit writes wait; those in flight may still add a little
       assertThat(info(node, "maxmemory_used")).isLessThan((megabytes + Effort.of(1, 2)) << 20);
       Awaitility.await().atMost(LIMIT).until(() -> info(node, "maxmemory_used") <= megabytes << 20);
       Awaitility.await()

@@ -90,7 +90,7 @@ public final class RepeatedMain {
       isStopped = true;
     }
 
-    /** Waits for a stop that is under way. False if that has failed. */
+    /** Waits for a stop that is in progress. False if that has failed. */
     private synchronized boolean isStopped() {
       return isStopped;
     }

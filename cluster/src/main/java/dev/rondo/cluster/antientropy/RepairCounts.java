@@ -25,7 +25,7 @@ final class RepairCounts {
     failures.increment();
   }
 
-  /** Keys of which a replica had another version, without writes under way. */
+  /** Keys of which a replica had another version, without writes in flight. */
   long differences() {
     return differences.sum();
   }

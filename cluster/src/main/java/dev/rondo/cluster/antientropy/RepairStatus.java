@@ -7,10 +7,10 @@ import java.util.List;
  *
  * @param urgent whether the pass runs as fast as the bandwidth allows, because it was requested or
  *     hints were dropped
- * @param underWay whether a pass is under way
+ * @param underWay whether a pass is in progress
  * @param slotsDone slots of this pass that were compared
  * @param slots slots of this pass
- * @param remainingMillis the estimated rest of the pass; 0 when none is under way
+ * @param remainingMillis the estimated rest of the pass; 0 when none is in progress
  * @param passes complete passes since the start
  * @param lastPassMillis when the last one ended, since 1970; 0 for never
  * @param incomplete slots of the last pass, or of this one so far, that could not be compared with

@@ -127,7 +127,7 @@ public final class Replication {
   void replicate(AppliedWrite<?> write, long failedCommits) {
     int loop = iterations.currentLoop();
     if (loop == Iterations.NO_LOOP) {
-      // a planned stop must see the write before it has a group
+      // a graceful shutdown must see the write before it has a group
       PendingWrites.PendingWrite handOver = deliveries.begin(state.epoch());
       iterations.execute(
           () -> {

@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a weak write of a leased one whose majority was lost while it was under way. The next
+ * Makes a weak write of a leased one whose majority was lost while it was in flight. The next
  * holder would replace the leased version, so fallback nodes cannot count for that. Writing the
  * same elements again gives them this node's own dots, which survive every merge.
  *

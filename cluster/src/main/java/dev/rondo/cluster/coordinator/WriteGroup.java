@@ -121,7 +121,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
   }
 
   /**
-   * Whether any majority will do, and nothing else needs the other replicas soon. A slot is up to
+   * Whether any majority will do, and nothing else needs the other replicas soon. A slot is brought up to
    * date by comparing its copies, and weaker levels have no second copy until a record has left.
    */
   private boolean needsOnlyMajority() {

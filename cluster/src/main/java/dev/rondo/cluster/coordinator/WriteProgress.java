@@ -48,7 +48,7 @@ final class WriteProgress extends StateMachine<WriteProgress.Actions> {
     /** It did not answer. After a pause it is asked again, if it is live and still needed. */
     AWAITED,
     CONFIRMED,
-    /** It has refused the lease for good. */
+    /** It has refused the lease permanently. */
     REFUSED,
     /** It is left to a fallback node or a hint. */
     HANDED_OFF

@@ -81,7 +81,7 @@ public final class ForwardReceiver {
     accepted.addAndGet(-commands);
   }
 
-  /** Refuses all later commands as not run, before a planned stop. */
+  /** Refuses all later commands as not run, before a graceful shutdown. */
   public void refuseNewRequests() {
     isRefusing = true;
   }

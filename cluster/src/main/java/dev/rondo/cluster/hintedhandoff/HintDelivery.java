@@ -94,7 +94,7 @@ public final class HintDelivery {
     return hints.count(node.actor()) > 0;
   }
 
-  /** Starts deliveries that are possible and not under way; called regularly. */
+  /** Starts deliveries that are possible and not in progress; called regularly. */
   public void tick() {
     long now = timers.nowNanos();
     for (long actor : hints.targets()) {

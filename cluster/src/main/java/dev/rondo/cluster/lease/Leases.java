@@ -518,7 +518,7 @@ public final class Leases implements SlotLeases {
     hasChanged = true;
   }
 
-  /** Returns all leases, before a planned stop. */
+  /** Returns all leases, before a graceful shutdown. */
   public void stop() {
     shouldHold.stop();
     hasChanged = true;

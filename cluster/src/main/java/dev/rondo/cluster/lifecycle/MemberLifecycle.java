@@ -62,7 +62,7 @@ public final class MemberLifecycle {
    * @param topology null before it has one
    * @param isDeclaredLost whether the others removed it as lost
    * @param isDismissed whether a plan removed it
-   * @param hasFetchedAll whether it has fetched its slots of the plan under way
+   * @param hasFetchedAll whether it has fetched its slots of the plan in progress
    * @param isStoreStuck whether a commit has not ended for a long time
    * @param refusesWrites whether its disk is full or has failed
    * @param mayHaveLostWrites whether it merges the other replicas for that reason
@@ -197,7 +197,7 @@ public final class MemberLifecycle {
             || (now.state() == MemberState.UP && nowNanos - becameUpNanos > UP_FOR_PLAN_NANOS));
   }
 
-  /** Whether a plan is under way, or a new node waits for one. */
+  /** Whether a plan is in progress, or a new node waits for one. */
   private static boolean isChanging(Situation now, Topology topology) {
     return topology.plan() != null
         || now.members().live().stream()

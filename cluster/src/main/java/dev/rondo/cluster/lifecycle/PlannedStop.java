@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
  * The time between a node's announcement that it coordinates no more writes and its stop. The node
  * serves as usual until all members have the announcement and forward to other replicas. Then it
  * refuses forwarded requests, which their senders may repeat, and finishes those that it accepted.
- * So no request is under way when its connections close.
+ * So no request is in flight when its connections close.
  */
 public final class PlannedStop {
   private static final int CHECK_MILLIS = 20;

@@ -1,7 +1,7 @@
 package dev.rondo.cluster.movement;
 
 /**
- * How far a node has fetched the slots of the plan under way.
+ * How far a node has fetched the slots of the plan in progress.
  *
  * @param slotsDone slots that it has fetched
  * @param slotsInAll slots that it has to fetch; 0 when there are none

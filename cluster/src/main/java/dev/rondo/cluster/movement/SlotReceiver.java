@@ -40,7 +40,7 @@ public final class SlotReceiver {
   private final Leftovers leftovers;
   private final EarlyWrites earlyWrites;
 
-  /** The fetch under way; null when there is none. */
+  /** The fetch in progress; null when there is none. */
   @GuardedBy("this")
   private @Nullable SlotFetch fetching;
 
@@ -149,7 +149,7 @@ public final class SlotReceiver {
   }
 
   /**
-   * No write from this node is under way, and no hint is kept here: rows of lost slots, and old
+   * No write from this node is in flight, and no hint is kept here: rows of lost slots, and old
    * rows of new ones, can be dropped.
    */
   public void hintsAreDelivered(Topology now) {

@@ -130,7 +130,7 @@ public final class Node implements Inbox {
    * @param store this node's rows
    * @param hints this node's hints, committed together with the rows
    * @param ringFile stores the ring
-   * @param takenFile stores which slots the plan under way has fetched
+   * @param takenFile stores which slots the plan in progress has fetched
    * @param leftoversFile stores which lost slots still have rows
    * @param rollbackCountersFile stores what exposes an old copy of the disk
    * @param mergeFile stores which rows are still to be handed over to another cluster
@@ -468,7 +468,7 @@ public final class Node implements Inbox {
       Member now = after.member(member.id());
       boolean restarted = now != null && now.isRestartOf(member);
       if (restarted || !after.isLive(member.id())) {
-        // requests to a suspect should go to another node; and writes under way to a former run
+        // requests to a suspect should go to another node; and writes in flight to a former run
         // must become hints before the new run learns that it has everything
         endRequests(member.id());
         world.transport().reset(member.busAddress());

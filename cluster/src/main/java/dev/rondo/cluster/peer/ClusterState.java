@@ -108,7 +108,7 @@ public interface ClusterState {
 
   /**
    * Whether this node received a slot so recently that writes of the previous coordinator may still
-   * be under way to it.
+   * be in flight to it.
    */
   default boolean isNewReplica(int slot) {
     return false;

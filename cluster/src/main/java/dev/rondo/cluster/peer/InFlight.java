@@ -38,7 +38,7 @@ final class InFlight {
   }
 
   /**
-   * Whether a new operation may begin. Its limit is lower, so that operations under way can still
+   * Whether a new operation may begin. Its limit is lower, so that operations in flight can still
    * send requests.
    */
   boolean hasRoom() {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A large collection of this node is not held in memory while others are asked. Its version is
  * compared, and if all agree it is read again, and returned if it has not changed. While it is
- * being written, versions differ for the moment in which a delta is under way. Then a {@link
+ * being written, versions differ for the moment in which a delta is in flight. Then a {@link
  * LargeRead} finishes the operation. If the collection is too small for ranges, the operation is
  * repeated a little later, before whole entries are fetched.
  *

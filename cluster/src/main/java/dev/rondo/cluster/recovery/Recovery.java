@@ -52,7 +52,7 @@ public final class Recovery {
    *
    * @param members the members of the ring that are not declared lost; none while there is no ring
    * @param file stores the rollback counters
-   * @param drainMillis how long a message may be under way
+   * @param drainMillis how long a message may be in flight
    */
   public record Dependencies(
       ClusterState state,

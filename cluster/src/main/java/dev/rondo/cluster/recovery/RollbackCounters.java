@@ -115,7 +115,7 @@ final class RollbackCounters {
     ledger.rows.values().forEach(row -> row.isUnmerged = false);
   }
 
-  /** Begins to save the changes, unless there are none or a save is under way. */
+  /** Begins to save the changes, unless there are none or a save is in progress. */
   boolean save(Collection<NodeId> members) {
     byte[] bytes;
     Map<NodeId, Long> saved;

@@ -142,7 +142,7 @@ final class EarlyRecords {
       }
     }
 
-    /** No delta that is under way helps a row that has seen more than this one was made from. */
+    /** No delta that is in flight helps a row that has seen more than this one was made from. */
     private void attemptOnceMore(@Nullable Entry stored) {
       EntryDelta own = Objects.requireNonNull(delta);
       if (Entry.clockOf(stored).covers(own.seen())) {

@@ -30,7 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * or are not up to date.
  *
  * <p>The cost: the last copy is up to 20 ms late. If the coordinator crashes meanwhile, read repair
- * or anti-entropy brings it. When the chosen replica stops, the writes under way wait as long for
+ * or anti-entropy brings it. When the chosen replica stops, the writes in flight wait as long for
  * the other one.
  *
  * <p>Fewer batches would do if all slots of a coordinator shared a replica. With five nodes such a

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keys whose entry this node has written under a lease, and that may not have reached a majority of
- * the replicas: the write is under way, or it has failed. No reply must be based on such an entry,
+ * the replicas: the write is in flight, or it has failed. No reply must be based on such an entry,
  * because the next holder may replace it.
  *
  * <p>Versions are compared by the latest event in their vector clock, which is a hybrid time and
@@ -36,7 +36,7 @@ public final class UnconfirmedKeys {
   public enum Verdict {
     /** A majority has it. */
     CONFIRMED,
-    /** A write is under way; the waiting task runs when it has ended. */
+    /** A write is in flight; the waiting task runs when it has ended. */
     WAITS,
     /** Its write has failed, so it has to be written back. */
     DOUBTFUL
@@ -233,7 +233,7 @@ public final class UnconfirmedKeys {
     }
   }
 
-  /** The slots of which writes are under way. */
+  /** The slots of which writes are in flight. */
   public BitSet slotsBeingWritten() {
     BitSet slots = new BitSet(Slots.COUNT);
     byKey.forEach(

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Slots that this node got recently. Earlier writes may still be under way to it, although enough
+ * Slots that this node got recently. Earlier writes may still be in flight to it, although enough
  * other replicas have them. Until they have arrived, or became hints that were delivered, this
  * node's copy may be old. Thread-safe.
  */

@@ -94,7 +94,7 @@ public final class Plans {
     return 2 * participants.stream().filter(view::isLive).count() < participants.size();
   }
 
-  /** Cancels the plan under way: the old ring stays. */
+  /** Cancels the plan in progress: the old ring stays. */
   synchronized void cancel(MembershipView view) {
     Topology topology = rings.topology();
     Plan plan = topology == null ? null : topology.plan();

@@ -131,7 +131,7 @@ public final class RingAdmin {
 
   /**
    * Lets one node coordinate all slots, or ends that. Does nothing if it is so already, or will be
-   * after the plan under way; the first ring follows {@code NodeSettings#keepsTogether}.
+   * after the plan in progress; the first ring follows {@code NodeSettings#keepsTogether}.
    */
   public void keepTogether(boolean together) {
     Topology topology = rings.topology();
@@ -150,7 +150,7 @@ public final class RingAdmin {
   }
 
   /**
-   * Cancels the change of the ring that is under way.
+   * Cancels the change of the ring that is in progress.
    *
    * @throws PlanRefusedException when there is none, or it is nearly done
    */

@@ -39,7 +39,7 @@ final class ClusterTransaction implements OpenTransaction {
 
   private volatile @Nullable Current current;
 
-  /** A host that has waited too long closes it while a step is under way. */
+  /** A host that has waited too long closes it while a step is in progress. */
   private volatile boolean isClosed;
 
   /** The open attempt. */

@@ -165,7 +165,7 @@ final class Holders {
         Completions.attempt(done, HolderCodec::decodeReply));
   }
 
-  /** Sends a request whose failure time mends. */
+  /** Sends a request and ignores the outcome: the holder recovers from a lost one in time. */
   void tell(NodeId holder, HolderRequest request) {
     ask(holder, request, Client.NONE, Completions.always(() -> {}));
   }

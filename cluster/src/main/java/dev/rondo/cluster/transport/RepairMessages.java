@@ -92,7 +92,7 @@ public interface RepairMessages {
 
   /**
    * Asks a node to promise that it gives no new write a number up to {@code upTo}, and that no such
-   * write of it is still under way or kept as a hint.
+   * write of it is still in flight or kept as a hint.
    */
   record Promise(long id, long upTo) implements Request {
     static final Kind<Promise, MessageReader> KIND =

@@ -31,7 +31,7 @@ public interface Transport {
 
   /**
    * Closes the connections to a node that does not answer, without notifying the {@link Inbox}.
-   * Messages under way are lost instead of reaching the node much later, and later ones do not wait
+   * Messages in flight are lost instead of reaching the node much later, and later ones do not wait
    * for them.
    */
   void reset(NodeAddress node);

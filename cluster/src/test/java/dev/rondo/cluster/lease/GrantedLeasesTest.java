@@ -199,7 +199,7 @@ final class GrantedLeasesTest {
     assertThat(leases.isSuperseded(1, A, number(last), () -> true)).isFalse();
   }
 
-  /** A request that was long under way does not show that its sender still holds the lease. */
+  /** A request that was in flight for long does not show that its sender still holds the lease. */
   @Test
   void leaseIsTrustedOnlyOnceItsHolderHasHeardFromThisRun() {
     NodeId old = new NodeId(3);

@@ -46,10 +46,10 @@ final class Lockstep implements AutoCloseable {
   private final Side subject;
   private final Normalization normalization;
 
-  /** Whether the sequence under way cannot be compared any further. */
+  /** Whether the sequence in progress cannot be compared any further. */
   private boolean refused;
 
-  /** Whether the sequence under way had a command that {@link #mayGrowUnnoticed}. */
+  /** Whether the sequence in progress had a command that {@link #mayGrowUnnoticed}. */
   private boolean mayHaveGrown;
 
   private long compared;

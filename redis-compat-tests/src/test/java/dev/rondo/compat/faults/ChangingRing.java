@@ -83,7 +83,7 @@ final class ChangingRing {
     return fields;
   }
 
-  /** A field of what a node says of the plan under way, empty for one that it does not have. */
+  /** A field of what a node says of the plan in progress, empty for one that it does not have. */
   static String figure(RondoProcess node, String name) {
     return plan(node).getOrDefault(name, "");
   }

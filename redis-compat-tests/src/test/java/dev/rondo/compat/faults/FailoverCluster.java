@@ -23,7 +23,7 @@ final class FailoverCluster implements AutoCloseable {
   static final int SENTINEL_PORT = 26_379;
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
-  /** More than can have been under way when a fault began. */
+  /** More than can have been in flight when a fault began. */
   private static final int SESSIONS_OF_PROGRESS = Effort.of(3, 10);
 
   private final Namespaces namespaces;

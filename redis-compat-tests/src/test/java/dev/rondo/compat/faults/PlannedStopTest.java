@@ -29,7 +29,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** A planned stop and a start fail no request: closed connections are their only trace. */
+/** A graceful shutdown and a start fail no request: closed connections are their only trace. */
 @ReusesCluster
 class PlannedStopTest {
   private static final int CLIENTS_A_NODE = Effort.of(2, 4);

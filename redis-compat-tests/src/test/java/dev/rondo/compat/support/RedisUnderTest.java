@@ -9,7 +9,7 @@ import java.util.List;
  * A running server that speaks RESP on the loopback interface, and that its owner may kill.
  *
  * <p>Not safe for use by several threads, except {@link #port()} and {@link #pid()} while no
- * restart is under way.
+ * restart is in progress.
  */
 public interface RedisUnderTest extends AutoCloseable {
 

@@ -146,7 +146,7 @@ public final class RondoCluster implements AutoCloseable {
     }
   }
 
-  /** Ends a node for good, with all that it has; the ones after it are counted from one less. */
+  /** Ends a node permanently, with all that it has; the ones after it are counted from one less. */
   public void remove(int i) {
     nodes.remove(i).close();
   }

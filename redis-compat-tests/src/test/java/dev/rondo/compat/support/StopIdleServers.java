@@ -5,7 +5,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * Stops the reused cluster and the shared servers when their thread goes on to other classes,
- * because idle nodes take processor time. JUnit finds this class in {@code META-INF/services}.
+ * because idle nodes take CPU time. JUnit finds this class in {@code META-INF/services}.
  */
 public final class StopIdleServers implements BeforeAllCallback {
 

@@ -135,6 +135,6 @@ interface OtherNodes extends Drain.Successors, UsersConfig.Others, NodeLogbook.O
    */
   Candidacy candidacy(int port);
 
-  /** Passes this node's work to the others before a planned stop, and waits for that. */
+  /** Passes this node's work to the others before a graceful shutdown, and waits for that. */
   void handOver();
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a dead link and a planned stop cost the clients. */
+/** What a dead link and a graceful shutdown cost the clients. */
 final class InterruptionSimulationTest {
   private static final Duration PAUSE = Duration.ofMillis(20);
 

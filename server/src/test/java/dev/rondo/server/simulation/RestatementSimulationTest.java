@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Five nodes, three replicas. The holder loses its majority while leased writes are under way. */
+/** Five nodes, three replicas. The holder loses its majority while leased writes are in flight. */
 final class RestatementSimulationTest {
   private static final int SLOT = new Key(0, SimCommand.bytes("{k}")).slot();
 

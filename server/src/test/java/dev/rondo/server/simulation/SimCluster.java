@@ -207,7 +207,7 @@ final class SimCluster {
     return this;
   }
 
-  /** A machine is gone for good, with its disk. */
+  /** A machine is permanently gone, with its disk. */
   void lose(SimMember lost) {
     lost.vanish();
     lost.disk.wipe();

@@ -365,7 +365,7 @@ final class SimMember implements Inbox {
         0);
   }
 
-  /** Begins a commit when a message leaves, and remembers the writes that are under way. */
+  /** Begins a commit when a message leaves, and remembers the writes that are in flight. */
   private Transport transport(Transport network, WatchedStore opened) {
     return new Transport() {
       @Override

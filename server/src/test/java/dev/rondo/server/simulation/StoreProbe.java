@@ -63,7 +63,7 @@ record StoreProbe(DiskStore store, SimThreads threads) {
         });
   }
 
-  /** Deletes everything up to an event for good. */
+  /** Deletes everything up to an event permanently. */
   void flush(long upTo) {
     change(rows -> rows.flush(0, upTo));
   }

@@ -25,7 +25,7 @@
  * these checks also cover the replay of the log.
  *
  * <p>Replicas of a key are equal once all hints are delivered, but for what only anti-entropy could
- * find: keys of writes that were under way when the process that made them ended, hints that ended
+ * find: keys of writes that were in flight when the process that made them ended, hints that ended
  * with it before they were committed, and what a machine lost with its power. {@link
  * dev.rondo.server.simulation.History#isOnlyForRepair} knows those keys; nothing else is excused.
  */

@@ -146,7 +146,7 @@ public final class StripedLocks {
     return exclusive;
   }
 
-  /** Waits until all changes that are under way now are visible. */
+  /** Waits until all changes that are in progress now are visible. */
   public void awaitChanges() {
     for (StripeLock lock : locks) {
       lock.awaitUnlock();

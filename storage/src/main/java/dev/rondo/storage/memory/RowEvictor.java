@@ -161,7 +161,7 @@ final class RowEvictor {
         });
   }
 
-  /** Waits for the step under way, and closes the rows. */
+  /** Waits for the step in progress, and closes the rows. */
   void close() {
     lock.lock();
     try {

@@ -50,7 +50,7 @@ final class Watermark {
     }
   }
 
-  /** Waits for the scans under way. */
+  /** Waits for the scans in progress. */
   void raise(int generation) {
     scans.writeLock().lock();
     try {

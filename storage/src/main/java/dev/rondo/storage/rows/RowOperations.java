@@ -102,7 +102,7 @@ public final class RowOperations {
     return row == null || TreePages.needsPages(row) ? null : row;
   }
 
-  /** Waits until all changes under way are visible. */
+  /** Waits until all changes in progress are visible. */
   private @Nullable StoredRow readLocked(Key key, int stripe, boolean needsElements) {
     locks.lock(stripe);
     try {

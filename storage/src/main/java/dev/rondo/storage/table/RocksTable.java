@@ -61,7 +61,7 @@ public final class RocksTable implements Table {
               CompactRangeOptions.BottommostLevelCompaction.kForceOptimized)
           .setCanceled(false);
 
-  /** The calls and cursors under way, and one more until the table is closed. */
+  /** The calls and cursors in progress, and one more until the table is closed. */
   private final AtomicInteger users = new AtomicInteger(1);
 
   private final AtomicBoolean isClosed = new AtomicBoolean();

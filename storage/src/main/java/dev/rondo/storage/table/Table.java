@@ -188,7 +188,7 @@ public interface Table extends AutoCloseable {
   /** Makes a copy of everything written, in a directory that must not exist. */
   void checkpoint(Path target);
 
-  /** Waits for the calls under way and for open cursors. */
+  /** Waits for the calls in progress and for open cursors. */
   @Override
   void close();
 }

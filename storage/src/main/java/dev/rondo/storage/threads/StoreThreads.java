@@ -48,7 +48,7 @@ public interface StoreThreads extends AutoCloseable {
   /** A new thread. */
   Serial serial(String name);
 
-  /** Accepts no new work, and waits for the work under way. */
+  /** Accepts no new work, and waits for the work in progress. */
   @Override
   void close();
 }

@@ -66,7 +66,7 @@ public final class BodyCollector {
   private final RowCounts counts;
   private final long fileBytes;
 
-  /** The files of the round under way. */
+  /** The files of the round in progress. */
   private @Nullable List<SparseFiles.Sparse> round;
 
   /** Whether a round has measured the garbage since the start. */
@@ -124,7 +124,7 @@ public final class BodyCollector {
     finish();
   }
 
-  /** Ends the round under way early, now and in future. */
+  /** Ends the round in progress early, now and in future. */
   public void cancel() {
     isCancelled = true;
   }

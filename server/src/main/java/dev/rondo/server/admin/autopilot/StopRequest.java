@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when a node that was asked to stop does so. If its pod is removed for good, it first
+ * Decides when a node that was asked to stop does so. If its pod is removed permanently, it first
  * leaves the ring. For one thread.
  *
  * <p>If Kubernetes does not answer, it infers the reason from the other pods that terminate. In

@@ -141,7 +141,7 @@ public record Facts(
   /**
    * Anti-entropy; only members of a cluster have it.
    *
-   * @param slots of the pass that is under way; 0 for none
+   * @param slots of the pass that is in progress; 0 for none
    * @param isUrgent whether that pass was requested, or replaces dropped hints
    * @param ageMillis since the last pass ended, or since the start
    * @param intervalMillis how long a pass should take
@@ -163,7 +163,7 @@ public record Facts(
   public record Recovery(boolean counts, List<String> unmerged) {}
 
   /**
-   * This node's part in the change of the ring that is under way.
+   * This node's part in the change of the ring that is in progress.
    *
    * @param slots that it has to fetch
    * @param stillMillis for how long it has seen no progress

@@ -92,7 +92,7 @@ public record Layout(
     return nodes.stream().filter(node -> placed.contains(node.id())).toList();
   }
 
-  /** Whether a node has slots, or gets some by the change under way. */
+  /** Whether a node has slots, or gets some by the change in progress. */
   public boolean isPlaced(NodeId node) {
     return (change != null && change.participants().contains(node))
         || ranges.stream().anyMatch(range -> range.replicas().contains(node));
@@ -117,7 +117,7 @@ public record Layout(
     return change == null && ringNodes().stream().allMatch(node -> node.state() == State.UP);
   }
 
-  /** The change under way in words, such as "join of rondo-3". */
+  /** The change in progress in words, such as "join of rondo-3". */
   public Optional<String> describeChange(Function<Node, String> label) {
     return Optional.ofNullable(change)
         .map(

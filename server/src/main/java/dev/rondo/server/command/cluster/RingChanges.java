@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The ring changes that an operator can start, and their progress. Thread-safe. */
 public interface RingChanges {
-  /** Declares that a node is gone for good. */
+  /** Declares that a node is permanently gone. */
   ForgetResult forget(NodeId gone);
 
   /**

@@ -13,7 +13,7 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first step of a planned stop: the node serves on while its clients move to other nodes. The
+ * The first step of a graceful shutdown: the node serves on while its clients move to other nodes. The
  * Sentinel port and the readiness probe report the stop by themselves.
  *
  * @param awaitNoClients waits for so many milliseconds at most; whether all clients have left
@@ -29,7 +29,7 @@ public record Drain(
   public interface Successors {
 
     /**
-     * Notifies the other nodes of a planned stop; this node serves on.
+     * Notifies the other nodes of a graceful shutdown; this node serves on.
      *
      * @param noticeMillis how long the call waits if there is such a node, so that others notice
      * @return whether another node can take its clients

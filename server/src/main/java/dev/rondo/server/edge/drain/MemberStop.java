@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * The steps of a planned stop that involve other nodes. Each blocks the stopping thread.
+ * The steps of a graceful shutdown that involve other nodes. Each blocks the stopping thread.
  *
  * @param scheduler runs the node's timers
  */

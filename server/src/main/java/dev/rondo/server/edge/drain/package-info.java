@@ -1,5 +1,5 @@
 /**
- * Sends clients and work to other nodes before a planned stop.
+ * Sends clients and work to other nodes before a graceful shutdown.
  *
  * <p>In this module it may use {@code command}, {@code config} and {@code session}.
  */

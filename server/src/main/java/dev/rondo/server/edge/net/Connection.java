@@ -64,7 +64,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
     return input;
   }
 
-  /** Ends the connection for a planned stop, after the replies to its running requests. */
+  /** Ends the connection for a graceful shutdown, after the replies to its running requests. */
   void finish() {
     output.finish();
   }

@@ -11,7 +11,7 @@ final class BlockedClient {
   enum State {
     /** Its first attempt waits until earlier clients are served. */
     NEW,
-    /** An attempt is under way. */
+    /** An attempt is in progress. */
     TRYING,
     /** Its last attempt found nothing. */
     WAITING,

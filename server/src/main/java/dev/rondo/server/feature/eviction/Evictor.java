@@ -125,7 +125,7 @@ final class Evictor {
     this.random = random;
   }
 
-  /** Starts to evict, unless that is under way or not necessary. */
+  /** Starts to evict, unless that is in progress or not necessary. */
   void wake() {
     if (running.compareAndSet(false, true)) {
       fruitless = 0;

@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code rondo forget}: removes a node that is gone for good. */
+/** {@code rondo forget}: removes a node that is permanently gone. */
 @Command(
     name = "forget",
     description = {

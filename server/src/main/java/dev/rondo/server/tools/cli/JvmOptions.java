@@ -83,7 +83,7 @@ final class JvmOptions {
     List<String> options = new ArrayList<>();
     options.add("-XX:+UseG1GC");
     options.add("-XX:MaxGCPauseMillis=" + PAUSE_MILLIS);
-    // a fixed size: requests under way survive each collection, so more collections are no shorter
+    // a fixed size: requests in flight survive each collection, so more collections are no shorter
     options.add("-XX:NewSize=" + plan.youngBytes() / MB + "m");
     options.add("-XX:MaxNewSize=" + plan.youngBytes() / MB + "m");
     // what survives two collections is a slab of rows, which is not worth copying again

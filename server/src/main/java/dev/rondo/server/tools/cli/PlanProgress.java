@@ -32,7 +32,7 @@ record PlanProgress(
     long millisLeft) {
   private static final int BAR = 30;
 
-  /** Asks all nodes that answer; empty when no change is under way. */
+  /** Asks all nodes that answer; empty when no change is in progress. */
   static Optional<PlanProgress> ask(ClusterQueries questions)
       throws IOException, InterruptedException {
     Map<String, Object> plan = questions.plan();

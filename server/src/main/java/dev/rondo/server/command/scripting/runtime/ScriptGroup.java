@@ -14,7 +14,7 @@ import java.util.List;
  * in turn on its view, and share its commit. If that is not made, they return to the queue as if
  * they had not run.
  *
- * <p>A client has only one script under way for a key, so all members are of different clients, and
+ * <p>A client has only one script in flight for a key, so all members are of different clients, and
  * any order of them is right. One thread at a time.
  *
  * <p>Only scripts join that waited before the keys were read: at most 64, for 100 ms, or until they
