@@ -52,6 +52,12 @@ class SocialTest {
     address = "http://127.0.0.1:" + port;
   }
 
+  /** All browsers have the same address, so one test's attempts would count against the next. */
+  @BeforeEach
+  void resetRateLimits() {
+    rondo.delete(rondo.keys("limit:*"));
+  }
+
   private static void fillRegistration(
       Browser browser, String name, String email, String password) {
     browser.open("/register");
