@@ -12,8 +12,10 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -206,15 +208,47 @@ class KeyspaceEventsTest extends AgainstEachServer {
     return server().nodes().stream().map(node -> EventCollector.on(node, events)).toList();
   }
 
+  /** The sweeper removes keys in batches, while the client creates them again. */
+  @Test
+  void anExpiryIsPublishedBeforeTheKeyIsCreatedAgain() {
+    choose("E$x");
+    int keys = 300;
+    int rounds = 60;
+    int created = 0;
+    try (EventCollector collector = EventCollector.on(server().nodes().get(0), "*");
+        RawClient client = server().connect()) {
+      for (int round = 0; round < rounds; round++) {
+        for (int i = 0; i < keys; i++) {
+          client.send("SET", "k" + i, "v", "NX", "PX", "1");
+        }
+        for (int i = 0; i < keys; i++) {
+          created += client.read().equals(Reply.line("+OK")) ? 1 : 0;
+        }
+      }
+      int events = 2 * created;
+      Awaitility.await()
+          .atMost(LIMIT)
+          .untilAsserted(() -> assertThat(collector.told().size()).isEqualTo(events));
+      Set<String> existing = new HashSet<>();
+      for (String event : collector.told()) {
+        String key = event.substring(event.indexOf(' '));
+        assertThat(event.startsWith("set") ? existing.add(key) : existing.remove(key))
+            .as("'%s' follows the opposite event", event)
+            .isTrue();
+      }
+    }
+  }
+
   /** A write may meet what has expired before the server looks for it. */
   @Test
   void expiryDuringWriteIsPublishedOnce() {
     choose("EA");
     try (EventCollector collector = EventCollector.on(server().nodes().get(0), "*");
         RawClient client = server().connect()) {
+      boolean[] hadExpired = new boolean[RACES];
       for (int i = 0; i < RACES; i++) {
         client.call("SET", "k" + i, "v", "PX", "1");
-        client.call("APPEND", "k" + i, "w");
+        hadExpired[i] = client.call("APPEND", "k" + i, "w").equals(Reply.line(":1"));
       }
       Awaitility.await()
           .during(GRACE)
@@ -227,9 +261,12 @@ class KeyspaceEventsTest extends AgainstEachServer {
                   String key = " k" + i;
                   List<String> ofKey = told.stream().filter(event -> event.endsWith(key)).toList();
                   assertThat(ofKey)
-                      .isIn(
-                          List.of("set" + key, "expire" + key, "expired" + key, "append" + key),
-                          List.of("set" + key, "expire" + key, "append" + key, "expired" + key));
+                      .isEqualTo(
+                          hadExpired[i]
+                              ? List.of(
+                                  "set" + key, "expire" + key, "expired" + key, "append" + key)
+                              : List.of(
+                                  "set" + key, "expire" + key, "append" + key, "expired" + key));
                 }
               });
     }

@@ -6,7 +6,7 @@ import dev.rondo.storage.key.Key;
 /**
  * Receives the events of this node's own writes: after a write was applied, and before its client
  * gets the reply. Merges from other nodes cause no events. The methods are called on any thread,
- * without locks; they must return quickly.
+ * without key locks; they must return quickly.
  */
 public interface KeyEventListener {
   /** A listener that ignores everything. */

@@ -48,6 +48,7 @@ public final class Replica {
   private final VersionWriter writes;
   private final Keyspace keyspace;
   private final RowEncoding encoding = new RowEncoding(this);
+  private final EventQueue eventQueue = new EventQueue();
   private volatile BooleanSupplier notesDeletions = () -> false;
   private final Map<Integer, Long> reportedFlushes = new ConcurrentHashMap<>();
   private volatile PutListener listener = PutListener.NONE;
@@ -182,6 +183,11 @@ public final class Replica {
   /** The listener for the events of this node's writes. */
   public KeyEventListener events() {
     return events;
+  }
+
+  /** The events of changes that are applied, until they are published. */
+  public EventQueue eventQueue() {
+    return eventQueue;
   }
 
   /** Whether the events of a key are wanted. */

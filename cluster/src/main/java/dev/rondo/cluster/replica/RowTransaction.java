@@ -32,6 +32,9 @@ final class RowTransaction<T extends @Nullable Object>
   private final Set<Key> recovered = new HashSet<>();
   private @Nullable Attempt last;
 
+  /** Its element of the {@link EventQueue}; null if it has no events. */
+  private @Nullable Runnable publication;
+
   /**
    * @param keys the keys to lock; null for all
    * @param origin the client, as in {@link PutListener#changed}
@@ -64,13 +67,28 @@ final class RowTransaction<T extends @Nullable Object>
   }
 
   @Override
+  public void applied() {
+    RecordedEvents events = Objects.requireNonNull(last).events;
+    if (events != null && !events.isEmpty()) {
+      publication = () -> events.publish(replica.events());
+      replica.eventQueue().add(publication);
+    }
+  }
+
+  @Override
   public void success(T result) {
-    Objects.requireNonNull(last).publish(replica.listener(), replica.events(), origin);
+    Objects.requireNonNull(last).report(replica.listener(), replica.events(), origin);
+    if (publication != null) {
+      replica.eventQueue().publish();
+    }
     done.success(result);
   }
 
   @Override
   public void failure(Throwable cause) {
+    if (publication != null) {
+      replica.eventQueue().remove(publication);
+    }
     Key key = replica.recovery().lostBy(cause);
     if (key != null && recovered.add(key)) {
       replica.recovery().recover(key, Completions.then(done, replaced -> start()));
@@ -153,7 +171,7 @@ final class RowTransaction<T extends @Nullable Object>
       rows.swap(one, other);
     }
 
-    private void publish(PutListener listener, KeyEventListener eventListener, long origin) {
+    private void report(PutListener listener, KeyEventListener eventListener, long origin) {
       written.forEach((key, entry) -> listener.written(key, entry.orElse(null)));
       written.forEach((key, entry) -> listener.changed(key, origin, entry.orElse(null)));
       if (flushed) {
@@ -164,9 +182,6 @@ final class RowTransaction<T extends @Nullable Object>
       }
       if (expiredFields > 0) {
         eventListener.fieldsExpired(expiredFields);
-      }
-      if (events != null) {
-        events.publish(eventListener);
       }
     }
   }

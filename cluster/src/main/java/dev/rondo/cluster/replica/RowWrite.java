@@ -183,6 +183,11 @@ public abstract class RowWrite<T extends @Nullable Object> implements Mutation<T
     return outcome().action() != Action.KEEP;
   }
 
+  /** Whether there is anything to {@link #publish}. */
+  final boolean hasEvents() {
+    return observed && (expired != null || !events().isEmpty());
+  }
+
   /** Publishes the events; there are none unless the write is observed. */
   final void publish(Key key, KeyEventListener listener) {
     if (observed) {

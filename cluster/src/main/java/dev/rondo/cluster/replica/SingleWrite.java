@@ -39,6 +39,9 @@ class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion
   private boolean notifies;
   private boolean recovered;
 
+  /** Its element of the {@link EventQueue}; null if it has no events. */
+  private @Nullable Runnable publication;
+
   /** Whether this attempt does without the row's body. */
   private boolean usesHead;
 
@@ -132,6 +135,14 @@ class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion
   }
 
   @Override
+  public void applied() {
+    if (!missesBody && write.hasEvents()) {
+      publication = () -> write.publish(key, replica.events());
+      replica.eventQueue().add(publication);
+    }
+  }
+
+  @Override
   public void success(T result) {
     if (missesBody) {
       usesHead = false;
@@ -145,12 +156,17 @@ class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion
     if (write.expiredFields() > 0) {
       replica.events().fieldsExpired(write.expiredFields());
     }
-    write.publish(key, replica.events());
+    if (publication != null) {
+      replica.eventQueue().publish();
+    }
     done.success(result);
   }
 
   @Override
   public void failure(Throwable cause) {
+    if (publication != null) {
+      replica.eventQueue().remove(publication);
+    }
     if (recovered || replica.recovery().lostBy(cause) == null) {
       fail(cause);
     } else {

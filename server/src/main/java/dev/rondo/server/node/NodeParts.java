@@ -126,6 +126,11 @@ record NodeParts(
     ExpiryListener listener =
         new ExpiryListener() {
           @Override
+          public void removed(Key key, Entry entry) {
+            base.replica().eventQueue().add(() -> notifications.expired(key, entry));
+          }
+
+          @Override
           public void expired(Key key, Entry entry) {
             NodeParts.this.expired(key, entry);
           }
@@ -144,7 +149,7 @@ record NodeParts(
   }
 
   private void expired(Key key, Entry entry) {
-    others.notifications().expired(key, entry);
+    base.replica().eventQueue().publish();
     if (entry.endsWithFields()) {
       metrics.server().fieldsExpired(entry.expiredFields(Entry.NO_EXPIRY));
     }

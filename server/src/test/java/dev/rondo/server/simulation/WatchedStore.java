@@ -129,23 +129,31 @@ final class WatchedStore implements Store {
   }
 
   private <T extends @Nullable Object> StoreTransaction<T> watched(StoreTransaction<T> work) {
-    return rows -> {
-      List<Runnable> all = new ArrayList<>();
-      T result =
-          work.run(
-              Proxies.passingOn(
-                  StoreTransaction.Rows.class,
-                  rows,
-                  arguments -> {
-                    Key key = (Key) arguments[0];
-                    Object its = rows.mutate(key, new Watched<>(key, (Mutation<?>) arguments[1]));
-                    all.addAll(attempted);
-                    attempted.clear();
-                    return its;
-                  },
-                  "mutate"));
-      all.forEach(Runnable::run);
-      return result;
+    return new StoreTransaction<>() {
+      @Override
+      public void applied() {
+        work.applied();
+      }
+
+      @Override
+      public T run(Rows rows) {
+        List<Runnable> all = new ArrayList<>();
+        T result =
+            work.run(
+                Proxies.passingOn(
+                    StoreTransaction.Rows.class,
+                    rows,
+                    arguments -> {
+                      Key key = (Key) arguments[0];
+                      Object its = rows.mutate(key, new Watched<>(key, (Mutation<?>) arguments[1]));
+                      all.addAll(attempted);
+                      attempted.clear();
+                      return its;
+                    },
+                    "mutate"));
+        all.forEach(Runnable::run);
+        return result;
+      }
     };
   }
 
@@ -170,6 +178,11 @@ final class WatchedStore implements Store {
         attempted.add(watcher.puts(key, stored, outcome.entry()));
       }
       return outcome;
+    }
+
+    @Override
+    public void applied() {
+      mutation.applied();
     }
 
     @Override

@@ -25,6 +25,9 @@ public record ExpiryRules(PurgePolicy purge, ExpiryListener expired) {
 
   /** Is notified once of each key that has expired and was removed. */
   public interface ExpiryListener {
+    /** Called under the key's lock, when the removal has taken effect. Must be quick. */
+    default void removed(Key key, Entry entry) {}
+
     /** Called on the store's timer thread, without locks, after the removal was committed. */
     void expired(Key key, Entry entry);
 

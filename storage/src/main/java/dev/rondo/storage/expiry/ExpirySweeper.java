@@ -298,6 +298,7 @@ public final class ExpirySweeper {
         !isUndoable && rules.purge().mayPurge(key, row.entry())
             ? RowChange.purge(physical, row)
             : RowChange.put(physical, row, row.entry().asTombstone(), pages));
+    rules.expired().removed(key, row.entry());
     return new Expired(key, row.entry(), true);
   }
 

@@ -191,6 +191,11 @@ public final class RowOperations {
       }
 
       @Override
+      public void applied() {
+        mutation.applied();
+      }
+
+      @Override
       public boolean needsVersion() {
         return mutation.needsVersion();
       }
@@ -288,6 +293,7 @@ public final class RowOperations {
         pages.publishing(change);
         publisher.publish(change);
       }
+      mutation.applied();
       return outcome;
     } finally {
       locks.unlock(stripe);
@@ -366,6 +372,7 @@ public final class RowOperations {
       StagedRows transaction = new StagedRows(new Named(base), databases.current(), false);
       T result = work.run(transaction);
       publisher.publish(stripes, transaction.operations());
+      work.applied();
       return new Result<>(result);
     } finally {
       locks.unlock(stripes);
@@ -378,6 +385,7 @@ public final class RowOperations {
       StagedRows transaction = new StagedRows(new Anywhere(), databases.current(), true);
       T result = work.run(transaction);
       publisher.publish(StripedLocks.allStripes(), transaction.operations());
+      work.applied();
       return result;
     } finally {
       locks.unlockExclusively();

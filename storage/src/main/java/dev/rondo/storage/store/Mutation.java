@@ -43,6 +43,12 @@ public interface Mutation<T extends @Nullable Object> {
   Outcome<T> apply(@Nullable Entry stored);
 
   /**
+   * Called once by {@link Store#mutate}, still under the key's lock, when the last outcome has
+   * taken effect. Must be quick.
+   */
+  default void applied() {}
+
+  /**
    * Whether {@link #apply} uses the contents; if not, the entry may be unloaded. The new entry may
    * keep unloaded contents, as a touch does.
    */

@@ -16,6 +16,9 @@ public interface StoreTransaction<T extends @Nullable Object> {
   /** Does the work through {@code rows}, without anything asynchronous. */
   T run(Rows rows);
 
+  /** Called once, still under the locks, when the changes have taken effect. Must be quick. */
+  default void applied() {}
+
   /** A row's contents that can be used after the transaction. */
   interface Held extends AutoCloseable {
     /** The row; null when there is none. */

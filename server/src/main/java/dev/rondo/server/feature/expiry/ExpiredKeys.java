@@ -14,6 +14,11 @@ public final class ExpiredKeys implements ExpiryRules.ExpiryListener {
   }
 
   @Override
+  public void removed(Key key, Entry entry) {
+    listener.removed(key, entry);
+  }
+
+  @Override
   public void expired(Key key, Entry entry) {
     listener.expired(key, entry);
   }

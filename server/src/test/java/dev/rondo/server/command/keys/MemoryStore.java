@@ -83,7 +83,14 @@ final class MemoryStore implements Store, StoreTransaction.Rows {
   @Override
   public <T extends @Nullable Object> void mutate(
       Key key, Mutation<T> mutation, Completion<T> done) {
-    transact(List.of(key), view -> view.mutate(key, mutation), done);
+    transact(
+        List.of(key),
+        view -> {
+          T result = view.mutate(key, mutation);
+          mutation.applied();
+          return result;
+        },
+        done);
   }
 
   @Override
@@ -92,6 +99,7 @@ final class MemoryStore implements Store, StoreTransaction.Rows {
     T result;
     try {
       result = work.run(this);
+      work.applied();
     } catch (RuntimeException e) {
       done.failure(e);
       return;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.KeyEventListener;
+import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandHarness;
@@ -37,6 +38,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which events each command means, against recordings of Redis 7.0.15 and 8.8.0. */
 final class KeyspaceEventsTest {
@@ -174,6 +177,43 @@ final class KeyspaceEventsTest {
     harness.run("GET", "k");
     harness.run("APPEND", "k", "w");
     assertThat(heard).containsExactly("keymiss k", "ended k", "new k", "append k");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SET k v", "MSET k v other v"})
+  void aWriteThatOvertakesAnotherPublishesAfterIt(String first) {
+    afterNextPut(() -> harness.runAs(harness.newSession(2), Bytes.of("DEL"), Bytes.of("k")));
+    harness.runLine(first);
+    assertThat(heard)
+        .filteredOn(event -> event.endsWith(" k"))
+        .containsExactly("new k", "set k", "del k");
+  }
+
+  /** Runs a task when the next write has released its locks, and has yet to publish its events. */
+  private void afterNextPut(Runnable task) {
+    Replica replica = harness.replica();
+    replica.listener(
+        new PutListener() {
+          @Override
+          public boolean isListening() {
+            return true;
+          }
+
+          @Override
+          public void put(Key key, Entry entry) {
+            replica.listener(PutListener.NONE);
+            task.run();
+          }
+
+          @Override
+          public void removed(Key key) {}
+
+          @Override
+          public void flushed() {}
+
+          @Override
+          public void swapped() {}
+        });
   }
 
   @Test
