@@ -14,9 +14,9 @@ import redis.clients.jedis.exceptions.JedisConnectionException;
  * Writes numbered keys of its own until the server is gone, and remembers what was acknowledged.
  *
  * <p>Step number n sets key n to a value of its own, increments a counter, sets a pair of keys to n
- * in a transaction, and deletes key n - 1 when n is a multiple of ten. Only the step in progress when
- * the server dies is in doubt. One thread writes at a time; {@link #acknowledged()} may be read by
- * any.
+ * in a transaction, and deletes key n - 1 when n is a multiple of ten. Only the step in progress
+ * when the server dies is in doubt. One thread writes at a time; {@link #acknowledged()} may be
+ * read by any.
  */
 final class CrashWriter {
 

@@ -121,8 +121,9 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
   }
 
   /**
-   * Whether any majority will do, and nothing else needs the other replicas soon. A slot is brought up to
-   * date by comparing its copies, and weaker levels have no second copy until a record has left.
+   * Whether any majority will do, and nothing else needs the other replicas soon. A slot is brought
+   * up to date by comparing its copies, and weaker levels have no second copy until a record has
+   * left.
    */
   private boolean needsOnlyMajority() {
     for (AppliedWrite<?> write : writes) {

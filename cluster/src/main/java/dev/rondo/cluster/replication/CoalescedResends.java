@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins the transfers of one key's present entry to one node. While a transfer is in progress, others
- * wait, and then one more serves all of them. So ten writes that a replica cannot use without the
- * whole entry need two transfers, not ten. Thread-safe.
+ * Joins the transfers of one key's present entry to one node. While a transfer is in progress,
+ * others wait, and then one more serves all of them. So ten writes that a replica cannot use
+ * without the whole entry need two transfers, not ten. Thread-safe.
  */
 final class CoalescedResends {
   private final Map<Target, Waiting> underWay = new ConcurrentHashMap<>();

@@ -4,8 +4,8 @@ import dev.rondo.cluster.NodeId;
 import java.util.List;
 
 /**
- * A change of the ring that is in progress. Each phase has its own epoch, and begins when every node
- * of both rings is ready for it. So nodes are never more than one phase apart, and quorums of
+ * A change of the ring that is in progress. Each phase has its own epoch, and begins when every
+ * node of both rings is ready for it. So nodes are never more than one phase apart, and quorums of
  * neighbouring phases overlap:
  *
  * <ul>

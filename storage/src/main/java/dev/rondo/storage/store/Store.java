@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All methods may be called on any thread, also on event loops, which they never block on the
  * disk. They complete on the caller's thread if everything is in memory, and otherwise on a thread
- * of the store, which commits before. Operations that are in progress at the same time have no order.
- * To keep the order of a connection's commands, start each one when the previous one has completed.
+ * of the store, which commits before. Operations that are in progress at the same time have no
+ * order. To keep the order of a connection's commands, start each one when the previous one has
+ * completed.
  */
 public interface Store extends MerkleStore, AutoCloseable {
   /** How many keys a {@link #prefetch} needs for its full effect. */

@@ -13,8 +13,8 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first step of a graceful shutdown: the node serves on while its clients move to other nodes. The
- * Sentinel port and the readiness probe report the stop by themselves.
+ * The first step of a graceful shutdown: the node serves on while its clients move to other nodes.
+ * The Sentinel port and the readiness probe report the stop by themselves.
  *
  * @param awaitNoClients waits for so many milliseconds at most; whether all clients have left
  */
