@@ -2,6 +2,8 @@ package dev.rondo.cluster.replica;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps keyspace events in the order of their changes. A change adds its events under the key's
@@ -10,6 +12,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * Thread-safe.
  */
 public final class EventQueue {
+  private static final Logger LOG = LoggerFactory.getLogger(EventQueue.class);
+
   private final Queue<Runnable> publications = new ConcurrentLinkedQueue<>();
 
   EventQueue() {}
@@ -27,7 +31,12 @@ public final class EventQueue {
   /** Returns when all earlier events are published. The caller must not hold a key's lock. */
   public synchronized void publish() {
     for (Runnable next = publications.poll(); next != null; next = publications.poll()) {
-      next.run();
+      try {
+        next.run();
+      } catch (RuntimeException e) {
+        // the events may be another client's, and the caller's write has succeeded
+        LOG.error("keyspace events could not be published", e);
+      }
     }
   }
 }

@@ -160,7 +160,8 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
 
   /** Publishes the events, if the changes were made without {@link #apply}. */
   public void publish() {
-    if (events != null) {
+    if (events != null && !events.isEmpty()) {
+      versions.eventQueue().publish(); // those of earlier changes come first
       events.publish(versions.events());
     }
   }

@@ -127,7 +127,9 @@ record NodeParts(
         new ExpiryListener() {
           @Override
           public void removed(Key key, Entry entry) {
-            base.replica().eventQueue().add(() -> notifications.expired(key, entry));
+            if (notifications.isListening()) {
+              base.replica().eventQueue().add(() -> notifications.expired(key, entry));
+            }
           }
 
           @Override
