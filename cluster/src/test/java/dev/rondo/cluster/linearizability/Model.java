@@ -163,7 +163,7 @@ public final class Model {
   }
 
   private String set(String key, String value, List<String> options) {
-    if (options.contains("NX") && !get(key).isEmpty()) {
+    if (options.contains(get(key).isEmpty() ? "XX" : "NX")) {
       return Command.NIL;
     }
     replace(key, List.of(value));

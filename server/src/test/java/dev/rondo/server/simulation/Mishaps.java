@@ -303,6 +303,7 @@ final class Mishaps {
       join();
       cluster.healAndFinishPlans();
     }
+    visitors.retryFailedFlush();
     isVictimIsolated = false;
     hasLostDisk = false;
     lost = null;

@@ -91,7 +91,12 @@ final class Traffic {
 
   /** Sends one of some commands to any node, without waiting for the answer. */
   void sendAny(List<String> patterns) {
-    send("a visitor", patterns.get(random.nextInt(patterns.size())), () -> {});
+    sendAny(patterns, () -> {});
+  }
+
+  /** The same, and runs {@code next} after the answer, or at once if the node takes no clients. */
+  void sendAny(List<String> patterns, Runnable next) {
+    send("a visitor", patterns.get(random.nextInt(patterns.size())), next);
   }
 
   /** Something has changed these keys without being one of this traffic's commands, or may have. */

@@ -19,6 +19,7 @@ final class Visitors {
   private static final int SESSIONS = 120;
   private static final int BURST = 25;
   private static final int BURST_NANOS = 4_000_000;
+  private static final int MAX_RENEWALS = 300;
   private static final Duration SERVED_WITHIN = Duration.ofSeconds(10);
 
   /** No session expires during a run, unless a wrong clock is believed. */
@@ -112,8 +113,36 @@ final class Visitors {
     }
   }
 
+  /** A flush outlasts a {@link #burst}, so some sessions are renewed until it is answered. */
   void flush() {
     flushes.sendAny(List.of("FLUSHALL"));
+    sessions.subList(0, BURST).forEach(session -> renewDuringFlush(session, MAX_RENEWALS));
+  }
+
+  /**
+   * A flush needs all nodes, so most fail during faults. The keys are read before the retry, which
+   * would hide a lost write.
+   */
+  void retryFailedFlush() {
+    List<Exchange> sent = flushes.exchanges();
+    if (!sent.isEmpty() && flushes.hasEnded() && !sent.get(sent.size() - 1).answer().isDone()) {
+      checkAllAreServed();
+      flush();
+      cluster.simulation.runUntil("the flush is answered", SERVED_WITHIN, flushes::hasEnded);
+    }
+  }
+
+  /** A renewal creates nothing, so it cannot hide a session that returns after the flush. */
+  private void renewDuringFlush(Group session, int renewals) {
+    if (renewals == 0 || flushes.hasEnded()) {
+      return;
+    }
+    Runnable next = () -> renewDuringFlush(session, renewals - 1);
+    session.traffic.sendAny(
+        List.of("SET " + session.keys.get(0) + " $ XX"),
+        () -> {
+          var unused = cluster.simulation.after(1, "a renewal", next);
+        });
   }
 
   /** From now on a session may vanish while it has a TTL. */
