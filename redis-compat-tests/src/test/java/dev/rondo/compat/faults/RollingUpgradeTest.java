@@ -20,10 +20,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Clusters of earlier versions become clusters of this one. */
+@Isolated("no request may fail, so the load of another class must not starve its nodes")
 class RollingUpgradeTest {
   private static final int NODES = 3;
   private static final int FIELDS = 1000;
