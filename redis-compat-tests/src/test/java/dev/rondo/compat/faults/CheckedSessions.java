@@ -57,10 +57,10 @@ final class CheckedSessions implements AutoCloseable {
 
   /** Waits until each client has made some more steps. */
   void awaitSteps(int steps) {
-    for (Client client : clients) {
-      client.target = client.acknowledged.get() + steps;
+    List<Integer> made = progress().steps();
+    for (int i = 0; i < clients.size(); i++) {
+      clients.get(i).awaitStep(made.get(i) + steps);
     }
-    await().atMost(LIMIT).until(() -> clients.stream().allMatch(Client::hasReachedTarget));
   }
 
   Duration longestWait() {
@@ -88,7 +88,6 @@ final class CheckedSessions implements AutoCloseable {
     private final String prefix;
     private final AtomicInteger acknowledged = new AtomicInteger();
     private final CompletableFuture<Void> end;
-    private int target;
 
     Client(String prefix, RondoProcess node) {
       this.prefix = prefix;
@@ -128,9 +127,17 @@ final class CheckedSessions implements AutoCloseable {
       throw new AssertionError(step + " fails again and again");
     }
 
-    /** A failure is thrown when the clients are closed. */
-    boolean hasReachedTarget() {
-      return end.isDone() || acknowledged.get() >= target;
+    /**
+     * The time limit applies to each step, because throughput depends on the machine. If the client
+     * has failed, that is thrown when the clients are closed.
+     */
+    void awaitStep(int target) {
+      while (!end.isDone() && acknowledged.get() < target) {
+        int made = acknowledged.get();
+        await(prefix + " step " + made)
+            .atMost(LIMIT)
+            .until(() -> end.isDone() || acknowledged.get() > made);
+      }
     }
 
     /** Applies a step to the model, and returns its commands. */
