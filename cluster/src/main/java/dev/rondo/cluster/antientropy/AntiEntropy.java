@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -78,9 +77,6 @@ public final class AntiEntropy {
 
   @GuardedBy("this")
   private boolean asked;
-
-  @GuardedBy("this")
-  private boolean fillsReplicas;
 
   @GuardedBy("this")
   private boolean roundUnderWay;
@@ -221,21 +217,6 @@ public final class AntiEntropy {
     tick();
   }
 
-  /**
-   * Requests a pass that compares each of this node's slots with all its replicas, because the ring
-   * has changed without a plan. Does not block.
-   */
-  public synchronized void fillAllReplicas() {
-    asked = true;
-    fillsReplicas = true;
-    pass = null;
-  }
-
-  /** Whether that pass has not ended. */
-  public synchronized boolean isFillingReplicas() {
-    return fillsReplicas;
-  }
-
   /** Does the next steps that are possible; called regularly. */
   public void tick() {
     if (isMoving.getAsBoolean() || state.isRecovering()) {
@@ -279,8 +260,7 @@ public final class AntiEntropy {
     if (!asked && !presses && !interrupted && now - nextPassNanos < 0) {
       return null;
     }
-    List<SlotRange> plan =
-        SlotRange.plan(state, fillsReplicas ? Set.copyOf(promises.members()) : behind.keySet());
+    List<SlotRange> plan = SlotRange.plan(state, behind.keySet());
     if (presses) {
       lastBehindNanos = now;
     }
@@ -408,7 +388,6 @@ public final class AntiEntropy {
   private void finish(Pass ended) {
     pass = null;
     asked = false;
-    fillsReplicas = false;
     passes++;
     lastPassMillis = local.nowMillis();
     lastIncomplete = ended.incomplete;

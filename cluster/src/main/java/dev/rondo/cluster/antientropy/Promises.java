@@ -1,7 +1,6 @@
 package dev.rondo.cluster.antientropy;
 
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
@@ -26,9 +25,6 @@ import java.util.function.Supplier;
  */
 final class Promises {
   private static final long NANOS_PER_MILLI = 1_000_000;
-
-  /** The previous release's default of {@code repair-settle-age}. */
-  private static final long FORMER_SETTLE_AGE_MILLIS = 600_000;
 
   /** How many promises are obtained, at most, within the settle age. */
   private static final int RENEWALS = 6;
@@ -114,11 +110,8 @@ final class Promises {
       done.accept(known);
       return;
     }
-    long ageMillis =
-        state.has(Feature.RECENT_PROMISES)
-            ? settleAgeMillis
-            : Math.max(settleAgeMillis, FORMER_SETTLE_AGE_MILLIS);
-    long upTo = HybridClock.ofMillis(local.hybridClock().millis() - ageMillis);
+
+    long upTo = HybridClock.ofMillis(local.hybridClock().millis() - settleAgeMillis);
     List<NodeId> others =
         members.get().stream().filter(node -> !node.equals(state.self())).toList();
     if (!others.stream().allMatch(state::isLive) || !give(upTo)) {

@@ -1,7 +1,6 @@
 package dev.rondo.cluster.antientropy;
 
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.UndoWindow;
 import dev.rondo.storage.Completion;
@@ -81,8 +80,7 @@ final class PurgeSchedule {
     cycle = List.of();
     // while a flush can be undone, each purge would scan its rows and spare its tombstones
     if (tombstones * IDLE_ROWS_PER_TOMBSTONE > live
-        && IntStream.range(0, databases).noneMatch(undoWindow::isOpen)
-        && state.has(Feature.RECENT_PROMISES)) {
+        && IntStream.range(0, databases).noneMatch(undoWindow::isOpen)) {
       cycle = SlotRange.plan(state, Set.of());
       long slots =
           IntStream.range(0, Slots.COUNT)

@@ -2,7 +2,6 @@ package dev.rondo.cluster.forward;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.keyspace.Fence;
@@ -75,9 +74,6 @@ public final class Fences {
     if (Math.abs(offsetNanos - lastOffsetNanos) >= SUSPENDED_NANOS) {
       trustedFromMillis = timers.monotonicMillis() + DISTRUST_MILLIS;
       lastOffsetNanos = offsetNanos;
-    }
-    if (!state.has(Feature.FORWARD_FENCE)) {
-      return Fence.NONE;
     }
     long untilMillis =
         isRelayed || batch.sentMillis() < trustedFromMillis

@@ -2,7 +2,6 @@ package dev.rondo.cluster.lease;
 
 import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.keyspace.Level;
@@ -97,7 +96,7 @@ public final class CleanSlots {
     long epoch = state.epoch();
     List<NodeId> others = new ArrayList<>(sources.members().get());
     others.remove(state.self());
-    if (!state.has(Feature.CLEAN_SLOTS) || !others.stream().allMatch(state::isLive)) {
+    if (!others.stream().allMatch(state::isLive)) {
       return;
     }
     BitSet slots = new BitSet();

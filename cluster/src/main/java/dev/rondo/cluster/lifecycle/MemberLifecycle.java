@@ -111,8 +111,8 @@ public final class MemberLifecycle {
   }
 
   /**
-   * A node of the previous release has removed another without a plan: this node may have got slots
-   * whose rows others have to send.
+   * A ring that lacks a node has arrived without its plan: this node may have got slots whose rows
+   * others have to send.
    */
   public MemberState nodeWasRemoved(MemberState state, long nowNanos) {
     return isInService(state) ? catchUp(nowNanos, nowNanos + heardByAllNanos) : state;

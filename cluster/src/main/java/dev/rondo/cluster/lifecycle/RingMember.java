@@ -1,7 +1,6 @@
 package dev.rondo.cluster.lifecycle;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.antientropy.AntiEntropy;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.gossip.Membership;
@@ -54,7 +53,6 @@ public final class RingMember {
       ReplicatedKeyspace keyspace,
       HintDelivery hintDelivery,
       Recovery recovery,
-      AntiEntropy repair,
       Store store,
       HintStore hints,
       Transport transport,
@@ -211,9 +209,6 @@ public final class RingMember {
   }
 
   private void changedWithoutPlan(Topology before, Topology after) {
-    if (after.identity().isSameCluster(before.identity())) {
-      node.repair().fillAllReplicas(); // a node of the previous release has forgotten another
-    }
     if (before.ring().contains(self)
         && after.ring().contains(self)
         && !before.ring().nodes().stream().allMatch(node -> after.ring().contains(node.id()))) {
@@ -239,7 +234,7 @@ public final class RingMember {
    */
   private void notifyCaughtUp(MembershipView view) {
     Topology topology = rings.topology();
-    if (topology == null || node.merge().isInProgress() || node.repair().isFillingReplicas()) {
+    if (topology == null || node.merge().isInProgress()) {
       return;
     }
     for (Member member : view.live()) {

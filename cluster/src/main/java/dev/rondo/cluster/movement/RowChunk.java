@@ -14,7 +14,7 @@ import java.util.function.Function;
 
 /**
  * A chunk of rows as bytes: each is a {@link KeyedRow}, with the entry as {@link EntryCodec} writes
- * it. The previous release also requests chunks of versions alone.
+ * it. Release 0.1.0 also requests chunks of versions alone.
  */
 final class RowChunk {
   /** About how long a chunk gets. */

@@ -1,7 +1,6 @@
 package dev.rondo.cluster.movement;
 
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ReplyCallback;
@@ -44,7 +43,7 @@ record RunFetch(
 
   /** Copies the rows, and then syncs. */
   void copy() {
-    if (senders.isEmpty() || (hasBodies && !node.state().has(Feature.FETCH_UNLOGGED_ROWS))) {
+    if (senders.isEmpty()) {
       sync();
     } else {
       copy(0, ScanChunk.END);

@@ -213,7 +213,7 @@ public final class Node implements Inbox {
     DelayProbe delays = new DelayProbe(timers, world.eventLoops(), world.store());
     this.state = new NodeState(self, rings, membership, newSlots, absences, delays);
     local.notesDeletions(state::isProvisional);
-    this.shares = new ShareKeeper(settings.shares(), state, membership, delays, this::isInRing);
+    this.shares = new ShareKeeper(settings.shares(), membership, delays, this::isInRing);
     this.detours = new Detours(self, transport, requests, timers);
 
     for (int database = 0; database < settings.databases(); database++) {

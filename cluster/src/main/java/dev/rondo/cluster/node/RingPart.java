@@ -108,7 +108,6 @@ final class RingPart {
                 data.keyspace,
                 data.hintDelivery,
                 recovery,
-                repair,
                 world.store(),
                 world.hints(),
                 node.transport(),

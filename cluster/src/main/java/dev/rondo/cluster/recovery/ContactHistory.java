@@ -30,7 +30,7 @@ final class ContactHistory {
     /** The highest rollback counter that it has sent. */
     long heard;
 
-    /** Whether the previous release has ended a recovery without its rows. */
+    /** Whether release 0.1.0 has ended a recovery without its rows. */
     boolean isUnmerged;
   }
 

@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 public final class UndoWindow {
   /** What the window depends on in a cluster. */
   public interface Cluster {
-    /** Whether all nodes can undo flushes. */
-    boolean canUndo();
 
     /** Whether this node's copy may lack acknowledged writes. */
     boolean isRecovering();
@@ -50,11 +48,9 @@ public final class UndoWindow {
       return rows.retention().has(database);
     }
     long flushTime = store.flushedUpTo(database);
-    Cluster state = cluster;
     return flushTime != 0
         && rows.retentionMillis() > Math.max(0, clock.millis() - HybridClock.millisOf(flushTime))
-        && state != null
-        && state.canUndo();
+        && cluster != null;
   }
 
   /**
@@ -65,7 +61,7 @@ public final class UndoWindow {
    */
   void flush(StoreTransaction.Rows rows, int database, long upTo, long time) {
     Cluster state = cluster;
-    boolean isComplete = isSingle || (state != null && state.canUndo() && !state.isRecovering());
+    boolean isComplete = isSingle || (state != null && !state.isRecovering());
     if (isComplete && store.flushedRows().acceptsMore()) {
       rows.flushAndRetain(database, upTo, time, state == null ? 0 : state.epoch());
     } else {

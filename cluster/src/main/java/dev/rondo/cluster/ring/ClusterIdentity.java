@@ -1,7 +1,6 @@
 package dev.rondo.cluster.ring;
 
 import dev.rondo.cluster.ClusterVersion;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 
 /**
@@ -15,6 +14,9 @@ import dev.rondo.cluster.NodeId;
  */
 public record ClusterIdentity(
     NodeId founder, int version, long bootstrapMillis, boolean isProvisional) {
+  /** The first cluster version whose rings store the whole identity. */
+  static final int COMPLETE_SINCE = 10;
+
   private static final int MAX_VERSION = 255;
 
   public ClusterIdentity {
@@ -24,7 +26,7 @@ public record ClusterIdentity(
     if (bootstrapMillis < 0) {
       throw new IllegalArgumentException("a bootstrap time is not negative");
     }
-    if (!Feature.CLUSTER_IDENTITY.isIn(version)) { // older rings cannot store these
+    if (version < COMPLETE_SINCE) { // older rings cannot store these
       bootstrapMillis = 0;
       isProvisional = false;
     }

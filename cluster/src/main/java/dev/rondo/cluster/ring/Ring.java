@@ -1,6 +1,5 @@
 package dev.rondo.cluster.ring;
 
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
@@ -318,12 +317,8 @@ public final class Ring {
    * epoch. Between clusters, the one wins that is likelier to have the data.
    */
   public boolean supersedes(Ring other) {
-    // nodes of the previous release compare only epochs
-    boolean comparesClusters =
-        !identity.isSameCluster(other.identity)
-            && Feature.CLUSTER_IDENTITY.isIn(
-                Math.max(identity.version(), other.identity.version()));
-    return (comparesClusters ? BY_CLUSTER : BY_EPOCH).compare(this, other) > 0;
+    return (identity.isSameCluster(other.identity) ? BY_EPOCH : BY_CLUSTER).compare(this, other)
+        > 0;
   }
 
   /** The same ring with another epoch. */

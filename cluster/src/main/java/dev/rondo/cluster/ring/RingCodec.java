@@ -1,7 +1,6 @@
 package dev.rondo.cluster.ring;
 
 import dev.rondo.cluster.ClusterVersion;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.key.Slots;
 import java.io.ByteArrayOutputStream;
@@ -84,7 +83,7 @@ public final class RingCodec {
 
   private static byte format(Ring ring) {
     int version = ring.identity().version();
-    if (Feature.CLUSTER_IDENTITY.isIn(version)) {
+    if (version >= ClusterIdentity.COMPLETE_SINCE) {
       return WITH_IDENTITY;
     }
     if (version == NAMED_VERSION) {
@@ -151,7 +150,7 @@ public final class RingCodec {
       int version = Byte.toUnsignedInt(in.get());
       long bootstrapMillis = in.getLong();
       int flags = Byte.toUnsignedInt(in.get());
-      require(Feature.CLUSTER_IDENTITY.isIn(version), "ring's cluster version is too low");
+      require(version >= ClusterIdentity.COMPLETE_SINCE, "ring's cluster version is too low");
       require(flags <= (TOGETHER | PROVISIONAL), "ring has unknown flags");
       identity = new ClusterIdentity(founder, version, bootstrapMillis, (flags & PROVISIONAL) != 0);
       keepsTogether = (flags & TOGETHER) != 0;

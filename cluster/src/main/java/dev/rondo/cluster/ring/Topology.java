@@ -49,7 +49,7 @@ public record Topology(Ring ring, @Nullable Plan plan) {
 
   /**
    * Whether this topology developed from another one by plans alone. Otherwise this node missed a
-   * plan, the previous release removed a node, or the other ring was bootstrapped separately.
+   * plan, release 0.1.0 removed a node, or the other ring was bootstrapped separately.
    */
   public boolean follows(Topology former) {
     return origin().hasSameSlotsAs(former.origin()) || origin().hasSameSlotsAs(former.target());

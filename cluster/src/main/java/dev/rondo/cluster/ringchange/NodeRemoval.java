@@ -1,6 +1,5 @@
 package dev.rondo.cluster.ringchange;
 
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
@@ -52,9 +51,7 @@ public final class NodeRemoval {
       return ForgetResult.UNKNOWN;
     }
     plans.forget(view, node);
-    if (Feature.FORGET_BY_PLAN.isIn(rings.clusterVersion())) {
-      membership.declareLeft(node);
-    }
+    membership.declareLeft(node);
     driver.tick(); // the last node of a ring serves again before the command returns
     return ForgetResult.DONE;
   }

@@ -52,7 +52,7 @@ public final class RingHolder implements SharedState {
       value = valueOf(topology, saved);
       if (topology.identity().version() < ClusterVersion.PREVIOUS) {
         LOG.warn(
-            "this cluster is older than the previous release, 0.1.0, so it cannot take a rolling upgrade. Stop all its nodes, and start them with this version");
+            "this cluster is older than the previous release, 0.2.0, so it cannot take a rolling upgrade. Stop all its nodes, and start them with this version");
       }
     }
   }

@@ -1,13 +1,11 @@
 package dev.rondo.cluster.share;
 
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.gossip.LeaseShare;
 import dev.rondo.cluster.gossip.LeaseShare.Phase;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.gossip.Membership;
 import dev.rondo.cluster.gossip.MembershipView;
-import dev.rondo.cluster.peer.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -25,7 +23,6 @@ public final class ShareKeeper {
   private static final long SAME_START_MILLIS = 10_000;
 
   private final ShareSettings settings;
-  private final ClusterState state;
   private final Membership membership;
   private final DelayProbe probe;
   private final BooleanSupplier isInRing;
@@ -33,13 +30,9 @@ public final class ShareKeeper {
   private final List<Runnable> whenDrained = new ArrayList<>();
 
   public ShareKeeper(
-      ShareSettings settings,
-      ClusterState state,
-      Membership membership,
-      DelayProbe probe,
-      BooleanSupplier isInRing) {
+      ShareSettings settings, Membership membership, DelayProbe probe, BooleanSupplier isInRing) {
+
     this.settings = settings;
-    this.state = state;
     this.membership = membership;
     this.probe = probe;
     this.isInRing = isInRing;
@@ -54,8 +47,6 @@ public final class ShareKeeper {
     Phase phase = policy.share().phase();
     if (phase == Phase.STOPPING) {
       policy.drain();
-    } else if (state.epoch() > 0 && !state.has(Feature.LEASE_SHARES)) {
-      policy.fill(); // the previous release would not request the other slots
     } else if (phase == Phase.WARMING_UP && isUp && !hasWarmerPeer(view)) {
       policy.fill();
     } else if (hasWindowEnded) {
@@ -73,9 +64,8 @@ public final class ShareKeeper {
    */
   public void drain(Runnable then) {
     MembershipView view = membership.view();
-    if (settings.warmUpMillis() == 0
-        || !state.has(Feature.LEASE_SHARES)
-        || view.liveOthers().isEmpty()) {
+    if (settings.warmUpMillis() == 0 || view.liveOthers().isEmpty()) {
+
       then.run();
       return;
     }

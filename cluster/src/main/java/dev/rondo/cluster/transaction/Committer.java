@@ -2,7 +2,6 @@ package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.clone.CloneDelivery;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Fence;
@@ -179,8 +178,7 @@ final class Committer {
    * reply to a client with NOLOOP has to name the new versions.
    */
   private boolean mayReplyAtCommit(Result result, List<UsedKey> used) {
-    return state.has(Feature.REPLY_AT_COMMIT)
-        && !result.plan().isScript()
+    return !result.plan().isScript()
         && !KeyGroups.haveOneCoordinator(state, result.plan().keys())
         && result.attempt().client.origin() == 0
         && used.size() <= MAX_PENDING_KEYS

@@ -51,11 +51,7 @@ final class Retries {
   /** Whether the open attempt follows one that gave way, so that it begins in a queue. */
   private boolean hasGivenWay;
 
-  /**
-   * @param mayQueue false if the node that has forwarded the work may give up unnoticed
-   */
-  Retries(
-      Deadlines deadlines, Outlook outlook, TransactionCounts counts, Plan plan, boolean mayQueue) {
+  Retries(Deadlines deadlines, Outlook outlook, TransactionCounts counts, Plan plan) {
     this.deadlines = deadlines;
     this.outlook = outlook;
     this.counts = counts;
@@ -64,7 +60,7 @@ final class Retries {
     this.claims = plan.asWriter() && !plan.isScript();
     Claims.Patience patience = deadlines.inQueue(known.size());
     this.deadlineNanos = plan.isScript() ? null : patience.deadlineNanos();
-    this.limitNanos = mayQueue ? patience.limitNanos() : patience.deadlineNanos();
+    this.limitNanos = patience.limitNanos();
   }
 
   /** An attempt begins to claim and read its keys. */

@@ -2,7 +2,6 @@ package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.clone.CloneDelivery;
@@ -180,8 +179,7 @@ public final class Transactions implements OpenTransaction.Factory {
   }
 
   private ClusterTransaction open(Keyspace keyspace, Plan plan, OpenTransaction.Host host) {
-    Retries retries =
-        new Retries(deadlines, this::maySucceed, counts, plan, state.has(Feature.FORWARD_FENCE));
+    Retries retries = new Retries(deadlines, this::maySucceed, counts, plan);
     return new ClusterTransaction(
         local, timers, leases, attempts, committer, retries, keyspace, plan, host);
   }
@@ -200,7 +198,7 @@ public final class Transactions implements OpenTransaction.Factory {
    * wait at marks needs this to see them.
    */
   public void awaitEffects(NodeId executor, Completion<Done> done) {
-    if (state.has(Feature.REPLY_AT_COMMIT) && state.isLive(executor)) {
+    if (state.isLive(executor)) {
       HolderRequest request =
           new HolderRequest.AwaitEffects(HolderRequest.Claimant.of(state.self()));
       holders.ask(executor, request, Client.NONE, HolderReply.required(done));

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.keyspace.Keyspace;
@@ -81,10 +80,6 @@ public final class ClusterUndo implements FlushUndo {
   /** What this node's {@link UndoWindow} has to know of its cluster. */
   public static UndoWindow.Cluster viewOf(ClusterState state) {
     return new UndoWindow.Cluster() {
-      @Override
-      public boolean canUndo() {
-        return state.has(Feature.FLUSH_UNDO);
-      }
 
       @Override
       public boolean isRecovering() {
@@ -121,12 +116,9 @@ public final class ClusterUndo implements FlushUndo {
   private boolean isRefused(Completion<?> done) {
     if (state.replicas(0).isEmpty()) {
       done.failure(ClusterException.unavailable("this node has no ring"));
-    } else if (!state.has(Feature.FLUSH_UNDO)) {
-      done.failure(new UndoRefusedException("flushes cannot be undone during a rolling upgrade"));
-    } else {
-      return false;
+      return true;
     }
-    return true;
+    return false;
   }
 
   @Override

@@ -75,7 +75,7 @@ public final class SharedUsers implements Users.Journal, Sharing {
       String summary = metadata.text(Namespace.CONFIGURED_USERS, self);
       if (summary.isEmpty()) {
         remember(configured.defined());
-        if (wasMember) { // the previous release kept no history
+        if (wasMember) { // release 0.1.0 kept no history
           configured.all().forEach(user -> history.add(user.name(), user));
         }
       }

@@ -1,7 +1,6 @@
 package dev.rondo.server.node;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.forward.Forwarder;
@@ -165,9 +164,7 @@ final class ClusterMember implements OtherNodes {
     }
     this.keyspace = new FanOutKeyspace(peers, node.keyspace(), replica, node.flushes()::flush);
     Metadata metadata = base.data().metadata();
-    base.data().metadataFiles().supportRollbackWhile(() -> !state.has(Feature.ONE_METADATA_STORE));
-    this.exchange =
-        new MetadataExchange(peers, base.background(), metadata, this::hasOneMetadataStore);
+    this.exchange = new MetadataExchange(peers, base.background(), metadata);
     this.sharedUsers =
         new SharedUsers(clients.users().users(), metadata, base.background(), exchange);
     this.settings =
@@ -197,12 +194,6 @@ final class ClusterMember implements OtherNodes {
     tracked.others(remoteTracking::begin);
     clients.pause().awaitStart(true);
     clients.pause().awaitUsers(true);
-  }
-
-  /** By the node's version, because upgraded nodes need the history of credentials at once. */
-  private boolean hasOneMetadataStore(NodeId id) {
-    Member member = node.members().member(id);
-    return member != null && Feature.ONE_METADATA_STORE.isIn(member.protocolVersion());
   }
 
   private ClusterBus openBus(NodeId self, NodeAddresses addresses) throws IOException {

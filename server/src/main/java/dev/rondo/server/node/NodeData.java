@@ -39,7 +39,6 @@ record NodeData(
     DiskStore store,
     Replica replica,
     ExpiredKeys expired,
-    MetadataFiles metadataFiles,
     Metadata metadata,
     Libraries libraries,
     CacheWarmer warmer) {
@@ -77,7 +76,7 @@ record NodeData(
     CacheWarmer warmer =
         resources.add(
             CacheWarmer.start(store, config.get(StorageSettings.DIR)), CacheWarmer::close);
-    return new NodeData(store, replica, expired, files, metadata, libraries, warmer);
+    return new NodeData(store, replica, expired, metadata, libraries, warmer);
   }
 
   /** From now on, flushes can be undone for the configured time. */

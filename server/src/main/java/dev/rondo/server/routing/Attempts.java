@@ -1,7 +1,6 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.forward.MovedException;
@@ -137,8 +136,7 @@ final class Attempts implements ReplyTarget {
     byte[] request = nextRequest();
     Forwarder forwarder = call.writes() ? NoLoopForwarder.of(call, peers) : peers.forwarder();
     Completion<byte[]> done = Completions.of(reply -> call.answer(reply, this), this::failed);
-    // without fences, only the timeout keeps a receiver from running an abandoned write
-    if (call.isLong() || (call.isMultiKeyWrite() && peers.state().has(Feature.FORWARD_FENCE))) {
+    if (call.isLong() || call.isMultiKeyWrite()) {
       forwarder.forwardLong(to, request, done);
     } else {
       forwarder.forward(to, request, done);

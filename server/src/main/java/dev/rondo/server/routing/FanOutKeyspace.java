@@ -120,7 +120,7 @@ public final class FanOutKeyspace implements Keyspace {
   /** Needs every node: fails with UNAVAILABLE, and does nothing, when one is unreachable. */
   @Override
   public void flush(List<Integer> databases, Completion<Done> done) {
-    new ClusterFlush(peers, local, databases, done).start(flusher);
+    new ClusterFlush(peers, flusher).start(databases, done);
   }
 
   /**

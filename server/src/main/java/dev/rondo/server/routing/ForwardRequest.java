@@ -272,23 +272,6 @@ sealed interface ForwardRequest {
         new Kind<>(30, (m, out) -> {}, in -> new AwaitUnpaused());
   }
 
-  /**
-   * Deletes everything in some databases, during a rolling upgrade; answered with nothing.
-   *
-   * @param upTo a hybrid time; copies without a later write are refused from then on
-   */
-  record Flush(List<Integer> databases, long upTo) implements ForwardRequest {
-    static final Kind<Flush, RequestReader> KIND =
-        new Kind<>(
-            7,
-            (m, out) -> out.list(m.databases, out::u8).i64(m.upTo),
-            in -> new Flush(in.list(1, 256, in::u8), in.i64()));
-
-    public Flush {
-      databases = List.copyOf(databases);
-    }
-  }
-
   /** How many keys the node holds; answered with a number. */
   record Count(int database) implements ForwardRequest {
     static final Kind<Count, RequestReader> KIND =
@@ -349,20 +332,6 @@ sealed interface ForwardRequest {
   }
 
   /**
-   * Sets {@code notify-keyspace-events}, unless the node has a later value; no answer.
-   *
-   * @param setting as CONFIG GET shows it
-   * @param time when it was set, a hybrid time
-   */
-  record EventSetting(String setting, long time) implements ForwardRequest {
-    static final Kind<EventSetting, RequestReader> KIND =
-        new Kind<>(
-            10,
-            (m, out) -> out.text(m.setting).i64(m.time),
-            in -> new EventSetting(in.text(), in.i64()));
-  }
-
-  /**
    * Subscribes a node with caching clients, for some seconds, to changes of keys that it has no
    * copy of. Answered with 1 if it was notified of all changes since its last request, otherwise 0.
    */
@@ -394,40 +363,6 @@ sealed interface ForwardRequest {
     }
   }
 
-  /** All libraries of functions that a node knows, to be merged; answered with nothing. */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Libraries(byte[] catalog) implements ForwardRequest {
-    static final Kind<Libraries, RequestReader> KIND =
-        new Kind<>(
-            13, (m, out) -> out.bytes(m.catalog), in -> new Libraries(in.bytes(MAX_CATALOG_BYTES)));
-  }
-
-  /**
-   * Asks for the node's function libraries. The answer is empty if their digest matches, otherwise
-   * it is the encoded catalog.
-   */
-  record MissedLibraries(String digest) implements ForwardRequest {
-    static final Kind<MissedLibraries, RequestReader> KIND =
-        new Kind<>(14, (m, out) -> out.text(m.digest), in -> new MissedLibraries(in.text()));
-  }
-
-  /** All changes of users that a node knows, to be merged; answered with nothing. */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Users(byte[] catalog) implements ForwardRequest {
-    static final Kind<Users, RequestReader> KIND =
-        new Kind<>(
-            16, (m, out) -> out.bytes(m.catalog), in -> new Users(in.bytes(MAX_CATALOG_BYTES)));
-  }
-
-  /**
-   * Asks for the node's changes of users. The answer is empty if their digest matches, otherwise it
-   * is the encoded catalog.
-   */
-  record MissedUsers(String digest) implements ForwardRequest {
-    static final Kind<MissedUsers, RequestReader> KIND =
-        new Kind<>(17, (m, out) -> out.text(m.digest), in -> new MissedUsers(in.text()));
-  }
-
   /** Namespaces of the cluster metadata, to be merged; answered with nothing. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record PushMetadata(byte[] items) implements ForwardRequest {
@@ -446,20 +381,6 @@ sealed interface ForwardRequest {
             51,
             (m, out) -> out.bytes(m.digest),
             in -> new PullMetadata(in.bytes(256 * Long.BYTES)));
-  }
-
-  /** A logbook to be merged; answered with nothing. */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Logbook(byte[] catalog) implements ForwardRequest {
-    static final Kind<Logbook, RequestReader> KIND =
-        new Kind<>(
-            22, (m, out) -> out.bytes(m.catalog), in -> new Logbook(in.bytes(MAX_CATALOG_BYTES)));
-  }
-
-  /** As {@link MissedUsers}, for the logbook. */
-  record MissedLogbook(String digest) implements ForwardRequest {
-    static final Kind<MissedLogbook, RequestReader> KIND =
-        new Kind<>(23, (m, out) -> out.text(m.digest), in -> new MissedLogbook(in.text()));
   }
 
   /**

@@ -6,14 +6,13 @@ import dev.rondo.server.feature.blocking.AwaitedKeys;
 import dev.rondo.server.routing.ForwardRequest.Await;
 import dev.rondo.server.routing.ForwardRequest.AwaitUnpaused;
 import dev.rondo.server.routing.ForwardRequest.Count;
-import dev.rondo.server.routing.ForwardRequest.Flush;
 import dev.rondo.server.routing.ForwardRequest.Scan;
 import dev.rondo.server.routing.ForwardRequest.Time;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.storage.Completion;
 import java.time.InstantSource;
 
-/** Lists, counts, awaits and flushes this node's keys for other nodes. Thread-safe. */
+/** Lists, counts and awaits this node's keys for other nodes. Thread-safe. */
 public final class KeyspaceService implements RequestHandlers.Feature {
   private final Replica replica;
   private final AwaitedKeys awaited;
@@ -35,7 +34,6 @@ public final class KeyspaceService implements RequestHandlers.Feature {
         .on(
             AwaitUnpaused.class,
             (at, m, done) -> whenUnpaused(at, done, () -> done.success(RequestHandlers.NOTHING)))
-        .on(Flush.class, this::flush)
         .on(Await.class, (at, await, done) -> await(await, done));
   }
 
@@ -56,19 +54,6 @@ public final class KeyspaceService implements RequestHandlers.Feature {
         await.seen(),
         await.timeoutMillis(),
         Completions.map(done, ForwardReplyCodec::number));
-  }
-
-  private void flush(Arrival at, Flush request, Completion<byte[]> done) {
-    request.databases().forEach(checks::checkDatabase);
-    whenUnpaused(
-        at,
-        done,
-        () ->
-            ClusterFlush.here(
-                replica,
-                request.databases(),
-                request.upTo(),
-                Completions.map(done, flushed -> RequestHandlers.NOTHING)));
   }
 
   private void whenUnpaused(Arrival at, Completion<byte[]> done, Runnable task) {

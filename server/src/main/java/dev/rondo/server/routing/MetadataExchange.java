@@ -14,7 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,8 +33,6 @@ public final class MetadataExchange implements RequestHandlers.Feature, Exchange
   private final Peers peers;
   private final Metadata metadata;
   private final MetadataTasks tasks;
-  private final Predicate<NodeId> isUpgraded;
-  private final LegacyMetadataExchange legacy;
   private final Set<NodeId> inFlight = ConcurrentHashMap.newKeySet();
 
   /** The live nodes whose metadata was merged since they became live. */
@@ -47,15 +44,11 @@ public final class MetadataExchange implements RequestHandlers.Feature, Exchange
 
   /**
    * @param background merges, which writes to the disk
-   * @param isUpgraded whether a node's version has {@code Feature.ONE_METADATA_STORE}
    */
-  public MetadataExchange(
-      Peers peers, Executor background, Metadata metadata, Predicate<NodeId> isUpgraded) {
+  public MetadataExchange(Peers peers, Executor background, Metadata metadata) {
     this.peers = peers;
     this.metadata = metadata;
-    this.isUpgraded = isUpgraded;
     this.tasks = new MetadataTasks(metadata, background);
-    this.legacy = new LegacyMetadataExchange(peers, metadata, tasks);
     this.turnNanos = peers.nanoTime();
   }
 
@@ -102,25 +95,19 @@ public final class MetadataExchange implements RequestHandlers.Feature, Exchange
               LOG.debug("no metadata from node {}", node, cause);
               peers.after(RETRY_MILLIS, () -> inFlight.remove(node));
             });
-    if (isUpgraded.test(node)) {
-      peers.ask(
-          node,
-          new ForwardRequest.PullMetadata(metadata.items().digest()),
-          Function.identity(),
-          Completions.then(done, theirs -> tasks.merge(() -> MetadataCodec.decode(theirs), done)));
-    } else {
-      legacy.pull(node, done);
-    }
+    peers.ask(
+        node,
+        new ForwardRequest.PullMetadata(metadata.items().digest()),
+        Function.identity(),
+        Completions.then(done, theirs -> tasks.merge(() -> MetadataCodec.decode(theirs), done)));
   }
 
   @Override
   public void show(Items items, Runnable done) {
-    List<NodeId> live = peers.state().liveOthers();
-    List<NodeId> older = live.stream().filter(isUpgraded.negate()).toList();
     peers.tell(
-        live.stream().filter(node -> !older.contains(node)).toList(),
+        peers.state().liveOthers(),
         new ForwardRequest.PushMetadata(MetadataCodec.encode(items)),
-        missed -> legacy.push(older, items, done));
+        missed -> done.run());
   }
 
   @Override
@@ -134,6 +121,5 @@ public final class MetadataExchange implements RequestHandlers.Feature, Exchange
             (at, m, done) ->
                 tasks.run(
                     () -> MetadataCodec.encode(metadata.items().differingFrom(m.digest())), done));
-    legacy.addHandlers(table);
   }
 }

@@ -1,6 +1,5 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
@@ -120,8 +119,7 @@ final class Router {
    * may be written key by key stays here, because no fence covers those writes.
    */
   private boolean isCheaperElsewhere(RoutedCall call, List<Key> keys, Level level) {
-    return state.has(Feature.REPLY_AT_COMMIT)
-        && call.isRepeatable()
+    return call.isRepeatable()
         && !staysHere(call)
         && state.isLeased(level, state.replicas(keys.get(0).slot()))
         && keys.stream()
@@ -221,9 +219,7 @@ final class Router {
   /** Chooses the commands of a forwarded transaction that run on its coordinator. */
   Predicate<Queued> forwardedCommands() {
     boolean programs = !needsOneSlot.getAsBoolean();
-    boolean messages = state.has(Feature.PUBLISH_AT_EXECUTOR);
-    return queued ->
-        queued.usesData() || (programs && queued.isProgram()) || (messages && queued.publishes());
+    return queued -> queued.usesData() || (programs && queued.isProgram()) || queued.publishes();
   }
 
   private Route toCoordinator(int slot, Level level) {

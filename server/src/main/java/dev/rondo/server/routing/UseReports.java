@@ -1,7 +1,6 @@
 package dev.rondo.server.routing;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.server.command.table.CommandGroup;
@@ -80,7 +79,7 @@ final class UseReports {
     }
     byNode.forEach(
         (node, used) -> {
-          if (state.has(Feature.USE_REPORTS) && awaited.add(node)) {
+          if (awaited.add(node)) {
             peers.tell(
                 List.of(node), new ForwardRequest.Used(used), missed -> awaited.remove(node));
           }

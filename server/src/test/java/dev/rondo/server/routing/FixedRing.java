@@ -1,6 +1,5 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.ClusterState;
@@ -31,9 +30,6 @@ final class FixedRing {
 
   /** Whether the further replicas of a slot are the nodes before its primary. */
   boolean walksBackwards;
-
-  /** The features that the cluster does not have yet. */
-  final Set<Feature> missingFeatures = new HashSet<>();
 
   private final List<NodeId> nodes = new ArrayList<>();
   private final int replicas;
@@ -73,12 +69,6 @@ final class FixedRing {
     @Override
     public NodeId self() {
       return id;
-    }
-
-    /** The flush barrier needs whole nodes, so the simulator tests it. */
-    @Override
-    public boolean has(Feature feature) {
-      return feature != Feature.FLUSH_BARRIER && !missingFeatures.contains(feature);
     }
 
     @Override

@@ -58,7 +58,6 @@ final class ForwardCodecTest {
   private static final ForwardRequest PUBLISH =
       new ForwardRequest.Publish(SubscriptionKind.SHARD_CHANNEL, Bytes.of("ch"), new byte[0]);
 
-  private static final ForwardRequest FLUSH = new ForwardRequest.Flush(List.of(0, 5), 258);
   private static final ForwardRequest AWAIT =
       new ForwardRequest.Await(
           new WaitTarget(new Key(5, Bytes.of("k")), DataType.SORTED_SET), 7, 1000);
@@ -68,17 +67,10 @@ final class ForwardCodecTest {
           List.of(
               new KeyNotification(new Key(0, Bytes.of("k")), "set", true, false),
               new KeyNotification(new Key(5, Bytes.of("")), "del", true, true)));
-  private static final ForwardRequest EVENT_SETTING = new ForwardRequest.EventSetting("KEA", 258);
 
   private static final ForwardRequest WATCH = new ForwardRequest.Watch(new NodeId(7));
   private static final ForwardRequest CHANGED =
       new ForwardRequest.Changed(List.of(Bytes.of("k"), new byte[0]));
-
-  private static final ForwardRequest LIBRARIES = new ForwardRequest.Libraries(Bytes.of("abc"));
-  private static final ForwardRequest MISSED_LIBRARIES = new ForwardRequest.MissedLibraries("df");
-
-  private static final ForwardRequest USERS = new ForwardRequest.Users(Bytes.of("abc"));
-  private static final ForwardRequest MISSED_USERS = new ForwardRequest.MissedUsers("df");
 
   private static final ForwardRequest FOR_USER =
       new ForwardRequest.Command(
@@ -174,24 +166,13 @@ final class ForwardCodecTest {
     assertThat(
             hex(ForwardCodec.encode(new ForwardRequest.Used(List.of(new Key(2, new byte[] {7}))))))
         .isEqualTo("012801020107");
-    assertThat(hex(ForwardCodec.encode(FLUSH))).isEqualTo("0107" + "020005" + "0000000000000102");
     assertThat(hex(ForwardCodec.encode(AWAIT)))
         .isEqualTo("0108" + "0504" + "016b" + "0000000000000007" + "e807");
     assertThat(hex(ForwardCodec.encode(EVENTS)))
         .isEqualTo("0109" + "02" + "0001" + "03736574" + "016b" + "0503" + "0364656c" + "00");
-    assertThat(hex(ForwardCodec.encode(EVENT_SETTING)))
-        .isEqualTo("010a" + "034b4541" + "0000000000000102");
     assertThat(hex(ForwardCodec.encode(WATCH))).isEqualTo("010b" + "0000000000000007");
     assertThat(hex(ForwardCodec.encode(CHANGED))).isEqualTo("010c" + "02" + "016b" + "00");
-    assertThat(hex(ForwardCodec.encode(LIBRARIES))).isEqualTo("010d" + "03" + "616263");
-    assertThat(hex(ForwardCodec.encode(MISSED_LIBRARIES))).isEqualTo("010e" + "02" + "6466");
     assertThat(hex(ForwardCodec.encode(SUBSCRIBERS))).isEqualTo("010f02" + "02" + "02612a" + "00");
-    assertThat(hex(ForwardCodec.encode(USERS))).isEqualTo("0110" + "03" + "616263");
-    assertThat(hex(ForwardCodec.encode(MISSED_USERS))).isEqualTo("0111" + "02" + "6466");
-    assertThat(hex(ForwardCodec.encode(new ForwardRequest.Logbook(new byte[] {7}))))
-        .isEqualTo("0116" + "01" + "07");
-    assertThat(hex(ForwardCodec.encode(new ForwardRequest.MissedLogbook("df"))))
-        .isEqualTo("0117" + "02" + "6466");
     assertThat(hex(ForwardCodec.encode(new ForwardRequest.PushMetadata(new byte[] {7}))))
         .isEqualTo("0132" + "01" + "07");
     assertThat(hex(ForwardCodec.encode(new ForwardRequest.PullMetadata(new byte[] {7}))))
@@ -223,19 +204,11 @@ final class ForwardCodecTest {
             PUBLISH,
             AWAIT,
             EVENTS,
-            EVENT_SETTING,
             WATCH,
             CHANGED,
-            FLUSH,
-            LIBRARIES,
-            MISSED_LIBRARIES,
             SUBSCRIBERS,
-            USERS,
-            new ForwardRequest.Logbook(new byte[] {7}),
-            new ForwardRequest.MissedLogbook("df"),
             new ForwardRequest.PushMetadata(new byte[] {7}),
             new ForwardRequest.PullMetadata(new byte[] {7}),
-            MISSED_USERS,
             FOR_USER,
             new ForwardRequest.Time(),
             new ForwardRequest.AwaitUnpaused(),

@@ -2,7 +2,6 @@ package dev.rondo.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.Feature;
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.routing.DirectNetwork.Fault;
@@ -76,12 +75,8 @@ final class ForwardedTransactionTest {
   }
 
   /** Only the executor knows the order of the commits. */
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void executorPublishesOnceEveryNodeAcceptsThat(boolean hasFeature) {
-    if (!hasFeature) {
-      cluster.ring.missingFeatures.add(Feature.PUBLISH_AT_EXECUTOR);
-    }
+  @Test
+  void executorPublishes() {
     List<String> pushed = new ArrayList<>();
     Session subscriber = new Session(2, new RecordingConnection(pushed), 0, Account.unrestricted());
     here.runAs(subscriber, "subscribe news");
@@ -89,8 +84,8 @@ final class ForwardedTransactionTest {
     assertThat(exec(here, "publish news hello", "incr " + theirs)).isEqualTo("*2\r\n:1\r\n:1\r\n");
 
     assertThat(pushed).singleElement().asString().contains("hello");
-    assertThat((hasFeature ? there : here).observer.completed).contains("publish");
-    assertThat((hasFeature ? here : there).observer.completed).doesNotContain("publish");
+    assertThat(there.observer.completed).contains("publish");
+    assertThat(here.observer.completed).doesNotContain("publish");
   }
 
   @Test

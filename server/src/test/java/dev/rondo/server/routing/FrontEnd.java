@@ -1,5 +1,6 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.keyspace.Keyspace;
@@ -39,6 +40,7 @@ import dev.rondo.server.session.Subscriptions;
 import dev.rondo.server.support.metadata.MemoryDisk;
 import dev.rondo.server.support.metadata.Metadata;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -122,13 +124,32 @@ final class FrontEnd implements AutoCloseable {
             (slot, epoch) -> {},
             SlotLeases.NONE);
 
-    keyspace = new FanOutKeyspace(peers, coordinator, replica, coordinator::flush);
+    keyspace = new FanOutKeyspace(peers, coordinator, replica, this::flushAllNodes);
     routing =
         new ClusterRouting(peers, replica, () -> true, coordinator.transactions()::awaitEffects);
     masters = new SlotMasters(state);
     subscriptions.ownSlots(masters::isOrWasOwn);
     dispatcher = routingDispatcher(FrontEndCommands.rows(cluster, this));
     forwardService = newForwardService(number);
+  }
+
+  /** The flush barrier needs whole nodes, so the simulator tests it. */
+  private void flushAllNodes(List<Integer> databases, Completion<Done> done) {
+    long upTo =
+        cluster.nodes.stream().mapToLong(node -> node.replica.nextHybridTime()).max().orElseThrow();
+    Loop.forEach(
+        cluster.nodes,
+        1,
+        (node, flushed) ->
+            node.replica
+                .keyspace()
+                .transactExclusively(
+                    view -> {
+                      databases.forEach(database -> view.flush(database, upTo));
+                      return Done.DONE;
+                    },
+                    flushed),
+        done);
   }
 
   private Dispatcher routingDispatcher(List<CommandSpec> rows) {
@@ -169,7 +190,7 @@ final class FrontEnd implements AutoCloseable {
             new KeyspaceService(
                 replica, new AwaitedKeys(cluster, replica), pause, clock, FrontEnds.DATABASES),
             new SubscriberService(subscriptions),
-            new MetadataExchange(peers, Runnable::run, metadata, any -> true)));
+            new MetadataExchange(peers, Runnable::run, metadata)));
   }
 
   Session newSession() {

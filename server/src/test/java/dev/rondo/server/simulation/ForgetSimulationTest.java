@@ -3,14 +3,11 @@ package dev.rondo.server.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.ring.Plan.Phase;
 import dev.rondo.cluster.ring.Ring;
-import dev.rondo.cluster.ring.RingCodec;
-import dev.rondo.cluster.ring.TokenAllocator;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ringchange.PlanRefusedException;
 import dev.rondo.cluster.simulation.Seeds;
@@ -272,49 +269,5 @@ final class ForgetSimulationTest {
 
   private static boolean hasLeft(SimMember member) {
     return member.node().members().self().hasLeft();
-  }
-
-  /** The previous release removes a node without a plan as soon as gossip reports it as left. */
-  @Test
-  void duringAnUpgradeTheNodeLeavesGossipOnlyAfterThePlan() {
-    Seeds.run(
-        Seeds.count(1),
-        simulation -> {
-          SimCluster cluster = new SimCluster(simulation, 4, 4, false, 0);
-          SimMember first = cluster.member(0);
-          SimMember lost = cluster.member(3);
-          cluster.member(1).protocolVersion = ClusterVersion.PREVIOUS;
-          cluster.members.forEach(SimMember::start);
-          cluster.awaitService(LIMIT);
-          List<String> sessions = sessionsOf(cluster, lost);
-          cluster.lose(lost);
-
-          cluster.forget(first, lost);
-          await(cluster, first, isIn(Phase.SWITCH));
-
-          assertThat(first.node().members().hasLeft(lost.id())).isFalse();
-          assertWhole(cluster, sessions);
-          assertThat(first.node().members().hasLeft(lost.id())).isTrue();
-        });
-  }
-
-  @Test
-  void replicasAreFilledAfterThePreviousReleaseHasForgottenANode() {
-    withNodes(
-        4,
-        cluster -> {
-          SimMember first = cluster.member(0);
-          SimMember lost = cluster.member(3);
-          List<String> sessions = sessionsOf(cluster, lost);
-          cluster.lose(lost);
-          Ring ring = new TokenAllocator(first.id()).leave(first.node().ring(), lost.id());
-
-          first.receive(
-              cluster.member(1).id(),
-              new RingMessages.TopologyUpdate(1, RingCodec.encode(ring)),
-              reply -> {});
-
-          assertWhole(cluster, sessions);
-        });
   }
 }

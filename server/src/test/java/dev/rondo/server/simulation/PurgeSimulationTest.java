@@ -2,7 +2,6 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.antientropy.RepairSettings;
 import dev.rondo.cluster.keyspace.Level;
@@ -118,32 +117,6 @@ final class PurgeSimulationTest {
           assertThat(tombstones(cluster)).isEqualTo(SimCluster.REPLICAS);
           cluster.repair();
           awaitPurge(cluster, Duration.ofSeconds(1));
-        });
-  }
-
-  @Test
-  void recentTombstonesStayWhileANodeHasThePreviousRelease() {
-    Seeds.run(
-        Seeds.count(1),
-        simulation -> {
-          SimCluster cluster = new SimCluster(simulation, 3, 3, false, 0, SCHEDULED);
-          SimMember old = cluster.member(2);
-          old.protocolVersion = ClusterVersion.PREVIOUS;
-          cluster.members.forEach(SimMember::start);
-          cluster.awaitService(Duration.ofSeconds(60));
-          send(cluster, Kind.SET, SESSIONS);
-          send(cluster, Kind.DEL, SESSIONS);
-          long before = tombstones(cluster);
-
-          simulation.runFor(SETTLE_AGE.multipliedBy(2));
-          cluster.repair();
-          simulation.runFor(Duration.ofSeconds(1));
-          assertThat(tombstones(cluster)).isPositive().isEqualTo(before);
-
-          old.crash();
-          old.protocolVersion = ClusterVersion.CURRENT;
-          old.start();
-          awaitPurge(cluster, Duration.ofSeconds(60));
         });
   }
 

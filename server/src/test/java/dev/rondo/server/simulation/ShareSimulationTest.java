@@ -2,7 +2,6 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.gossip.LeaseShare;
 import dev.rondo.cluster.gossip.LeaseShare.Phase;
 import dev.rondo.cluster.share.Delay;
@@ -21,28 +20,17 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that start, stop or are slow, and the leases that they hold meanwhile. */
 final class ShareSimulationTest {
   private static final Duration FAILOVER = Duration.ofSeconds(1);
 
-  /**
-   * A cluster whose nodes have run long enough to count as warm.
-   *
-   * @param olderNodes how many report the previous protocol version
-   */
-  private static SimCluster warm(Simulation simulation, int size, int olderNodes) {
+  /** A cluster whose nodes have run long enough to count as warm. */
+  private static SimCluster warm(Simulation simulation, int size) {
     SimCluster cluster = new SimCluster(simulation, size, 3, false, 0);
     cluster.shares = ShareSettings.DEFAULT;
-    if (olderNodes == 0) {
-      FormedRings.formed(cluster);
-    } else {
-      cluster.members.stream()
-          .limit(olderNodes)
-          .forEach(old -> old.protocolVersion = ClusterVersion.PREVIOUS);
-      cluster.members.forEach(SimMember::start);
-      cluster.awaitService(Duration.ofSeconds(60));
-    }
+    FormedRings.formed(cluster);
     assertThat(cluster.members).noneMatch(member -> member.node().shares().isCold());
     awaitFullShares(cluster, FAILOVER);
     simulation.runFor(Duration.ofSeconds(11));
@@ -104,7 +92,7 @@ final class ShareSimulationTest {
     Seeds.run(
         Seeds.count(1, 4),
         simulation -> {
-          SimCluster cluster = warm(simulation, 3, 0);
+          SimCluster cluster = warm(simulation, 3);
           SimMember node = cluster.member(1);
           int all = leases(node);
           SimClient.start(cluster, LinearizabilitySimulationTest.busy(), Duration.ofSeconds(9));
@@ -137,7 +125,7 @@ final class ShareSimulationTest {
     Seeds.run(
         Seeds.count(1, 4),
         simulation -> {
-          SimCluster cluster = warm(simulation, size, 0);
+          SimCluster cluster = warm(simulation, size);
           SimMember slow = cluster.member(1);
           if (cause == Delay.Cause.CPU) {
             slow.throttle(Duration.ofSeconds(25));
@@ -163,7 +151,7 @@ final class ShareSimulationTest {
     Seeds.run(
         Seeds.count(1, 4),
         simulation -> {
-          SimCluster cluster = warm(simulation, 3, 0);
+          SimCluster cluster = warm(simulation, 3);
           cluster.members.forEach(member -> member.slowDisk(60 + 20 * member.id().actor()));
           simulation.runFor(Duration.ofSeconds(10));
           assertThat(cluster.members).allMatch(member -> share(member).isFull());
@@ -175,7 +163,7 @@ final class ShareSimulationTest {
     Seeds.run(
         Seeds.count(1, 4),
         simulation -> {
-          SimCluster cluster = warm(simulation, 3, 0);
+          SimCluster cluster = warm(simulation, 3);
           cluster.shares = new ShareSettings(600_000, 0);
           for (SimMember cold : cluster.members.subList(0, 2)) {
             cold.crash();
@@ -192,12 +180,12 @@ final class ShareSimulationTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"3, 0", "5, 0", "3, 1"})
-  void sharesConvergeAndHistoriesAreLinearizable(int size, int olderNodes) {
+  @ValueSource(ints = {3, 5})
+  void sharesConvergeAndHistoriesAreLinearizable(int size) {
     Seeds.run(
         Seeds.count(1, 4),
         simulation -> {
-          SimCluster cluster = warm(simulation, size, olderNodes);
+          SimCluster cluster = warm(simulation, size);
           RandomGenerator random = simulation.newRandom();
           for (int round = 0; round < Effort.of(2, 4); round++) {
             SimClient.start(cluster, LinearizabilitySimulationTest.busy(), Duration.ofSeconds(8));
@@ -214,9 +202,6 @@ final class ShareSimulationTest {
                 node.start();
               }
               awaitLeaseholders(cluster, Duration.ofSeconds(2));
-            }
-            if (olderNodes > 0) {
-              assertThat(cluster.members).allMatch(member -> share(member).isFull());
             }
             cluster.endFaults();
           }

@@ -160,7 +160,7 @@ final class SimFrontEnd implements ForwardHandler {
         List.of(
             new KeyspaceService(replica, awaited, pause, clock, DATABASES),
             new SubscriberService(new Subscriptions()),
-            new MetadataExchange(peers, Runnable::run, metadata, any -> true)));
+            new MetadataExchange(peers, Runnable::run, metadata)));
   }
 
   Dispatcher dispatcher() {

@@ -3,13 +3,9 @@ package dev.rondo.server.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.ClusterVersion;
-import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.cluster.transport.ForwardMessages;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,33 +27,6 @@ final class UpgradeSimulationTest {
 
   private static int version(SimMember member) {
     return member.node().ring().identity().version();
-  }
-
-  /** The previous release has no fences, so only the timeout lets a receiver refuse late work. */
-  @Test
-  void multiKeyWriteKeepsTheRequestTimeoutAmongOlderNodes() {
-    Seeds.run(
-        Seeds.count(1),
-        simulation -> {
-          SimCluster cluster = founded(simulation, 1);
-          simulation.runFor(A_WHILE);
-          String tag = cluster.keyOf(cluster.member(0), "k");
-          List<Integer> timeouts = new ArrayList<>();
-          cluster.network.addTap(
-              (from, to, connectionClass, message) -> {
-                if (message instanceof ForwardMessages.ForwardBatch batch
-                    && from == cluster.member(1).machine) {
-                  timeouts.add(batch.timeoutMillis());
-                }
-              });
-
-          assertThat(cluster.ask(cluster.member(1), "DEL %sa %sb".formatted(tag, tag)).text())
-              .isEqualTo("0");
-
-          assertThat(timeouts)
-              .isNotEmpty()
-              .allMatch(millis -> millis <= RequestSettings.DEFAULT.requestTimeoutMillis());
-        });
   }
 
   @Test

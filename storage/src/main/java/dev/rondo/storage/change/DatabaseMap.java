@@ -201,7 +201,7 @@ public final class DatabaseMap {
         .array();
   }
 
-  /** The form that the previous release reads. It purges the retained databases. */
+  /** The form that release 0.1.0 reads. It purges the retained databases. */
   public byte[] encodeWithoutRetention() {
     int version = hidden < 0 ? VERSION_WITHOUT_HIDDEN : VERSION;
     ByteBuffer out = ByteBuffer.allocate(lengthOf(version, physical.length));

@@ -185,7 +185,7 @@ public final class MetaRows {
     }
     byte[] retained = table.get(Family.META, RETAINED);
     DatabaseMap map = DatabaseMap.decode(retained == null ? stored : retained);
-    // the previous release changes the map, and does not know the other row
+    // release 0.1.0 changes the map, and does not know the other row
     boolean isCurrent = Arrays.equals(map.encodeWithoutRetention(), stored);
     return (isCurrent ? map : DatabaseMap.decode(stored)).resized(databases);
   }

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param hints for each node that misses writes
  * @param limits of all databases together, and of each that has data or a limit; null from the
  *     previous release
- * @param maxClients the limit of clients; null from the previous release
+ * @param maxClients the limit of clients; null from release 0.1.0
  * @param pod null without {@code kubernetes-statefulset}
- * @param leases null without a cluster, and from the previous release
+ * @param leases null without a cluster, and from release 0.1.0
  * @param certificateExpiresMillis of the certificate that expires first; null without TLS
  * @param backupMillis when it last wrote its part of a backup; null for never
  * @param isBusOpen whether it admits other nodes without a secret
@@ -167,7 +167,7 @@ public record Facts(
    *
    * @param slots that it has to fetch
    * @param stillMillis for how long it has seen no progress
-   * @param bytes that it has fetched; null from the previous release
+   * @param bytes that it has fetched; null from release 0.1.0
    * @param millis for how long it has fetched; the same
    */
   public record Move(

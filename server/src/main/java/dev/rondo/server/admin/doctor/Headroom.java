@@ -119,7 +119,7 @@ public record Headroom(Survey survey, int percent, boolean needsAnswers) impleme
         .sum();
   }
 
-  /** The previous release reports {@code maxmemory} only if it may evict nothing. */
+  /** Release 0.1.0 reports {@code maxmemory} only if it may evict nothing. */
   private static List<Facts.Limit> limitsOf(Facts facts) {
     Facts.Memory memory = facts.memory();
     return Objects.requireNonNullElse(

@@ -23,7 +23,7 @@ public final class History {
    * @param latencyMicros the 99th percentile of the commands
    * @param diskReads the reads that waited for the disk
    * @param diskBytes the size of the table files and the body log
-   * @param processorPermille of the node's CPUs; null from the previous release
+   * @param processorPermille of the node's CPUs; null from release 0.1.0
    * @param capacityPermille of its scarcest resource; the same
    * @param keys on the node, in all databases; the same
    */

@@ -40,10 +40,10 @@ class LogbookTest {
     one.put(Namespace.SETTINGS, "hz", null);
     one.append(Namespace.COMMANDS, "FLUSHALL", "ada");
     one.save();
-    assertThat(new String(LegacyFormat.LOGBOOK.encode(file.load()), UTF_8))
-        .isEqualTo(
-            """
-      {"version":1,"sections":{"commands":{"2-1":{"time":2,"node":1,"text":"FLUSHALL","user":"ada"}},"settings":{"hz":{"time":1,"node":1}}}}""");
+    String legacy =
+        """
+      {"version":1,"sections":{"commands":{"2-1":{"time":2,"node":1,"text":"FLUSHALL","user":"ada"}},"settings":{"hz":{"time":1,"node":1}}}}""";
+    assertThat(LegacyFormat.LOGBOOK.decode(legacy.getBytes(UTF_8))).isEqualTo(file.load());
     assertThat(new Metadata(file, time::get, 1).items()).isEqualTo(one.items());
   }
 

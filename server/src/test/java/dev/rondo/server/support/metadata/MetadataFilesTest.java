@@ -10,7 +10,6 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,13 +34,16 @@ final class MetadataFilesTest {
 
   @ParameterizedTest
   @EnumSource
-  void conversionKeepsEveryByte(LegacyFormat format) throws IOException {
-    Items converted = MetadataCodec.decode(MetadataCodec.encode(format.decode(fixed(format))));
-    assertThat(format.encode(converted)).isEqualTo(fixed(format));
+  void conversionKeepsEveryItem(LegacyFormat format) throws IOException {
+    Items old = format.decode(fixed(format));
+
+    assertThat(MetadataCodec.decode(MetadataCodec.encode(old)))
+        .isEqualTo(old)
+        .isNotEqualTo(Items.EMPTY);
   }
 
   @Test
-  void nodeServesWhatThePreviousReleaseStored() throws IOException {
+  void nodeServesWhatLegacyFilesHold() throws IOException {
     try (LocalNode node = new LocalNode(directory)) {
       Path data = directory.resolve("" + node.port);
       install(data);
@@ -65,28 +67,15 @@ final class MetadataFilesTest {
   }
 
   @Test
-  void changesSurviveARollbackAndASecondUpgrade() throws IOException {
+  void firstChangeReplacesTheLegacyFiles() throws IOException {
     install(directory);
     Metadata upgraded = new Metadata(new MetadataFiles(directory), () -> 5, 1);
-    upgraded.put(Namespace.USERS, "shop", "off");
-    upgraded.initialize(Namespace.USERS, "of-a-file", "on");
+    upgraded.put(Namespace.USERS, "later", "off");
     upgraded.save();
 
-    Path file = directory.resolve("USERS");
-    Items rolledBack = LegacyFormat.USERS.decode(Files.readAllBytes(file));
-    assertThat(rolledBack.in(Namespace.USERS)).containsOnlyKeys("former", "shop");
-    assertThat(rolledBack.in(Namespace.USERS).get("shop").text()).isEqualTo("off");
-    Files.write(
-        file,
-        LegacyFormat.USERS.encode(
-            rolledBack.merge(Namespace.USERS, Map.of("later", new Item(6, 1, "on", null)))));
-
-    MetadataFiles files = new MetadataFiles(directory);
-    files.supportRollbackWhile(() -> false);
-    files.save(files.load());
-    assertThat(file).doesNotExist();
+    assertThat(directory.resolve("USERS")).doesNotExist();
     assertThat(new MetadataFiles(directory).load().in(Namespace.USERS))
-        .containsOnlyKeys("former", "shop", "of-a-file", "later");
+        .containsOnlyKeys("former", "shop", "later");
   }
 
   @Test

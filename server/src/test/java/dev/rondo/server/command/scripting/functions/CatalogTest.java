@@ -26,10 +26,6 @@ class CatalogTest {
     return new Library.Function(name, null, Set.of());
   }
 
-  private static String hex(Catalog catalog) {
-    return HexFormat.of().formatHex(encode(catalog));
-  }
-
   private static Catalog example() {
     Library.Function described =
         new Library.Function(
@@ -40,12 +36,9 @@ class CatalogTest {
         .with("a", new Held(new Stamp(257, 3), null));
   }
 
-  @Test
-  void goldenBytes() {
-    assertThat(hex(Catalog.EMPTY))
-        .isEqualTo("01" + "8000000000000000" + "8000000000000000" + "00000000");
-    assertThat(hex(example()))
-        .isEqualTo(
+  private static byte[] legacyExample() {
+    return HexFormat.of()
+        .parseHex(
             "01"
                 + "0000000000000100"
                 + "0000000000000002"
@@ -71,15 +64,15 @@ class CatalogTest {
 
   @Test
   void catalogsComeBackAsTheyWere() {
-    Catalog read = decode(encode(example()));
-    assertThat(hex(read)).isEqualTo(hex(example()));
+    Catalog read = decode(legacyExample());
+    assertThat(read.items()).isEqualTo(example().items());
     assertThat(read.libraries()).extracting(Library::name).containsExactly("b");
     assertThat(read.libraries().get(0).sha()).isEqualTo(LuaState.sha1(Bytes.of("xyz")));
   }
 
   @Test
   void malformedCatalogIsRefused() {
-    byte[] bytes = encode(example());
+    byte[] bytes = legacyExample();
     for (int length = 0; length < bytes.length; length++) {
       byte[] cut = Arrays.copyOf(bytes, length);
       assertThatThrownBy(() -> decode(cut)).isInstanceOf(IllegalArgumentException.class);
@@ -88,10 +81,6 @@ class CatalogTest {
         .isInstanceOf(IllegalArgumentException.class);
     bytes[0] = 2;
     assertThatThrownBy(() -> decode(bytes)).isInstanceOf(IllegalArgumentException.class);
-  }
-
-  private static byte[] encode(Catalog catalog) {
-    return LegacyFormat.FUNCTIONS.encode(catalog.items());
   }
 
   private static Catalog decode(byte[] bytes) {
