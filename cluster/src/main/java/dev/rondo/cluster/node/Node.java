@@ -183,6 +183,7 @@ public final class Node implements Inbox {
             world.store());
     this.transport = new RelayingTransport(self, world.transport(), world.nanoClock());
     this.rings = new RingHolder(self, world.ringFile());
+    rings.upgradesFormatWith(world.store()::upgradeFormat);
     Ring saved = rings.ring();
     boolean inRing = saved != null && saved.contains(self);
     this.membership =

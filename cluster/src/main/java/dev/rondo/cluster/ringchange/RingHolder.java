@@ -1,6 +1,7 @@
 package dev.rondo.cluster.ringchange;
 
 import dev.rondo.cluster.ClusterVersion;
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.StateFile;
 import dev.rondo.cluster.gossip.SharedState;
@@ -38,6 +39,7 @@ public final class RingHolder implements SharedState {
   private final List<BiConsumer<@Nullable Topology, Topology>> listeners =
       new CopyOnWriteArrayList<>();
   private volatile BiConsumer<@Nullable Topology, Topology> entering = (before, after) -> {};
+  private Runnable upgradeFormat = () -> {};
   private volatile @Nullable Topology topology;
   private volatile Value value = NONE;
   private volatile boolean declaredLost;
@@ -102,6 +104,21 @@ public final class RingHolder implements SharedState {
    */
   void beforeAnotherCluster(BiConsumer<@Nullable Topology, Topology> listener) {
     entering = listener;
+  }
+
+  /**
+   * Sets what raises the on-disk format. It has returned before any caller sees a cluster version
+   * with {@link Feature#DISK_FORMAT_10}, and may run repeatedly.
+   */
+  public synchronized void upgradesFormatWith(Runnable upgrade) {
+    upgradeFormat = upgrade;
+    upgradeFormatFor(clusterVersion());
+  }
+
+  private void upgradeFormatFor(int clusterVersion) {
+    if (Feature.DISK_FORMAT_10.isIn(clusterVersion)) {
+      upgradeFormat.run();
+    }
   }
 
   @Override
@@ -176,6 +193,7 @@ public final class RingHolder implements SharedState {
     }
     if (!declaredLost && !newer.isGone(self)) {
       store.save(bytes);
+      upgradeFormatFor(newer.identity().version());
     }
     if (before != null && before.contains(self) && !newer.contains(self) && newer.follows(before)) {
       dismissed = true;

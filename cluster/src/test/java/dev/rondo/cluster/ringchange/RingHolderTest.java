@@ -12,6 +12,7 @@ import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.TokenAllocator;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ring.TopologyCodec;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -76,5 +77,21 @@ final class RingHolderTest {
     rings.offer(TopologyCodec.encode(Topology.of(OLD).with(identity, OTHER)));
 
     assertThat(rings.ring().identity()).isEqualTo(identity);
+  }
+
+  @Test
+  void theDiskFormatRisesBeforeTheVersionIsVisibleAndAfterARestart() {
+    KeptInMemory saved = new KeptInMemory();
+    RingHolder holder = new RingHolder(SELF, saved);
+    List<Integer> versionsAtUpgrade = new ArrayList<>();
+    holder.upgradesFormatWith(() -> versionsAtUpgrade.add(holder.clusterVersion()));
+    holder.propose(OLD);
+    assertThat(versionsAtUpgrade).isEmpty();
+
+    holder.propose(Topology.of(OLD).with(OLD.identity().upgradedTo(11), SELF));
+    RingHolder restarted = new RingHolder(SELF, saved);
+    restarted.upgradesFormatWith(() -> versionsAtUpgrade.add(restarted.clusterVersion()));
+
+    assertThat(versionsAtUpgrade).containsExactly(ClusterVersion.PREVIOUS, 11);
   }
 }

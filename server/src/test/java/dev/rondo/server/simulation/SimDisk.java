@@ -7,6 +7,7 @@ import dev.rondo.cluster.simulation.SimLog;
 import dev.rondo.cluster.simulation.SimTable;
 import dev.rondo.storage.commit.DiskGuard;
 import dev.rondo.storage.engine.DiskStore;
+import dev.rondo.storage.engine.FormatFile;
 import dev.rondo.storage.engine.Machine;
 import dev.rondo.storage.engine.StoreLimits;
 import dev.rondo.storage.engine.StoreResources;
@@ -138,6 +139,7 @@ final class SimDisk {
                 seed,
                 clock,
                 itsTable,
+                FormatFile.NONE,
                 itsLog,
                 itsBodies,
                 neverFull,

@@ -466,6 +466,11 @@ final class WatchedStore implements Store {
   }
 
   @Override
+  public void upgradeFormat() {
+    real.upgradeFormat();
+  }
+
+  @Override
   public long actor() {
     return real.actor();
   }

@@ -20,12 +20,12 @@ import java.util.function.LongSupplier;
  * It is made once. A directory without it gets a new actor, whatever is in {@code db/}: so a
  * restored copy never writes under the name of the node it was taken from.
  */
-final class DataDirectory {
+final class DataDirectory implements FormatFile {
   private static final String FILE = "NODE";
 
   private final Path path;
   private final long actor;
-  private final int format;
+  private int format;
 
   private DataDirectory(Path path, int format, long actor) {
     this.path = path;
@@ -44,7 +44,7 @@ final class DataDirectory {
       DurableFiles.createDirectories(path);
       Path file = path.resolve(FILE);
       if (!Files.exists(file)) {
-        write(path, newActor.getAsLong());
+        write(path, MetaRows.PREVIOUS_FORMAT, newActor.getAsLong());
       }
       return read(path, file);
     } catch (IOException e) {
@@ -72,24 +72,22 @@ final class DataDirectory {
     return new DataDirectory(path, format, actor);
   }
 
-  /**
-   * Sets the directory's format to the newest, before anything is written that older versions would
-   * ignore: they refuse the directory from then on. The database must be open, so that no other
-   * process uses it.
-   */
-  void upgrade() {
-    if (format < MetaRows.FORMAT) {
+  /** The table must be open, so that no other process uses the directory. */
+  @Override
+  public int raiseTo(int wanted) {
+    if (format < wanted) {
       try {
-        write(path, actor);
+        write(path, wanted, actor);
       } catch (IOException e) {
         throw StoreException.io("cannot upgrade the data directory " + path, e);
       }
+      format = wanted;
     }
+    return format;
   }
 
-  private static void write(Path directory, long actor) throws IOException {
-    String text =
-        "format " + MetaRows.FORMAT + "\nactor " + HexFormat.of().toHexDigits(actor) + "\n";
+  private static void write(Path directory, int format, long actor) throws IOException {
+    String text = "format " + format + "\nactor " + HexFormat.of().toHexDigits(actor) + "\n";
     DurableFiles.write(directory.resolve(FILE), text.getBytes(StandardCharsets.US_ASCII));
   }
 

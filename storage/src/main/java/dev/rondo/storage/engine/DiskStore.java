@@ -614,6 +614,11 @@ public final class DiskStore implements Store {
   }
 
   @Override
+  public void upgradeFormat() {
+    parts.format.upgrade();
+  }
+
+  @Override
   public long actor() {
     return actor;
   }

@@ -73,6 +73,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
 
   final InstantSource clock;
   final Table table;
+  final DiskFormat format;
   final StoreThreads threads;
   final DiskGuard guard;
   final RowCounts counts = new RowCounts();
@@ -125,6 +126,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
       UnaryOperator<BatchSink> aroundSink) {
     clock = resources.clock();
     table = resources.table();
+    format = new DiskFormat(table, resources.format());
     threads = resources.threads();
     guard = resources.guard();
     meta = new MetaChanges(table);
@@ -232,13 +234,12 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
 
   /** Reads the metadata, and increments and returns the number of times the store was opened. */
   private long prepare() {
-    int format = MetaRows.checkFormat(table);
     MetaRows.readCounts(table, counts);
     MetaRows.readSettled(table, settled);
     MetaRows.takeLeaves(table, leaves);
     long opens = MetaRows.countOpen(table);
     table.flush();
-    if (format == MetaRows.FIRST_FORMAT) {
+    if (format.found() == MetaRows.FIRST_FORMAT) {
       MetaRows.estimateBytes(table, counts);
     }
     return opens;

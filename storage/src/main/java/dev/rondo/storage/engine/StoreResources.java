@@ -34,6 +34,7 @@ public record StoreResources(
     long seed,
     InstantSource clock,
     Table table,
+    FormatFile format,
     Log.Source log,
     BodyFiles bodies,
     DiskGuard guard,
@@ -58,14 +59,11 @@ public record StoreResources(
     Table table = lost.openTable(directory, settings.blockCacheBytes());
     BodyDirectory bodies = new BodyDirectory(path);
     try {
-      directory.upgrade();
+
       bodies.takeInventory();
     } catch (IOException e) {
       table.close();
       throw StoreException.io("cannot list the files of the body log: " + e.getMessage(), e);
-    } catch (StoreException e) {
-      table.close();
-      throw e;
     }
     DiskReserve reserve =
         new DiskReserve(
@@ -76,6 +74,7 @@ public record StoreResources(
         random.nextLong(),
         clock,
         table,
+        directory,
         replay -> {
           long end = LogReader.read(directory.log(), lost.inventory(), replay, lost::accept);
           return CommitLog.open(directory.log(), lost.inventory(), LogFile::onDisk, reserve, end);

@@ -237,6 +237,12 @@ public interface Store extends MerkleStore, AutoCloseable {
   /** This node's id in vector clocks; it belongs to the data directory. */
   long actor();
 
+  /**
+   * Allows the newest on-disk format, which the previous release refuses to open. The first call
+   * waits until the format's number is durable; later calls return at once.
+   */
+  default void upgradeFormat() {}
+
   /** As {@link StoreStatistics#writable}; never waits. */
   default boolean isWritable() {
     return statistics().writable();

@@ -15,7 +15,10 @@ import java.util.function.LongConsumer;
 /** The rows of the column family {@code meta}, and how they are read when a store opens. */
 public final class MetaRows {
   /** The newest format that this program understands. */
-  public static final int FORMAT = 9;
+  public static final int FORMAT = 10;
+
+  /** The format of the previous release, which a store keeps while a rollback is possible. */
+  public static final int PREVIOUS_FORMAT = 9;
 
   /** What the first release wrote. */
   public static final int FIRST_FORMAT = 1;
@@ -147,18 +150,22 @@ public final class MetaRows {
   }
 
   /**
-   * Refuses files of a newer format; sets the format of others to the present one.
+   * The format of a table; that of the previous release for a new one.
    *
-   * @return their previous format
+   * @throws StoreException CORRUPT if it is newer than this program
    */
-  public static int checkFormat(Table table) {
+  public static int readFormat(Table table) {
     byte[] format = table.get(Family.META, FORMAT_KEY);
     if (format != null && (format.length != 1 || format[0] > FORMAT)) {
       throw StoreException.corrupt(
           "the rows are of a newer format than " + FORMAT + ", the last one known");
     }
-    table.put(Family.META, FORMAT_KEY, new byte[] {FORMAT});
-    return format == null ? FORMAT : format[0];
+    return format == null ? PREVIOUS_FORMAT : format[0];
+  }
+
+  /** Sets the format. It reaches the disk no later than the rows that are written after it. */
+  public static void putFormat(Table table, int format) {
+    table.put(Family.META, FORMAT_KEY, new byte[] {(byte) format});
   }
 
   /**

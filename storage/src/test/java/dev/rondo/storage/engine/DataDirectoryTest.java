@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.table.MetaRows;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ class DataDirectoryTest {
 
   @Test
   void refusesWhatItDoesNotUnderstand() throws IOException {
-    for (String text : new String[] {"", "format 10\nactor 0000000000001234\n", "format 1\n"}) {
+    for (String text : new String[] {"", "format 11\nactor 0000000000001234\n", "format 1\n"}) {
       Files.writeString(directory.resolve("NODE"), text);
       assertThatThrownBy(() -> DataDirectory.open(directory, () -> 1L))
           .isInstanceOfSatisfying(
@@ -47,10 +48,10 @@ class DataDirectoryTest {
   @Test
   void aStoreOfANewerFormatIsNotOpened() throws IOException {
     TestStore.open(directory).close();
-    Files.writeString(directory.resolve("NODE"), "format 10\nactor 0000000000001234\n");
+    Files.writeString(directory.resolve("NODE"), "format 11\nactor 0000000000001234\n");
     assertThatThrownBy(() -> TestStore.open(directory))
         .isInstanceOf(StoreException.class)
-        .hasMessageContaining("format 10");
+        .hasMessageContaining("format 11");
   }
 
   @Test
@@ -69,6 +70,35 @@ class DataDirectoryTest {
         assertThat(restored.store.size(0)).isEqualTo(1);
         assertThat(restored.store.size(2)).isZero();
       }
+    }
+  }
+
+  @Test
+  void keepsThePreviousFormatUntilItIsUpgraded() {
+    Path data = directory.resolve("data");
+    try (TestStore store = TestStore.open(data)) {
+      store.store.checkpoint(directory.resolve("before"));
+      assertThat(data.resolve("NODE")).content().startsWith("format 9\n");
+      store.store.upgradeFormat();
+      assertThat(data.resolve("NODE")).content().startsWith("format 10\n");
+      store.store.checkpoint(directory.resolve("after"));
+    }
+    assertOpensAs(directory.resolve("before"), 9);
+    assertOpensAs(directory.resolve("after"), 10);
+    assertOpensAs(data, 10);
+  }
+
+  @Test
+  void completesAnUpgradeThatACrashInterrupted() throws IOException {
+    TestStore.open(directory).close();
+    Files.writeString(directory.resolve("NODE"), "format 10\nactor 0000000000001234\n");
+    assertOpensAs(directory, 10);
+  }
+
+  private static void assertOpensAs(Path data, int format) {
+    try (TestStore store = TestStore.open(data)) {
+      assertThat(MetaRows.readFormat(store.table())).isEqualTo(format);
+      assertThat(data.resolve("NODE")).content().startsWith("format " + format + "\n");
     }
   }
 }

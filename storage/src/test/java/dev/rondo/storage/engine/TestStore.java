@@ -137,6 +137,7 @@ public final class TestStore implements AutoCloseable {
             real.seed(),
             clock,
             table,
+            real.format(),
             real.log(),
             bodies,
             real.guard(),

@@ -1,0 +1,46 @@
+package dev.rondo.storage.engine;
+
+import dev.rondo.storage.table.MetaRows;
+import dev.rondo.storage.table.Table;
+
+/**
+ * The on-disk format that a store may write. It is that of the previous release until {@link
+ * #upgrade}, so that a rolling upgrade can be rolled back. The table has the number as well,
+ * because a checkpoint has no {@link FormatFile}. Thread-safe.
+ */
+final class DiskFormat {
+  private final Table table;
+  private final FormatFile file;
+  private final int found;
+  private volatile int number;
+
+  /** Refuses a newer format, and raises an older one to that of the previous release. */
+  DiskFormat(Table table, FormatFile file) {
+    this.table = table;
+    this.file = file;
+    this.found = MetaRows.readFormat(table);
+    raiseTo(Math.max(found, MetaRows.PREVIOUS_FORMAT));
+  }
+
+  /** The format that the table had when it was opened. */
+  int found() {
+    return found;
+  }
+
+  /** Whether the store may write what the previous release cannot read. */
+  boolean isCurrent() {
+    return number == MetaRows.FORMAT;
+  }
+
+  void upgrade() {
+    if (!isCurrent()) {
+      raiseTo(MetaRows.FORMAT);
+    }
+  }
+
+  private synchronized void raiseTo(int format) {
+    int raised = file.raiseTo(format);
+    MetaRows.putFormat(table, raised);
+    number = raised;
+  }
+}
