@@ -64,6 +64,14 @@ public final class StorageSettings {
           "Region of the backup bucket; empty to use AWS_REGION or the region of the AWS"
               + " profile.");
 
+  public static final Setting<String> BACKUP_S3_CA_CERT_FILE =
+      fixed(
+          "backup-s3-ca-cert-file",
+          text(),
+          "",
+          "PEM file with the CAs of the S3-compatible server; empty to use AWS_CA_BUNDLE or"
+              + " the public CAs.");
+
   public static final Setting<Integer> DATABASES =
       fixed("databases", integer(1, MAX_DATABASES), 16, "Number of logical databases.");
 
@@ -237,6 +245,7 @@ public final class StorageSettings {
           BACKUP_DIR,
           BACKUP_S3_ENDPOINT,
           BACKUP_S3_REGION,
+          BACKUP_S3_CA_CERT_FILE,
           DATABASES,
           APPENDFSYNC,
           APPENDONLY,

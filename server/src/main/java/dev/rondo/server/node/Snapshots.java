@@ -50,7 +50,8 @@ record Snapshots(Checkpoints checkpoints, NodeBackups backups, LastBackup lastBa
           config.get(StorageSettings.BACKUP_DIR),
           new S3Endpoint(
               config.get(StorageSettings.BACKUP_S3_ENDPOINT),
-              config.get(StorageSettings.BACKUP_S3_REGION)));
+              config.get(StorageSettings.BACKUP_S3_REGION),
+              config.get(StorageSettings.BACKUP_S3_CA_CERT_FILE)));
     } catch (BackupException e) {
       throw ConfigException.unusable(StorageSettings.BACKUP_DIR, String.valueOf(e.getMessage()));
     }

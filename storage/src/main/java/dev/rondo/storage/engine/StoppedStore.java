@@ -60,7 +60,7 @@ final class StoppedStore {
   }
 
   private static void copy(Path from, Path to) throws IOException {
-    Files.createDirectories(to);
+    Files.createDirectory(to);
     List<Path> files;
     try (Stream<Path> all = Files.list(from)) {
       files = all.filter(Files::isRegularFile).toList();

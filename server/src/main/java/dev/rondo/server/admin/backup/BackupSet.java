@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What some repositories have of one backup. Only its manifests and its summary are read. */
@@ -47,6 +48,9 @@ public final class BackupSet {
   /** Of all parts, also of those whose manifests cannot be decoded. */
   private final List<String> locations = new ArrayList<>();
 
+  /** The nodes whose manifests an outline has skipped. */
+  private final List<String> unread = new ArrayList<>();
+
   private final Set<String> searchedForSummary = new HashSet<>();
   private @Nullable Summary summary;
   private @Nullable BackupException damage;
@@ -57,12 +61,24 @@ public final class BackupSet {
 
   /** All backups, the latest first. */
   public static List<BackupSet> all(List<Repository> repositories) throws IOException {
+    return read(repositories, Integer.MAX_VALUE);
+  }
+
+  /**
+   * As {@link #all}, but reads one manifest of each backup, and assumes that the others are intact.
+   */
+  static List<BackupSet> outlines(Repository repository) throws IOException {
+    return read(List.of(repository), 1);
+  }
+
+  private static List<BackupSet> read(List<Repository> repositories, int maxManifests)
+      throws IOException {
     Map<String, BackupSet> found = new HashMap<>();
     for (Repository repository : repositories) {
       for (String location : repository.parts()) {
         found
             .computeIfAbsent(lastSegment(parentOf(location)), BackupSet::new)
-            .add(repository, location);
+            .add(repository, location, maxManifests);
       }
     }
     return found.values().stream()
@@ -70,7 +86,7 @@ public final class BackupSet {
         .toList();
   }
 
-  private static String parentOf(String location) {
+  static String parentOf(String location) {
     return location.substring(0, Math.max(0, location.lastIndexOf('/')));
   }
 
@@ -78,8 +94,12 @@ public final class BackupSet {
     return location.substring(location.lastIndexOf('/') + 1);
   }
 
-  private void add(Repository repository, String location) throws IOException {
+  private void add(Repository repository, String location, int maxManifests) throws IOException {
     locations.add(location);
+    if (parts.size() == maxManifests) {
+      unread.add(lastSegment(location));
+      return;
+    }
     String file = parentOf(location) + "/" + Summary.FILE;
     try {
       if (summary == null && searchedForSummary.add(file)) {
@@ -140,7 +160,9 @@ public final class BackupSet {
 
   /** The ids of the ring's nodes that have no part here. */
   public List<String> missingNodes() {
-    return latest().manifest().missingFrom(List.copyOf(parts.keySet()));
+    return latest()
+        .manifest()
+        .missingFrom(Stream.concat(parts.keySet().stream(), unread.stream()).toList());
   }
 
   /** Whether every key lies on a node that has a part here. */

@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
@@ -53,7 +52,7 @@ final class Digests {
   private static byte[] read(Path file, long bytes, String algorithm, OutputStream copy)
       throws IOException {
     MessageDigest digest = digest(algorithm);
-    try (InputStream in = new Prefix(file, bytes)) {
+    try (InputStream in = ExactInput.of(file, bytes)) {
       byte[] buffer = new byte[BUFFER_BYTES];
       for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
         digest.update(buffer, 0, read);
@@ -68,41 +67,6 @@ final class Digests {
       return MessageDigest.getInstance(algorithm);
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java has " + algorithm, e);
-    }
-  }
-
-  /** The first bytes of a file. The last file of the body log grows while it is backed up. */
-  static final class Prefix extends InputStream {
-    private final InputStream in;
-    private long remaining;
-
-    Prefix(Path file, long bytes) throws IOException {
-      this.in = Files.newInputStream(file);
-      this.remaining = bytes;
-    }
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
-    }
-
-    @Override
-    public int read(byte[] into, int offset, int length) throws IOException {
-      if (remaining == 0) {
-        return -1;
-      }
-      int read = in.read(into, offset, (int) Math.min(length, remaining));
-      if (read < 0) {
-        throw new IOException("a file was truncated while it was read");
-      }
-      remaining -= read;
-      return read;
-    }
-
-    @Override
-    public void close() throws IOException {
-      in.close();
     }
   }
 }

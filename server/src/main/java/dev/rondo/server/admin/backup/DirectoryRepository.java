@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
@@ -127,10 +128,12 @@ final class DirectoryRepository implements Repository {
   }
 
   @Override
-  public void delete(String part) throws IOException {
-    Path directory = Path.of(part);
+  public void delete(List<String> parts) throws IOException {
+    Path directory = Path.of(parts.get(0));
     Files.deleteIfExists(directory.resolveSibling(Summary.FILE));
-    Directories.delete(directory);
+    for (String part : parts) {
+      Directories.delete(Path.of(part));
+    }
     try {
       Files.deleteIfExists(parent(directory));
     } catch (DirectoryNotEmptyException hasOtherParts) {
@@ -147,6 +150,10 @@ final class DirectoryRepository implements Repository {
     progress.accept(part.manifest().bytes());
     return Path.of(part.location());
   }
+
+  /** Parts are read in place. */
+  @Override
+  public void download(BackupSet.Part part, Map.Entry<String, FileEntry> file, Path directory) {}
 
   @Override
   public void close() {}

@@ -24,6 +24,10 @@ public final class NodeBackups {
   /** One writes, and one lists. */
   public static final int THREADS = 2;
 
+  /** Begins the error of a {@link #write} that has stored its part. */
+  public static final String RETENTION_FAILED =
+      "the part is stored, but old ones were not deleted: ";
+
   private static final Logger LOG = LoggerFactory.getLogger(NodeBackups.class);
 
   private final BackupTarget target;
@@ -66,10 +70,14 @@ public final class NodeBackups {
         options,
         repository -> {
           Written written = writePart(repository, name, CheckpointMoment.NOW, options);
-          if (options.keep() > 0) {
-            new Retention(repository, written.node()).keepOwnParts(options.keep());
-          }
           completed.run();
+          if (options.keep() > 0) {
+            try {
+              new Retention(repository, written.node()).keepOwnParts(options.keep());
+            } catch (IOException e) {
+              throw new BackupException(RETENTION_FAILED + BackupException.of(e).getMessage(), e);
+            }
+          }
           return written;
         },
         done);
@@ -134,7 +142,11 @@ public final class NodeBackups {
           if (BackupSet.Part.read(repository, backup + "/" + self).isEmpty()) {
             throw new BackupException("this node has no part in " + backup);
           }
-          repository.write(backup + "/" + Summary.FILE, summary.encode());
+          String file = backup + "/" + Summary.FILE;
+          // some object stores allow only one write per second to a key
+          if (!repository.read(file).equals(Optional.of(summary.encode()))) {
+            repository.write(file, summary.encode());
+          }
           completed.run();
           if (options.keep() > 0) {
             new Retention(repository, self).keepComplete(name, options.keep());

@@ -1,7 +1,6 @@
 package dev.rondo.server.admin.backup;
 
 import dev.rondo.server.admin.backup.Manifest.FileEntry;
-import dev.rondo.storage.files.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,14 +24,14 @@ public final class OpenBackup implements AutoCloseable {
   }
 
   private final String name;
-  private final Path scratch;
+  private final ScratchDirectory scratch;
   private final List<Path> directories = new ArrayList<>();
   private @Nullable Path latest;
   private @Nullable SavedKeys keys;
 
   private OpenBackup(String name, Path workDirectory) throws IOException {
     this.name = name;
-    this.scratch = Files.createTempDirectory(workDirectory, "rondo-restore");
+    this.scratch = new ScratchDirectory(workDirectory);
   }
 
   /**
@@ -70,14 +69,13 @@ public final class OpenBackup implements AutoCloseable {
           part.repository()
               .fetch(
                   part,
-                  scratch,
+                  scratch.path(),
                   bytes -> progress.at("fetching", fetched.addAndGet(bytes), allBytes)));
     }
     long verified = 0;
     for (int i = 0; i < parts.size(); i++) {
       for (Map.Entry<String, FileEntry> file : parts.get(i).manifest().files().entrySet()) {
-        String where = parts.get(i).location() + "/" + file.getKey();
-        verify(directories.get(i).resolve(file.getKey()), file.getValue(), where);
+        verify(parts.get(i), file, directories.get(i));
         verified += file.getValue().bytes();
         progress.at("verifying", verified, allBytes);
       }
@@ -85,15 +83,24 @@ public final class OpenBackup implements AutoCloseable {
     latest = directories.get(parts.indexOf(backup.latest()));
   }
 
-  private static void verify(Path path, FileEntry file, String where) throws IOException {
+  private static void verify(BackupSet.Part part, Map.Entry<String, FileEntry> file, Path directory)
+      throws IOException {
+    Path path = directory.resolve(file.getKey());
+    String damaged = "the backup is damaged: " + part.location() + "/" + file.getKey();
     if (!Files.exists(path)) {
-      throw new BackupException("the backup is damaged: " + where + " is missing");
+      throw new BackupException(damaged + " is missing");
     }
-    if (Files.size(path) != file.bytes()
-        || !Digests.sha256(path, file.bytes()).equals(file.sha256())) {
-      throw new BackupException(
-          "the backup is damaged: " + where + " is not what was written there");
+    if (!matches(path, file.getValue())) {
+      part.repository().download(part, file, directory); // the transfer may be at fault
+      if (!matches(path, file.getValue())) {
+        throw new BackupException(damaged + " is not what was written there");
+      }
     }
+  }
+
+  private static boolean matches(Path path, FileEntry file) throws IOException {
+    return Files.size(path) == file.bytes()
+        && Digests.sha256(path, file.bytes()).equals(file.sha256());
   }
 
   public String name() {
@@ -107,7 +114,7 @@ public final class OpenBackup implements AutoCloseable {
   /** The keys, which can be read once. */
   public SavedKeys keys() {
     if (keys == null) {
-      keys = SavedKeys.open(directories, scratch);
+      keys = SavedKeys.open(directories, scratch.path());
     }
     return keys;
   }
@@ -129,9 +136,10 @@ public final class OpenBackup implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    if (keys != null) {
-      keys.close();
+    try (scratch) {
+      if (keys != null) {
+        keys.close();
+      }
     }
-    Directories.delete(scratch);
   }
 }

@@ -4,6 +4,7 @@ import dev.rondo.server.admin.backup.Manifest.FileEntry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
@@ -68,8 +69,8 @@ public interface Repository extends AutoCloseable {
   /** Writes a summary, atomically and durably. */
   void write(String location, String text) throws IOException;
 
-  /** Deletes a part, and the summary of its backup. */
-  void delete(String part) throws IOException;
+  /** Deletes the summary of a backup, and then one or more of its parts. */
+  void delete(List<String> parts) throws IOException;
 
   /** Deletes the files of a node, except those with these checksums, if parts share them. */
   void deleteFilesExcept(String node, Set<String> checksums) throws IOException;
@@ -81,6 +82,10 @@ public interface Repository extends AutoCloseable {
    * @param progress receives the size of each file that is available
    */
   Path fetch(BackupSet.Part part, Path scratch, LongConsumer progress) throws IOException;
+
+  /** Replaces one file in the directory that {@link #fetch} returned, if that is a copy. */
+  void download(BackupSet.Part part, Map.Entry<String, FileEntry> file, Path directory)
+      throws IOException;
 
   @Override
   void close();

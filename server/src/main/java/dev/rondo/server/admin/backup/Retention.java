@@ -1,13 +1,18 @@
 package dev.rondo.server.admin.backup;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Deletes old backups on behalf of a node that is not writing one. */
 final class Retention {
+  private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
+
   private final Repository repository;
   private final String self;
 
@@ -27,10 +32,29 @@ final class Retention {
    * @param name the backup that has just been completed
    */
   void keepComplete(String name, int count) throws IOException {
+    // all nodes run this in turn, and only one that finds something to delete reads all manifests
+    Expired expired = expired(BackupSet.outlines(repository), name, count);
+    if (!expired.backups().isEmpty()) {
+      expired = expired(BackupSet.all(List.of(repository)), name, count);
+    }
+    for (BackupSet backup : expired.backups()) {
+      repository.delete(backup.locations());
+    }
+    // another member may be uploading files that no manifest lists yet
+    deleteUnusedFiles(self);
+    for (String node : expired.departedNodes()) {
+      deleteUnusedFiles(node);
+    }
+  }
+
+  private record Expired(List<BackupSet> backups, Set<String> departedNodes) {}
+
+  private Expired expired(List<BackupSet> all, String name, int count) {
+    List<BackupSet> old = new ArrayList<>();
     Set<String> everMembers = new HashSet<>(Set.of(self));
     Set<String> members = new HashSet<>();
     int complete = 0;
-    for (BackupSet backup : backups()) {
+    for (BackupSet backup : withoutRenamed(all)) {
       if (backup.name().compareTo(name) > 0 || Collections.disjoint(everMembers, backup.nodes())) {
         continue;
       }
@@ -41,15 +65,11 @@ final class Retention {
       if (complete < count) {
         complete += backup.isComplete() ? 1 : 0;
       } else {
-        for (String part : backup.locations()) {
-          repository.delete(part);
-        }
+        old.add(backup);
       }
     }
-    // another member may be uploading files that no manifest lists yet
     everMembers.removeAll(members);
-    everMembers.add(self);
-    deleteUnusedFiles(everMembers);
+    return new Expired(old, everMembers);
   }
 
   /**
@@ -59,39 +79,36 @@ final class Retention {
   void keepOwnParts(int count) throws IOException {
     int seen = 0;
     boolean hasComplete = false;
-    for (BackupSet backup : backups()) {
+    for (BackupSet backup : withoutRenamed(BackupSet.all(List.of(repository)))) {
       for (BackupSet.Part part : backup.parts()) {
         if (part.node().equals(self)) {
           boolean isSpared = backup.hasSummary() || (backup.isComplete() && !hasComplete);
           hasComplete |= backup.isComplete();
           if (++seen > count && !isSpared) {
-            repository.delete(part.location());
+            repository.delete(List.of(part.location()));
           }
         }
       }
     }
-    deleteUnusedFiles(Set.of(self));
+    deleteUnusedFiles(self);
   }
 
-  private List<BackupSet> backups() throws IOException {
-    return BackupSet.all(List.of(repository)).stream()
-        .filter(backup -> BackupName.isName(backup.name()))
-        .toList();
+  private static List<BackupSet> withoutRenamed(List<BackupSet> all) {
+    return all.stream().filter(backup -> BackupName.isName(backup.name())).toList();
   }
 
   /** A manifest that cannot be decoded may list any file, so none is deleted then. */
-  private void deleteUnusedFiles(Set<String> nodes) throws IOException {
-    List<BackupSet> remaining = BackupSet.all(List.of(repository));
-    for (String node : nodes) {
-      List<BackupSet> own = remaining.stream().filter(set -> set.nodes().contains(node)).toList();
-      if (own.stream().allMatch(backup -> backup.damage().isEmpty())) {
-        Set<String> used = new HashSet<>();
-        own.stream()
-            .flatMap(backup -> backup.parts().stream())
-            .filter(part -> part.node().equals(node))
-            .forEach(part -> part.manifest().files().values().forEach(f -> used.add(f.sha256())));
-        repository.deleteFilesExcept(node, used);
+  private void deleteUnusedFiles(String node) throws IOException {
+    Set<String> used = new HashSet<>();
+    try {
+      for (String location : repository.partsOf(node)) {
+        BackupSet.Part.read(repository, location)
+            .ifPresent(part -> part.manifest().files().values().forEach(f -> used.add(f.sha256())));
       }
+    } catch (BackupException e) {
+      LOG.warn("the unused backup files of node {} are kept: {}", node, e.getMessage());
+      return;
     }
+    repository.deleteFilesExcept(node, used);
   }
 }

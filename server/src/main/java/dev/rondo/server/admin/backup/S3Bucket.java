@@ -4,13 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
@@ -24,9 +27,11 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.retries.api.BackoffStrategy;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
-/** The objects of one bucket; the only class that uses the AWS SDK. Thread-safe. */
+/** The objects of one bucket, through the AWS SDK. Thread-safe. */
 final class S3Bucket implements AutoCloseable {
   /** With the pauses below, a request outlasts an outage of at least seven seconds. */
   private static final int MAX_ATTEMPTS = 6;
@@ -53,9 +58,11 @@ final class S3Bucket implements AutoCloseable {
 
   /** Many S3-compatible servers know neither the SDK's newer checksums nor chunked uploads. */
   private static S3ClientBuilder builder(S3Endpoint endpoint) {
+    UrlConnectionHttpClient.Builder http = UrlConnectionHttpClient.builder();
+    endpoint.trustManagers().ifPresent(trusted -> http.tlsTrustManagersProvider(() -> trusted));
     S3ClientBuilder builder =
         S3Client.builder()
-            .httpClientBuilder(UrlConnectionHttpClient.builder())
+            .httpClientBuilder(http)
             .credentialsProvider(DefaultCredentialsProvider.builder().build())
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
@@ -63,6 +70,7 @@ final class S3Bucket implements AutoCloseable {
             .overrideConfiguration(
                 all ->
                     all.apiCallAttemptTimeout(ATTEMPT_LIMIT)
+                        .addExecutionInterceptor(new ResponseLengthCheck())
                         .retryStrategy(
                             AwsRetryStrategy.standardRetryStrategy().toBuilder()
                                 .maxAttempts(MAX_ATTEMPTS)
@@ -77,19 +85,38 @@ final class S3Bucket implements AutoCloseable {
     return endpoint.region().isEmpty() ? builder : builder.region(Region.of(endpoint.region()));
   }
 
-  /** The sizes of the objects whose keys have a prefix. */
-  SortedMap<String, Long> list(String prefix) throws IOException {
+  /** The keys that have a prefix, ascending. */
+  List<String> list(String prefix) throws IOException {
+    return call("list", prefix, () -> objects(prefix).map(S3Object::key).sorted().toList());
+  }
+
+  /** The sizes of the objects with a prefix, except those that a lifecycle rule has archived. */
+  Map<String, Long> readable(String prefix) throws IOException {
     return call(
         "list",
         prefix,
-        () -> {
-          SortedMap<String, Long> sizes = new TreeMap<>();
-          client
-              .listObjectsV2Paginator(request -> request.bucket(bucket).prefix(prefix))
-              .contents()
-              .forEach(object -> sizes.put(object.key(), object.size()));
-          return sizes;
-        });
+        () ->
+            objects(prefix)
+                .filter(object -> !isArchived(object))
+                .collect(Collectors.toMap(S3Object::key, S3Object::size)));
+  }
+
+  private Stream<S3Object> objects(String prefix) {
+    return client
+        .listObjectsV2Paginator(request -> request.bucket(bucket).prefix(prefix))
+        .contents()
+        .stream();
+  }
+
+  /** A listing does not show the tier of an object in Intelligent-Tiering. */
+  private boolean isArchived(S3Object object) {
+    return switch (String.valueOf(object.storageClassAsString())) {
+      case "GLACIER", "DEEP_ARCHIVE" -> true;
+      case "INTELLIGENT_TIERING" ->
+          client.headObject(request -> request.bucket(bucket).key(object.key())).archiveStatus()
+              != null;
+      default -> false;
+    };
   }
 
   /** A small object; empty if it is missing. */
@@ -117,6 +144,9 @@ final class S3Bucket implements AutoCloseable {
             return Optional.of(request.get());
           } catch (NoSuchKeyException missing) {
             return Optional.empty();
+          } catch (InvalidObjectStateException archived) {
+            throw new BackupException(
+                location.urlOf(key) + " is archived; restore it to a readable storage class");
           }
         });
   }
@@ -132,7 +162,7 @@ final class S3Bucket implements AutoCloseable {
         ContentStreamProvider.fromInputStreamSupplier(
             () -> {
               try {
-                return new Digests.Prefix(file, bytes);
+                return ExactInput.of(file, bytes);
               } catch (IOException e) {
                 throw new UncheckedIOException(e);
               }
@@ -151,8 +181,21 @@ final class S3Bucket implements AutoCloseable {
         () -> client.putObject(request -> request.bucket(bucket).key(key).contentMD5(md5), body));
   }
 
+  /** S3 confirms the deletion of a missing object, but Google Cloud Storage answers 404. */
   void delete(String key) throws IOException {
-    call("delete", key, () -> client.deleteObject(request -> request.bucket(bucket).key(key)));
+    call(
+        "delete",
+        key,
+        () -> {
+          try {
+            client.deleteObject(request -> request.bucket(bucket).key(key));
+          } catch (AwsServiceException e) {
+            if (e.statusCode() != HttpURLConnection.HTTP_NOT_FOUND) {
+              throw e;
+            }
+          }
+          return key;
+        });
   }
 
   /**
@@ -166,9 +209,22 @@ final class S3Bucket implements AutoCloseable {
       String code = e.awsErrorDetails() == null ? null : e.awsErrorDetails().errorCode();
       reason = "HTTP status " + e.statusCode() + (code == null ? "" : ", " + code);
     } catch (SdkException | UncheckedIOException e) {
-      reason = e.getMessage();
+      reason = explain(String.valueOf(e.getMessage()));
     }
     throw new IOException("cannot %s %s: %s".formatted(verb, location.urlOf(key), reason));
+  }
+
+  /** Replaces those of the SDK's messages that bury their cause, or name no remedy. */
+  static String explain(String message) {
+    if (message.contains("'sso' service module")) {
+      return "SSO profiles are not supported; use a profile with"
+          + " credential_process = aws configure export-credentials --profile SSO-PROFILE";
+    }
+    return message.contains("PKIX path")
+        ? "the server's certificate is not trusted; name its CA with backup-s3-ca-cert-file or"
+            + " --s3-cacert. "
+            + message
+        : message;
   }
 
   @Override

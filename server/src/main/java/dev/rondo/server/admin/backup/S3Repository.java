@@ -45,12 +45,12 @@ final class S3Repository implements Repository {
 
   @Override
   public NewPart create(String name, String node, boolean full) throws IOException {
-    return new Upload(name, node, full ? Map.of() : bucket.list(filesOf(node)));
+    return new Upload(name, node, full ? Map.of() : bucket.readable(filesOf(node)));
   }
 
   @Override
   public List<String> parts() throws IOException {
-    return bucket.list(backups()).keySet().stream()
+    return bucket.list(backups()).stream()
         .filter(key -> key.substring(backups().length()).matches("[^/]+/[^/]+" + MANIFEST))
         .map(key -> root.urlOf(key.substring(0, key.length() - MANIFEST.length())))
         .toList();
@@ -72,16 +72,17 @@ final class S3Repository implements Repository {
   }
 
   @Override
-  public void delete(String part) throws IOException {
-    String key = root.keyOf(part);
-    bucket.delete(key.substring(0, key.lastIndexOf('/') + 1) + Summary.FILE);
-    bucket.delete(key + MANIFEST);
+  public void delete(List<String> parts) throws IOException {
+    bucket.delete(root.keyOf(BackupSet.parentOf(parts.get(0))) + "/" + Summary.FILE);
+    for (String part : parts) {
+      bucket.delete(root.keyOf(part) + MANIFEST);
+    }
   }
 
   @Override
   public void deleteFilesExcept(String node, Set<String> checksums) throws IOException {
     String files = filesOf(node);
-    for (String key : bucket.list(files).keySet()) {
+    for (String key : bucket.list(files)) {
       if (!checksums.contains(key.substring(files.length()))) {
         bucket.delete(key);
       }
@@ -98,15 +99,28 @@ final class S3Repository implements Repository {
     }
     Path directory = Files.createTempDirectory(scratch, "part");
     for (Map.Entry<String, FileEntry> file : part.manifest().files().entrySet()) {
-      Path target = directory.resolve(file.getKey());
-      Files.createDirectories(target.resolveSibling(".").normalize());
-      String key = filesOf(part.node()) + file.getValue().sha256();
-      if (!bucket.download(key, target)) {
-        throw new BackupException("the backup is damaged: " + root.urlOf(key) + " is missing");
-      }
+      download(part, file, directory);
       progress.accept(file.getValue().bytes());
     }
     return directory;
+  }
+
+  @Override
+  public void download(BackupSet.Part part, Map.Entry<String, FileEntry> file, Path directory)
+      throws IOException {
+    Path target = directory;
+    for (Path name : Path.of(file.getKey())) {
+      // one level at a time, so that a scratch directory that was deleted at exit does not return
+      if (!Files.exists(target)) {
+        Files.createDirectory(target);
+      }
+      target = target.resolve(name);
+    }
+    Files.deleteIfExists(target);
+    String key = filesOf(part.node()) + file.getValue().sha256();
+    if (!bucket.download(key, target)) {
+      throw new BackupException("the backup is damaged: " + root.urlOf(key) + " is missing");
+    }
   }
 
   @Override

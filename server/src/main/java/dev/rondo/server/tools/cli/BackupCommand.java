@@ -28,6 +28,9 @@ final class BackupCommand implements Callable<Integer> {
   private static final List<String> COLUMNS =
       List.of("address", "result", "files", "bytes", "copied-bytes", "took-millis", "directory");
 
+  /** The exit status of a complete backup, which a scheduler need not retry. */
+  private static final int RETENTION_FAILED = 3;
+
   @Mixin private NodeOptions node = new NodeOptions();
 
   @Option(
@@ -89,9 +92,17 @@ final class BackupCommand implements Callable<Integer> {
     } else {
       TextTable.of(COLUMNS, result.nodes()).forEach(out::println);
       out.println();
-      out.println("backup " + result.name() + " " + verdict(result));
+      out.println(
+          "backup "
+              + result.name()
+              + " "
+              + verdict(result)
+              + (result.retentionFailed() ? ", but old backups were NOT deleted" : ""));
     }
-    return result.complete() ? 0 : 1;
+    if (!result.complete()) {
+      return 1;
+    }
+    return result.retentionFailed() ? RETENTION_FAILED : 0;
   }
 
   private String verdict(BackupRun.Result result) {

@@ -4,7 +4,6 @@ import dev.rondo.server.admin.backup.OpenBackup;
 import dev.rondo.server.admin.backup.SavedKeys;
 import dev.rondo.server.command.dump.DumpedValue;
 import dev.rondo.server.redis.rdb.DumpWriter;
-import dev.rondo.server.redis.rdb.RdbPayload;
 import dev.rondo.server.tools.migration.Selection;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -29,7 +28,7 @@ final class BackupDump {
       throws IOException {
     file.functions(backup.functions().orElseThrow());
     SavedKeys keys = backup.keys();
-    RdbPayload payloads = new RdbPayload();
+
     long nowMillis = InstantSource.system().millis();
     for (Optional<Map.Entry<Key, Entry>> next = keys.next(); next.isPresent(); next = keys.next()) {
       Key key = next.get().getKey();
@@ -37,7 +36,7 @@ final class BackupDump {
       if (entry.isLive(nowMillis) && selection.includes(key)) {
         file.key(
             selection.inTarget(key),
-            payloads.dumpInParts(DumpedValue.ofAnySize(entry, nowMillis)),
+            DumpedValue.ofAnySize(entry, nowMillis),
             entry.expireAtMillis());
       }
       progress.accept((double) key.slot() / Slots.COUNT);

@@ -1,6 +1,7 @@
 package dev.rondo.server.tools.cli;
 
 import dev.rondo.server.admin.backup.BackupName;
+import dev.rondo.server.admin.backup.NodeBackups;
 import dev.rondo.server.admin.backup.Summary;
 import dev.rondo.server.redis.bulk.Server;
 import dev.rondo.server.redis.client.RedisValue;
@@ -31,10 +32,15 @@ final class BackupRun {
    * What a run has written.
    *
    * @param consistent whether the parts are one snapshot
+   * @param retentionFailed whether old backups could not be deleted
    * @param nodes the fields of each node's part, or why it has none
    */
   public record Result(
-      String name, boolean complete, boolean consistent, List<Map<String, Object>> nodes) {}
+      String name,
+      boolean complete,
+      boolean consistent,
+      boolean retentionFailed,
+      List<Map<String, Object>> nodes) {}
 
   private final NodeOptions node;
   private final ClusterQueries queries;
@@ -72,8 +78,16 @@ final class BackupRun {
             + " shows a backup that lacks the parts of other nodes as incomplete");
     try (ClusterSnapshot part = connect(List.of(node.address()))) {
       List<Map<String, Object>> rows = rowsOf(part, part.writeIndependently(keep));
+      boolean retentionFailed =
+          part.failures()
+              .values()
+              .removeIf(e -> String.valueOf(e.getMessage()).contains(NodeBackups.RETENTION_FAILED));
       return new Result(
-          part.name(), part.failures().isEmpty() && part.absent().isEmpty(), false, rows);
+          part.name(),
+          part.failures().isEmpty() && part.absent().isEmpty(),
+          false,
+          retentionFailed,
+          rows);
     }
   }
 
@@ -137,8 +151,8 @@ final class BackupRun {
 
   private ClusterSnapshot connect(List<Address> nodes) {
     ClusterSnapshot snapshot =
-        new ClusterSnapshot(BackupName.of(InstantSource.system().instant()), options);
-    nodes.forEach(address -> snapshot.connect(node, address, limit));
+        new ClusterSnapshot(node, limit, BackupName.of(InstantSource.system().instant()), options);
+    nodes.forEach(snapshot::connect);
     return snapshot;
   }
 
@@ -154,18 +168,23 @@ final class BackupRun {
       parts = snapshot.writeIndependently(List.of());
     }
     boolean hasAllKeys = !parts.isEmpty() && snapshot.failures().isEmpty() && isMajority(snapshot);
+    Map<Address, IOException> undeleted = Map.of();
     if (hasAllKeys && outcome == Outcome.TAKEN) {
       String summary = summaryOf(parts, keys).encode();
-      snapshot.commit(summary, List.of());
+      snapshot.failures().putAll(snapshot.commit(summary, List.of()));
       // old backups are deleted only once the new one is complete in all repositories
       if (!keep.isEmpty() && snapshot.failures().isEmpty()) {
-        snapshot.commit(summary, keep);
+        undeleted = snapshot.commit(summary, keep);
+        undeleted.forEach(
+            (address, cause) ->
+                warnings.accept(address + " cannot delete old backups: " + cause.getMessage()));
       }
     }
     return new Result(
         snapshot.name(),
         hasAllKeys && snapshot.failures().isEmpty(),
         outcome == Outcome.TAKEN,
+        !undeleted.isEmpty(),
         rowsOf(snapshot, parts));
   }
 

@@ -41,6 +41,8 @@ final class ClusterSnapshot implements AutoCloseable {
     }
   }
 
+  private final NodeOptions node;
+  private final Duration limit;
   private final String name;
   private final List<String> options;
   private final Map<Address, Participant> participants = new LinkedHashMap<>();
@@ -48,19 +50,18 @@ final class ClusterSnapshot implements AutoCloseable {
   private final Map<Address, IOException> failures = new LinkedHashMap<>();
 
   /**
+   * @param limit how long a node may take to write its part
    * @param options the arguments of BACKUP WRITE that follow the name, without KEEP
    */
-  ClusterSnapshot(String name, List<String> options) {
+  ClusterSnapshot(NodeOptions node, Duration limit, String name, List<String> options) {
+    this.node = node;
+    this.limit = limit;
     this.name = name;
     this.options = options;
   }
 
-  /**
-   * Adds a node, unless it is unreachable.
-   *
-   * @param limit how long it may take to write its part
-   */
-  void connect(NodeOptions node, Address address, Duration limit) {
+  /** Adds a node, unless it is unreachable. */
+  void connect(Address address) {
     List<RedisConnection> opened = new ArrayList<>();
     try {
       try (RedisConnection probe = node.connect(address, PROBE_LIMIT)) {
@@ -158,18 +159,23 @@ final class ClusterSnapshot implements AutoCloseable {
     return askAll(true, request("WRITE", Stream.concat(options.stream(), keep.stream())));
   }
 
-  /** One node after the other, because they may delete from the same repository. */
-  void commit(String summary, List<String> keep) {
+  /**
+   * Returns the failures. It asks one node after the other, because they may delete from the same
+   * repository.
+   */
+  Map<Address, IOException> commit(String summary, List<String> keep) {
     String[] request =
         request("COMMIT", Stream.of(List.of(summary), options, keep).flatMap(List::stream));
-    participants.forEach(
-        (address, participant) -> {
-          try {
-            var unused = participant.writing().call(request);
-          } catch (IOException e) {
-            failures.put(address, e);
-          }
-        });
+    Map<Address, IOException> failed = new LinkedHashMap<>();
+    for (Address address : participants()) {
+      // a node with the setting timeout closes idle connections while slower nodes upload
+      try (RedisConnection connection = node.connect(address, limit)) {
+        var unused = connection.call(request);
+      } catch (IOException e) {
+        failed.put(address, e);
+      }
+    }
+    return failed;
   }
 
   private String[] request(String subcommand, Stream<String> arguments) {

@@ -2,6 +2,7 @@ package dev.rondo.server.tools.cli;
 
 import dev.rondo.server.admin.backup.OpenBackup;
 import dev.rondo.server.redis.rdb.DumpWriter;
+import dev.rondo.server.redis.rdb.TargetServer;
 import dev.rondo.server.support.json.Json;
 import dev.rondo.server.tools.migration.DumpExport;
 import dev.rondo.server.tools.migration.Endpoint;
@@ -17,6 +18,7 @@ import java.util.function.DoubleConsumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -43,6 +45,15 @@ final class ExportCommand implements Callable<Integer> {
               + " database is copied. An existing dump file is replaced once the new one is"
               + " complete.")
   private String target = "";
+
+  @Option(
+      names = "--for",
+      paramLabel = "SERVER",
+      defaultValue = "redis-7.4",
+      description =
+          "Oldest server that must load the dump file: ${COMPLETION-CANDIDATES}. Default:"
+              + " ${DEFAULT-VALUE}")
+  private TargetServer loader = TargetServer.REDIS_7_4;
 
   @Mixin private BackupOptions backups = new BackupOptions();
   @Mixin private MigrationOptions options = new MigrationOptions();
@@ -87,7 +98,7 @@ final class ExportCommand implements Callable<Integer> {
     Migration.Options choices = options.choices(List.of());
     ProgressLine display = ProgressLine.on(spec.commandLine().getErr());
     long keys;
-    try (DumpWriter file = new DumpWriter(path)) {
+    try (DumpWriter file = new DumpWriter(path, loader)) {
       DoubleConsumer progress =
           fraction -> display.show("exporting", fraction, file.keys() + " keys", "");
       if (!backups.isGiven()) {
@@ -101,6 +112,7 @@ final class ExportCommand implements Callable<Integer> {
         }
       }
       file.commit();
+      file.warnings().forEach(warning -> display.say("rondo: warning: " + warning));
       keys = file.keys();
     } finally {
       display.end();

@@ -42,6 +42,15 @@ final class RepositoryOptions {
       description = "S3 region. Default: RONDO_BACKUP_S3_REGION, or the AWS SDK's default")
   private String region = "";
 
+  @Option(
+      names = "--s3-cacert",
+      paramLabel = "FILE",
+      defaultValue = "${env:RONDO_BACKUP_S3_CA_CERT_FILE:-}",
+      description =
+          "CA certificates of the S3-compatible server. Default:"
+              + " RONDO_BACKUP_S3_CA_CERT_FILE, AWS_CA_BUNDLE, or the public CAs")
+  private String caFile = "";
+
   boolean isGiven() {
     return !from.isEmpty();
   }
@@ -53,7 +62,7 @@ final class RepositoryOptions {
         if (!Repository.isUrl(location) && !Files.isDirectory(Path.of(location))) {
           throw new BackupException("there is no directory " + Path.of(location).toAbsolutePath());
         }
-        repositories.add(Repository.open(location, new S3Endpoint(endpoint, region)));
+        repositories.add(Repository.open(location, new S3Endpoint(endpoint, region, caFile)));
       }
       return reader.read(BackupSet.all(repositories));
     } catch (IOException e) {

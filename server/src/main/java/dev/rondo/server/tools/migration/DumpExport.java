@@ -78,7 +78,7 @@ public final class DumpExport {
   private void write(Key key, byte @Nullable [] payload, long expireAtMillis) {
     try {
       if (payload != null && written.add(key)) {
-        file.key(selection.inTarget(key), List.of(payload).iterator(), expireAtMillis);
+        file.key(selection.inTarget(key), payload, expireAtMillis);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e.getMessage(), e); // must not be retried

@@ -91,7 +91,7 @@ final class NodeBackupsTest {
     assertThatThrownBy(() -> new BackupTarget("s3://id:hush@bucket/x", S3Endpoint.DEFAULT))
         .isInstanceOf(BackupException.class)
         .hasMessageNotContaining("hush");
-    assertThatThrownBy(() -> new S3Endpoint("http://id:hush@127.0.0.1", ""))
+    assertThatThrownBy(() -> new S3Endpoint("http://id:hush@127.0.0.1", "", ""))
         .isInstanceOf(BackupException.class)
         .hasMessageNotContaining("hush");
   }

@@ -33,7 +33,7 @@ public final class TestCertificates {
   }
 
   /** Runs openssl in the directory. */
-  void openssl(String arguments) {
+  public void openssl(String arguments) {
     List<String> command = new ArrayList<>(List.of("openssl"));
     command.addAll(List.of(arguments.split(" ")));
     run(command);

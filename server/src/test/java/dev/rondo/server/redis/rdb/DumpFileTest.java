@@ -23,6 +23,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files made by hand; MigrationTest reads one of a real Redis. */
@@ -121,15 +122,15 @@ class DumpFileTest {
   @Test
   void writerReplacesAFileOnlyWhenItIsComplete() throws IOException {
     Path file = Files.writeString(directory.resolve("dump.rdb"), "earlier");
-    List<byte[]> value = List.of(new RdbPayload().dumpString(new byte[] {'v'}));
-    try (DumpWriter abandoned = new DumpWriter(file)) {
-      abandoned.key(new Key(0, new byte[1]), value.iterator(), Entry.NO_EXPIRY);
+    byte[] value = new RdbPayload().dumpString(new byte[] {'v'});
+    try (DumpWriter abandoned = new DumpWriter(file, TargetServer.REDIS_7_4)) {
+      abandoned.key(new Key(0, new byte[1]), value, Entry.NO_EXPIRY);
     }
     assertThat(directory.toFile().list()).containsExactly("dump.rdb");
     assertThat(file).hasContent("earlier");
 
-    try (DumpWriter writer = new DumpWriter(file)) {
-      writer.key(new Key(3, new byte[] {'k'}), value.iterator(), 0x7000000000000001L);
+    try (DumpWriter writer = new DumpWriter(file, TargetServer.REDIS_7_4)) {
+      writer.key(new Key(3, new byte[] {'k'}), value, 0x7000000000000001L);
       writer.commit();
     }
     byte[] written = Files.readAllBytes(file);
@@ -185,5 +186,28 @@ class DumpFileTest {
                 new HashValue.Field(new byte[] {'b'}, new byte[] {'y'}, Entry.NO_EXPIRY)));
     assertThat(HexFormat.of().formatHex(new RdbPayload(80).dump(hash)))
         .startsWith("1602" + "016101780500000000000000" + "01620179ffffffffffffffff" + "5000");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "REDIS_6, REDIS0009, false, 2",
+    "VALKEY_8, REDIS0010, false, 1",
+    "REDIS_7_4, REDIS0012, true, 1",
+    "VALKEY_9, VALKEY080, true, 0"
+  })
+  void writerUsesTheEncodingsOfItsTarget(
+      TargetServer target, String header, boolean keepsTtl, int warnings) throws IOException {
+    Path file = directory.resolve("dump.rdb");
+    HashValue hash =
+        new HashValue(List.of(new HashValue.Field(new byte[1], new byte[1], 1L << 42)));
+    try (DumpWriter writer = new DumpWriter(file, target)) {
+      writer.key(new Key(0, new byte[1]), new RdbPayload().dump(hash), Entry.NO_EXPIRY);
+      writer.functions(FunctionPayload.dump(List.of(new byte[1])));
+      writer.commit();
+      assertThat(writer.warnings()).hasSize(warnings);
+    }
+    assertThat(Files.readString(file, ISO_8859_1)).startsWith(header);
+    RestoredValue loaded = new RdbPayload().restore(read(file, new ArrayList<>()).get(0));
+    assertThat(((HashValue) loaded).hasExpiries()).isEqualTo(keepsTtl);
   }
 }
