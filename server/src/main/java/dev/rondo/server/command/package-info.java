@@ -18,8 +18,8 @@
  * (declarations), {@code dispatch} (checks), {@code access} (permissions), {@code replies} and
  * {@code waiting} (blocking commands).
  *
- * <p>In this module it may use {@code acl}, {@code config}, {@code lua}, {@code metadata}, {@code
- * rdb}, {@code session} and {@code syntax}.
+ * <p>In this module it may use {@code acl}, {@code audit}, {@code config}, {@code lua}, {@code
+ * metadata}, {@code rdb}, {@code session} and {@code syntax}.
  */
 @NullMarked
 package dev.rondo.server.command;

@@ -4,6 +4,7 @@ import static dev.rondo.server.config.Setting.changeable;
 import static dev.rondo.server.config.Setting.fixed;
 import static dev.rondo.server.config.ValueTypes.choice;
 import static dev.rondo.server.config.ValueTypes.integer;
+import static dev.rondo.server.config.ValueTypes.memory;
 import static dev.rondo.server.config.ValueTypes.number;
 import static dev.rondo.server.config.ValueTypes.text;
 import static dev.rondo.server.config.ValueTypes.words;
@@ -25,6 +26,34 @@ public final class MonitoringSettings {
   public static final Setting<LogLevel> LOGLEVEL =
       changeable(
           "loglevel", choice(List.of(LogLevel.values())), LogLevel.NOTICE, "Verbosity of the log.");
+
+  public static final Setting<Boolean> HIDE_USER_DATA_FROM_LOG =
+      changeable(
+          "hide-user-data-from-log",
+          yesNo(),
+          false,
+          "Whether the log and the slow log show digests instead of keys, and no values.");
+
+  public static final Setting<String> AUDIT_LOG_DIR =
+      fixed(
+          "audit-log-dir",
+          text(),
+          "audit",
+          "Directory of the audit log, relative to dir; empty for none.");
+
+  public static final Setting<Long> AUDIT_LOG_MAX_SIZE =
+      fixed(
+          "audit-log-max-size",
+          memory(4096, Long.MAX_VALUE),
+          4L << 20,
+          "Size at which a file of the audit log is rotated.");
+
+  public static final Setting<Integer> AUDIT_LOG_KEEP =
+      fixed(
+          "audit-log-keep",
+          integer(1, 1000),
+          4,
+          "Number of rotated files to keep for each file of the audit log.");
 
   public static final Setting<Integer> ADMIN_PORT =
       fixed(
@@ -142,6 +171,10 @@ public final class MonitoringSettings {
   static final List<Setting<?>> ALL =
       List.of(
           LOGLEVEL,
+          HIDE_USER_DATA_FROM_LOG,
+          AUDIT_LOG_DIR,
+          AUDIT_LOG_MAX_SIZE,
+          AUDIT_LOG_KEEP,
           ADMIN_PORT,
           ADMIN_BIND,
           ADMIN_TLS,

@@ -63,11 +63,6 @@ final class NewerSettings {
           count("slowlog-entry-max-argc", 32, SHORTENED),
           count("slowlog-entry-max-string-len", 128, SHORTENED),
           ignored(
-              "hide-user-data-from-log",
-              yesNo(),
-              false,
-              "the log always names keys whose rows are corrupt"),
-          ignored(
               "availability-zone", text(), "", "rack and data-centre describe a node's location"),
           count("cluster-databases", 1, "the setting databases also applies in a cluster"),
           ignored(

@@ -72,7 +72,13 @@ final class AdminEndpoints {
     UsersConfig users = parts.clients().users();
     ConsoleAccess access =
         new ConsoleAccess(
-            config, users.users(), users.log(), commands, base.clock(), new SecureRandom());
+            config,
+            users.users(),
+            users.log(),
+            base.audit(),
+            commands,
+            base.clock(),
+            new SecureRandom());
     Console console =
         new Console(
             access,

@@ -7,11 +7,15 @@ import dev.rondo.server.admin.metrics.ProcessProbe;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MemoryPlan;
+import dev.rondo.server.config.MonitoringSettings;
+import dev.rondo.server.config.ProcessSettings;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.config.TlsSettings;
 import dev.rondo.server.edge.net.ClientLimit;
 import dev.rondo.server.edge.net.EventLoops;
 import dev.rondo.server.edge.tls.Tls;
+import dev.rondo.server.support.audit.AuditFiles;
+import dev.rondo.server.support.audit.AuditLog;
 import dev.rondo.server.support.process.Resources;
 import dev.rondo.server.support.process.Threads;
 import dev.rondo.storage.engine.DiskStore;
@@ -39,6 +43,7 @@ record NodeBase(
     MemoryPlan memory,
     InstantSource clock,
     NodeData data,
+    AuditLog audit,
     @Nullable Tls tls,
     Executor background,
     Executor largeValues,
@@ -69,6 +74,7 @@ record NodeBase(
         memory,
         clock,
         data,
+        auditLog(config, clock),
         TlsSettings.isUsed(config) ? resources.add(Tls.open(config, clock), Tls::close) : null,
         resources.add(
             Executors.newSingleThreadExecutor(task -> new Thread(task, "rondo-background")),
@@ -87,6 +93,17 @@ record NodeBase(
                 System::nanoTime),
             EventLoops::close),
         resources);
+  }
+
+  private static AuditLog auditLog(Config config, InstantSource clock) {
+    Path directory = ProcessSettings.file(config, MonitoringSettings.AUDIT_LOG_DIR);
+    return directory == null
+        ? AuditLog.NONE
+        : new AuditFiles(
+            directory,
+            config.get(MonitoringSettings.AUDIT_LOG_MAX_SIZE),
+            config.get(MonitoringSettings.AUDIT_LOG_KEEP),
+            clock);
   }
 
   DiskStore store() {

@@ -70,7 +70,8 @@ record NodeParts(
             base.data().metadata(),
             clients.users().users(),
             others,
-            dataLimits);
+            dataLimits,
+            base.audit());
     NodeParts parts =
         new NodeParts(
             base,
@@ -177,7 +178,9 @@ record NodeParts(
     CommandChecks checks =
         new CommandChecks(
             new AccessControl(
-                clients.users().log(), session -> ClientLine.of(session, clock.millis())),
+                clients.users().log(),
+                base.audit(),
+                session -> ClientLine.of(session, clock.millis())),
             clients.pause(),
             dataLimits.maxMemory(),
             new MinReplicas(minReplicas()::get, others::liveReplicas),
@@ -186,7 +189,7 @@ record NodeParts(
         new CommandReports(
             metrics,
             clients.monitors(),
-            new Audit(logbook.events()::addCommand, logbook.flushes()::add),
+            new Audit(base.audit(), logbook.events()::addCommand, logbook.flushes()::add),
             System::nanoTime);
     return new Dispatcher(
         table,

@@ -42,6 +42,7 @@ final class SentinelPort implements SentinelDuty.Ports {
     Sentinel sentinel =
         new Sentinel(
             new NodeId(base.store().actor()),
+            base.audit(),
             config.get(FailoverSettings.SENTINEL_MASTER_NAMES),
             () -> config.get(FailoverSettings.SENTINEL_PASSWORD),
             parts::redisVersion,

@@ -32,6 +32,7 @@ import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Session.ReplyMode;
 import dev.rondo.server.session.Sessions;
 import dev.rondo.server.session.Subscriptions;
+import dev.rondo.server.support.audit.AuditLog;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -72,7 +73,8 @@ public final class Clients {
             table,
             new NoKeyspace(),
             new CommandChecks(
-                new AccessControl(accessLog, session -> ClientLine.of(session, clock.millis())),
+                new AccessControl(
+                    accessLog, AuditLog.NONE, session -> ClientLine.of(session, clock.millis())),
                 pause,
                 DataLimit.NONE,
                 MinReplicas.NONE,

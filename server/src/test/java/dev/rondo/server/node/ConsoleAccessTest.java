@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.edge.tls.TestCertificates;
+import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -94,6 +95,10 @@ class ConsoleAccessTest {
     }
     assertThat(tryLogIn("default", "wrong").status()).isEqualTo(401);
     assertThat(node.send("AUTH pw", "ACL LOG")).contains("name=console").doesNotContain("wrong");
+    assertThat(node.audited("actions"))
+        .contains("CONSOLE LOGIN", "CONSOLE KEY")
+        .doesNotContain(token);
+    assertThat(node.audited("refused-logins")).contains("CONSOLE LOGIN").doesNotContain("wrong");
   }
 
   @Test
@@ -239,5 +244,19 @@ class ConsoleAccessTest {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(null, trust.getTrustManagers(), null);
     return context.getSocketFactory();
+  }
+
+  @Test
+  void theSlowLogCanHideUserData() throws IOException {
+    node.start("--slowlog-log-slower-than", "0");
+    node.send(
+        "SET hush:1 hush",
+        "CONFIG SET hide-user-data-from-log yes",
+        "SET hush:2 hush",
+        "EVAL return 1 hush:3 hush",
+        "XREAD STREAMS hush:4 0");
+    String digest = Key.digest("hush:2".getBytes(UTF_8));
+    assertThat(node.send("SLOWLOG GET")).contains("SET", digest).doesNotContain("hush");
+    assertThat(page("slow", "").text()).contains(digest).doesNotContain("hush");
   }
 }

@@ -13,6 +13,7 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -83,6 +84,11 @@ public final class LocalNode implements AutoCloseable {
 
   public String address() {
     return "127.0.0.1:" + port;
+  }
+
+  /** A file of the audit log. */
+  String audited(String name) throws IOException {
+    return Files.readString(directory.resolve("audit").resolve(name + ".log"));
   }
 
   void clockOffset(Duration offset) {

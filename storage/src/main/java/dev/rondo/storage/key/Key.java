@@ -2,8 +2,11 @@ package dev.rondo.storage.key;
 
 import dev.rondo.storage.bytes.Murmur3;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +21,11 @@ public final class Key {
 
   private static final AtomicLongFieldUpdater<Key> SEEDED_HASH =
       AtomicLongFieldUpdater.newUpdater(Key.class, "seededHash");
+
+  private static final int DIGEST_BYTES = 8;
+
+  /** Static, because the process has one log, which any exception may reach. */
+  private static volatile boolean showsDigests;
 
   private final int database;
   private final byte[] bytes;
@@ -122,8 +130,26 @@ public final class Key {
     return hash * 31 + database;
   }
 
+  /** Chooses whether {@link #toString} hides the bytes of all keys behind their digests. */
+  public static void showDigests(boolean isOn) {
+    showsDigests = isOn;
+  }
+
+  /** Identifies a key without revealing it: the beginning of its SHA-256. */
+  public static String digest(byte[] bytes) {
+    try {
+      return "sha256:"
+          + HexFormat.of()
+              .formatHex(MessageDigest.getInstance("SHA-256").digest(bytes), 0, DIGEST_BYTES);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java has SHA-256", e);
+    }
+  }
+
   @Override
   public String toString() {
-    return database + "/" + new String(bytes, StandardCharsets.UTF_8);
+    return database
+        + "/"
+        + (showsDigests ? digest(bytes) : new String(bytes, StandardCharsets.UTF_8));
   }
 }

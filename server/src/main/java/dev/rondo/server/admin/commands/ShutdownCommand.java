@@ -42,6 +42,7 @@ public final class ShutdownCommand {
     if (asksForAbort(call)) {
       throw new CommandException("ERR No shutdown in progress.");
     }
+    call.context().reports().audit(call);
     // as in Redis, success closes the connection
     call.session().closing(true);
     shutdown.run();

@@ -61,6 +61,10 @@ record ApiRequest(
     return fields;
   }
 
+  String address() {
+    return from.getAddress().getHostAddress() + ":" + from.getPort();
+  }
+
   String text(String field) {
     return fields.getOrDefault(field, "");
   }
@@ -78,6 +82,6 @@ record ApiRequest(
   /** Without the fields, which may have a password. */
   @Override
   public String toString() {
-    return "addr=%s:%d name=console".formatted(from.getAddress().getHostAddress(), from.getPort());
+    return "addr=" + address() + " name=console";
   }
 }

@@ -18,7 +18,10 @@ import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.config.TlsSettings;
+import dev.rondo.server.support.audit.AuditLog;
+import dev.rondo.storage.key.Key;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -34,9 +37,12 @@ public final class ConsoleAccess {
   private static final Pattern OWN_HOST =
       Pattern.compile("(?i)(localhost|[0-9]+(\\.[0-9]+){3}|\\[[0-9a-f:.]+\\])(:[0-9]+)?");
 
+  private static final String LOGIN = "CONSOLE LOGIN";
+
   private final Config config;
   private final Users users;
   private final AccessLog log;
+  private final AuditLog audit;
   private final CommandTable commands;
   private final Logins logins;
 
@@ -57,12 +63,14 @@ public final class ConsoleAccess {
       Config config,
       Users users,
       AccessLog log,
+      AuditLog audit,
       CommandTable commands,
       InstantSource clock,
       RandomGenerator random) {
     this.config = config;
     this.users = users;
     this.log = log;
+    this.audit = audit;
     this.commands = commands.withOwnNames();
     this.logins = new Logins(clock, random);
   }
@@ -122,6 +130,7 @@ public final class ConsoleAccess {
         (request.text("user").isEmpty() ? User.DEFAULT : request.text("user")).getBytes(UTF_8);
     Account account = users.authenticate(name, request.text("password").getBytes(UTF_8));
     if (account == null) {
+      audit.loginRefused(Bytes.text(name), request.address(), LOGIN);
       log.add(
           new AccessLog.Refusal(
               AccessLog.Reason.AUTH,
@@ -133,14 +142,21 @@ public final class ConsoleAccess {
           HTTP_UNAUTHORIZED, "The user or the password is wrong, or the user is disabled.");
     }
     if (account.needsNoPassword() && !admitsWithoutPassword(request)) {
+      audit.loginRefused(account.name(), request.address(), LOGIN);
       throw new HttpError(
           HTTP_FORBIDDEN,
           "A user without a password can log in only at localhost, an IP address or a name in console-hosts, and in protected mode only from the node's machine. Set requirepass, or log in as a user with a password.");
     }
+    audit.succeeded(account.name(), request.address(), LOGIN, List.of());
     return logins.begin(account);
   }
 
   void logOut(ApiRequest request) {
+    logins
+        .find(request.token())
+        .ifPresent(
+            account ->
+                audit.succeeded(account.name(), request.address(), "CONSOLE LOGOUT", List.of()));
     logins.end(request.token());
   }
 
@@ -169,6 +185,7 @@ public final class ConsoleAccess {
     if (!account.mayRead(key)) {
       throw new HttpError(HTTP_FORBIDDEN, mayNotRead(account));
     }
+    audit.succeeded(account.name(), request.address(), "CONSOLE KEY", List.of(Key.digest(key)));
   }
 
   private static String mayNotRead(Account account) {

@@ -12,6 +12,7 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.Setting;
 import dev.rondo.server.config.StorageSettings;
+import dev.rondo.server.support.audit.AuditLog;
 import dev.rondo.server.support.metadata.Exchange;
 import dev.rondo.server.support.metadata.Metadata;
 import dev.rondo.server.support.metadata.Namespace;
@@ -66,9 +67,11 @@ public final class NodeLogbook implements ConfigSharing.Cluster {
   private final CommonSettings settings;
   private final EventList events;
   private final FlushEvents flushes;
+  private final AuditLog audit;
 
   // Used only by the thread that ticks.
   private long ticks;
+  private List<String> auditedRing = List.of();
   private boolean isFailing;
 
   public NodeLogbook(
@@ -77,7 +80,9 @@ public final class NodeLogbook implements ConfigSharing.Cluster {
       Metadata metadata,
       Users users,
       Others others,
-      MaxMemoryConfig limits) {
+      MaxMemoryConfig limits,
+      AuditLog audit) {
+    this.audit = audit;
     this.config = config;
     this.background = background;
     this.metadata = metadata;
@@ -113,8 +118,19 @@ public final class NodeLogbook implements ConfigSharing.Cluster {
     if (++ticks >= FIRST_OBSERVED_TICK && others.ring() != null) {
       events.observe(layout);
     }
+    auditRing(layout);
     if (metadata.isChanged() && save()) {
       others.exchange().show(metadata.items().only(NAMESPACES::contains), () -> {});
+    }
+  }
+
+  /** Joins and automatic replacements change the ring without a command. */
+  private void auditRing(Layout layout) {
+    List<String> ring =
+        layout.ringNodes().stream().map(node -> node.id() + "@" + node.address()).sorted().toList();
+    if (others.ring() != null && !ring.equals(auditedRing)) {
+      auditedRing = ring;
+      audit.succeeded("", "", "RING", ring);
     }
   }
 

@@ -5,8 +5,8 @@
  * <p>{@code CommonSettings} applies the settings of CONFIG SHARE, also on a single node. {@code
  * ClusterWideSettings} covers the three settings that a plain CONFIG SET changes on all members.
  *
- * <p>In this module it may use {@code acl}, {@code commands}, {@code config}, {@code doctor},
- * {@code limits} and {@code metadata}.
+ * <p>In this module it may use {@code acl}, {@code audit}, {@code commands}, {@code config}, {@code
+ * doctor}, {@code limits} and {@code metadata}.
  */
 @NullMarked
 package dev.rondo.server.admin.logbook;

@@ -14,6 +14,7 @@ import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MonitoringSettings;
 import java.time.InstantSource;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ public record CommandMetrics(
     CommandStatistics commands,
     ErrorStatistics errors,
     SlowLog slowLog,
+    BooleanSupplier hidesUserData,
     LatencyMonitor latency,
     LoadMeter load,
     SpreadScripts spreadScripts,
@@ -39,6 +41,7 @@ public record CommandMetrics(
             config.get(MonitoringSettings.SLOWLOG_MAX_LEN));
     config.onChange(MonitoringSettings.SLOWLOG_LOG_SLOWER_THAN, slowLog::setThresholdMicros);
     config.onChange(MonitoringSettings.SLOWLOG_MAX_LEN, slowLog::setMaxEntries);
+    config.onChange(MonitoringSettings.HIDE_USER_DATA_FROM_LOG, hides -> slowLog.clear());
     LatencyMonitor latency =
         new LatencyMonitor(clock, config.get(MonitoringSettings.LATENCY_MONITOR_THRESHOLD));
     config.onChange(MonitoringSettings.LATENCY_MONITOR_THRESHOLD, latency::setThresholdMillis);
@@ -47,6 +50,7 @@ public record CommandMetrics(
         new CommandStatistics(),
         new ErrorStatistics(),
         slowLog,
+        () -> config.get(MonitoringSettings.HIDE_USER_DATA_FROM_LOG),
         latency,
         new LoadMeter(nanoClock),
         new SpreadScripts(nanoClock),
@@ -78,7 +82,9 @@ public record CommandMetrics(
       slowLog.add(
           clock.instant().getEpochSecond(),
           elapsedNanos / NANOS_PER_MICRO,
-          call.spec().shown(call.arguments()),
+          hidesUserData.getAsBoolean()
+              ? call.spec().withoutUserData(call.arguments())
+              : call.spec().shown(call.arguments()),
           call.session().connection().remoteAddress(),
           call.session().name());
     }

@@ -13,29 +13,35 @@ import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.KeyUse;
 import dev.rondo.server.session.Session;
+import dev.rondo.server.support.audit.AuditLog;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Checks a call against the user's ACL rules, and records denials in the ACL log. */
+/**
+ * Checks a call against the user's ACL rules, and records denials in the ACL log and the audit log.
+ */
 public final class AccessControl {
   private static final byte[] NO_ARGUMENT = {};
 
   private final AccessLog log;
+  private final AuditLog audit;
   private final Function<Session, String> clientInfo;
 
   /**
    * @param clientInfo formats a client as CLIENT INFO does
    */
-  public AccessControl(AccessLog log, Function<Session, String> clientInfo) {
+  public AccessControl(AccessLog log, AuditLog audit, Function<Session, String> clientInfo) {
     this.log = log;
+    this.audit = audit;
     this.clientInfo = clientInfo;
   }
 
   /** An instance without an ACL log. */
   public static AccessControl withoutLog() {
-    return new AccessControl(new AccessLog(InstantSource.system(), () -> 0), session -> "");
+    return new AccessControl(
+        new AccessLog(InstantSource.system(), () -> 0), AuditLog.NONE, session -> "");
   }
 
   /** Why a command is denied, or null if it is allowed. It must have passed the arity check. */
@@ -122,6 +128,16 @@ public final class AccessControl {
 
   /** Records that a call was refused. */
   public void refused(Session session, Denial denial, Context context) {
+    if (denial.reason() == AccessLog.Reason.COMMAND) {
+      audit.add(
+          AuditLog.Kind.DENIED,
+          new AuditLog.Event(
+              session.access().user(),
+              session.connection().remoteAddress(),
+              AuditLog.actionOf(denial.object()),
+              List.of(),
+              "NOPERM"));
+    }
     log.add(
         new Refusal(
             denial.reason(),
@@ -137,6 +153,10 @@ public final class AccessControl {
    * @param command the command with which it tried
    */
   public void loginRefused(Session session, byte[] command, byte[] user) {
+    audit.loginRefused(
+        Bytes.text(user),
+        session.connection().remoteAddress(),
+        AuditLog.actionOf(Bytes.text(command)));
     log.add(
         new Refusal(
             AccessLog.Reason.AUTH,
@@ -156,6 +176,7 @@ public final class AccessControl {
     if (account != null && account.user().enabled()) {
       session.access().logIn(account);
     } else {
+      audit.loginRefused(name, session.connection().remoteAddress(), "CERTIFICATE");
       log.add(
           new Refusal(
               AccessLog.Reason.CERTIFICATE, Context.TOPLEVEL, "", name, clientInfo.apply(session)));

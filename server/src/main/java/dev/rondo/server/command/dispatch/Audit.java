@@ -2,19 +2,27 @@ package dev.rondo.server.command.dispatch;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.rondo.server.command.table.CommandFlag;
+import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.session.Session;
-import java.util.Locale;
+import dev.rondo.server.support.audit.AuditLog;
+import dev.rondo.storage.key.Key;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Reports the commands that change more than some keys, each with its user and without secrets. */
+/**
+ * Reports administrative commands to the audit log, and the main ones to the cluster's events.
+ * Thread-safe.
+ */
 public final class Audit {
   /** Records nothing. */
-  public static final Audit NONE = new Audit((command, user) -> {}, (command, user) -> {});
+  public static final Audit NONE =
+      new Audit(AuditLog.NONE, (command, user) -> {}, (command, user) -> {});
 
   private static final Set<String> REPORTED =
       Set.of(
@@ -34,7 +42,12 @@ public final class Audit {
           "cluster|cancel");
 
   private static final int MAX_WORDS = 20;
-  private static final int MAX_WORD_BYTES = 200;
+  private static final int MAX_BULK_ACTIONS = 1024;
+
+  /** The digests of bulk commands that are recorded already, with the ids of their clients. */
+  private final Set<Map.Entry<Long, String>> bulkActions = ConcurrentHashMap.newKeySet();
+
+  private final AuditLog log;
 
   private final BiConsumer<String, String> listener;
   private final BiConsumer<String, String> flushListener;
@@ -43,36 +56,57 @@ public final class Audit {
    * @param listener receives a command and its user, on the thread that ran it
    * @param flushListener receives FLUSHALL and FLUSHDB instead, with the client's address
    */
-  public Audit(BiConsumer<String, String> listener, BiConsumer<String, String> flushListener) {
+  public Audit(
+      AuditLog log, BiConsumer<String, String> listener, BiConsumer<String, String> flushListener) {
     this.flushListener = flushListener;
     this.listener = listener;
+    this.log = log;
   }
 
-  /** A command has succeeded. */
-  void ran(CommandSpec spec, byte[][] arguments, Session session) {
-    if (!(spec.is(CommandFlag.ADMIN) || spec.is(CommandFlag.WHOLE_KEYSPACE))
-        || !REPORTED.contains(spec.name())) {
+  /**
+   * A command has ended.
+   *
+   * @param error null if it has succeeded
+   */
+  void ran(CommandSpec spec, byte[][] call, Session session, @Nullable String error) {
+    if (!AuditedCommands.includes(spec, call)) {
       return;
     }
-    String[] name = spec.name().toUpperCase(Locale.ROOT).split("\\|", -1);
-    Stream<byte[]> shown =
-        switch (spec.name()) {
-          case "acl|setuser" -> Stream.of(arguments).limit(3);
-          case "acl|deluser" -> Stream.of(arguments);
-          default -> Stream.of(spec.shown(arguments));
-        };
+    Stream<String> arguments = AuditedCommands.arguments(spec, call, session.database());
+    AuditLog.Event event =
+        new AuditLog.Event(
+            session.access().user(),
+            session.connection().remoteAddress(),
+            AuditLog.actionOf(spec.name()),
+            // in a mistyped command, a secret can be anywhere
+            (error == null ? arguments : arguments.limit(1)).toList(),
+            error == null ? AuditLog.OK : error.split("\\s", 2)[0]);
+    if (!AuditedCommands.isBulk(spec) || isFirst(session, event)) {
+      log.add(AuditLog.Kind.ACTIONS, event);
+    }
+    if (error == null && REPORTED.contains(spec.name())) {
+      report(spec, event);
+    }
+  }
+
+  private boolean isFirst(Session session, AuditLog.Event event) {
+    if (bulkActions.size() >= MAX_BULK_ACTIONS) {
+      bulkActions.clear();
+    }
+    String digest = Key.digest(Bytes.of(event.toString())); // arguments may be large
+    return bulkActions.add(Map.entry(session.id(), digest));
+  }
+
+  private void report(CommandSpec spec, AuditLog.Event event) {
     Stream<String> words =
-        shown
-            .skip(name.length)
-            .limit(MAX_WORDS)
-            .map(word -> new String(word, 0, Math.min(word.length, MAX_WORD_BYTES), UTF_8));
-    String database = spec.name().equals("flushdb") ? " (database " + session.database() + ")" : "";
-    String text = Stream.concat(Stream.of(name), words).collect(Collectors.joining(" ")) + database;
-    String user = session.access().account().name();
+        event.arguments().stream()
+            .limit(spec.name().equals("acl|setuser") ? 1 : MAX_WORDS)
+            .map(word -> new String(Bytes.of(word), UTF_8));
+    String text = Stream.concat(Stream.of(event.action()), words).collect(Collectors.joining(" "));
     if (spec.name().startsWith("flush")) {
-      flushListener.accept(text + " from " + session.connection().remoteAddress(), user);
+      flushListener.accept(text + " from " + event.address(), event.user());
     } else {
-      listener.accept(text, user);
+      listener.accept(text, event.user());
     }
   }
 }

@@ -3,6 +3,7 @@ package dev.rondo.server.command.dispatch;
 import static dev.rondo.server.command.table.CommandFlag.ADMIN;
 import static dev.rondo.server.command.table.CommandFlag.SKIP_MONITOR;
 
+import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandSpec;
@@ -64,12 +65,16 @@ public final class CommandReports {
     CommandSpec spec = command.spec();
     byte[][] arguments = command.arguments();
     spec.afterForwarding().ran(arguments, session, reply);
-    if (reply.length > 0 && reply[0] == '+') {
-      audit.ran(spec, arguments, session);
-    }
+    boolean isError = reply.length > 0 && reply[0] == '-';
+    audit.ran(spec, arguments, session, isError ? Bytes.text(reply).substring(1) : null);
     if (!monitors.isEmpty() && !spec.is(ADMIN)) {
       monitors.feed(session, spec.shown(arguments));
     }
+  }
+
+  /** Audits a command that succeeds without a reply. */
+  public void audit(Invocation call) {
+    audit.ran(call.spec(), call.arguments(), call.session(), null);
   }
 
   /** Records in the statistics that a command was rejected. */
@@ -81,9 +86,7 @@ public final class CommandReports {
   public void completed(Invocation call, long elapsedNanos, @Nullable String error) {
     observer.completed(call, elapsedNanos, error);
     CommandSpec spec = call.spec();
-    if (error == null) {
-      audit.ran(spec, call.arguments(), call.session());
-    }
+    audit.ran(spec, call.arguments(), call.session(), error);
     if (!monitors.isEmpty() && !spec.is(ADMIN) && !spec.is(SKIP_MONITOR)) {
       monitors.feed(call.session(), spec.shown(call.arguments()));
     }

@@ -8,7 +8,9 @@ import dev.rondo.server.command.dispatch.TransactionRunner;
 import dev.rondo.server.command.waiting.Waiting;
 import dev.rondo.server.session.Session;
 import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -532,6 +534,14 @@ public final class CommandSpec {
     }
     byte[][] shown = args.clone();
     hidden.forEach(at -> shown[at] = Bytes.of(REDACTED));
+    return shown;
+  }
+
+  /** The name of a call and the digests of its keys. All other arguments are redacted. */
+  public byte[][] withoutUserData(byte[][] args) {
+    byte[][] shown = args.clone();
+    Arrays.fill(shown, isSubcommand() ? 2 : 1, shown.length, Bytes.of(REDACTED));
+    keyPositions(args).forEach(at -> shown[at] = Bytes.of(Key.digest(args[at])));
     return shown;
   }
 

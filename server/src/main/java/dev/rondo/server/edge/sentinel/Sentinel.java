@@ -3,6 +3,7 @@ package dev.rondo.server.edge.sentinel;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.server.support.audit.AuditLog;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,6 +18,7 @@ public final class Sentinel {
   record State(Masters masters, long losses, long tick) {}
 
   private final NodeId self;
+  private final AuditLog audit;
   private final List<String> names;
   private final Supplier<String> password;
   private final Supplier<String> redisVersion;
@@ -29,11 +31,13 @@ public final class Sentinel {
    */
   public Sentinel(
       NodeId self,
+      AuditLog audit,
       List<String> names,
       Supplier<String> password,
       Supplier<String> redisVersion,
       Masters masters) {
     this.self = self;
+    this.audit = audit;
     this.names = List.copyOf(names);
     this.password = password;
     this.redisVersion = redisVersion;
@@ -52,6 +56,10 @@ public final class Sentinel {
         before.masters().candidates().stream().anyMatch(each -> !masters.contains(each.id()));
     state = new State(masters, before.losses() + (isLoss ? 1 : 0), before.tick() + 1);
     return !masters.equals(before.masters());
+  }
+
+  AuditLog audit() {
+    return audit;
   }
 
   State state() {

@@ -279,6 +279,7 @@ public final class SentinelClient {
   /** The port has no users, so the user's name does not matter. */
   private void logIn(byte[] password) {
     if (!sentinel.accepts(password)) {
+      sentinel.audit().loginRefused("", remoteHost, "SENTINEL AUTH");
       throw new CommandException("WRONGPASS invalid username-password pair or user is disabled.");
     }
     isLoggedIn = true;

@@ -46,7 +46,7 @@ public final class FaultyObjectStore implements AutoCloseable {
   final Map<String, String> archived = new ConcurrentHashMap<>();
 
   /** The method and the key of each request. */
-  final List<String> requests = new CopyOnWriteArrayList<>();
+  public final List<String> requests = new CopyOnWriteArrayList<>();
 
   private final HttpServer server;
   private final ExecutorService threads = Executors.newCachedThreadPool();

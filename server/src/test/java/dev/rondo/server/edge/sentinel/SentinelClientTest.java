@@ -7,6 +7,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RespVersion;
+import dev.rondo.server.support.audit.AuditLog;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,13 @@ class SentinelClientTest {
 
   private String password = "";
   private final Sentinel sentinel =
-      new Sentinel(new NodeId(1), List.of("m"), () -> password, () -> "8.4.0", Nodes.masters(2, 1));
+      new Sentinel(
+          new NodeId(1),
+          AuditLog.NONE,
+          List.of("m"),
+          () -> password,
+          () -> "8.4.0",
+          Nodes.masters(2, 1));
   private final ReplyWriter out = new ReplyWriter(ReplyBuffer.pooled(), RespVersion.RESP2);
   private SentinelClient client = sentinel.connect("10.1.0.1", "10.0.0.1");
 

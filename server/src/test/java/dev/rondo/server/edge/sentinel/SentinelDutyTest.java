@@ -3,6 +3,7 @@ package dev.rondo.server.edge.sentinel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.server.support.audit.AuditLog;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +21,8 @@ class SentinelDutyTest implements Candidacy, SentinelDuty.Ports {
 
   private final SentinelDuty duty =
       new SentinelDuty(
-          new Sentinel(new NodeId(1), List.of("m"), () -> "", () -> "8.4.0", masters),
+          new Sentinel(
+              new NodeId(1), AuditLog.NONE, List.of("m"), () -> "", () -> "8.4.0", masters),
           this,
           this,
           PORT);

@@ -1,0 +1,73 @@
+package dev.rondo.server.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.rondo.server.admin.backup.FaultyObjectStore;
+import dev.rondo.server.admin.backup.FaultyObjectStore.Fault;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code rondo backup} with a whole node and an object store that is slow or refuses requests. */
+final class ObjectStoreBackupTest {
+  @TempDir private Path directory;
+
+  private LocalNode nodeOf(FaultyObjectStore store) {
+    return new LocalNode(directory)
+        .with(
+            "--backup-dir",
+            FaultyObjectStore.LOCATION,
+            "--backup-s3-endpoint",
+            store.url(),
+            "--backup-s3-region",
+            "us-east-1");
+  }
+
+  @Test
+  void aDeniedDeletionLeavesTheBackupComplete() throws IOException {
+    try (FaultyObjectStore store = new FaultyObjectStore(HttpServer.create());
+        LocalNode node = nodeOf(store).start()) {
+      store.fail(request -> request.startsWith("DELETE") ? Fault.DENIED : Fault.NONE);
+      assertThat(node.rondo("backup", "--keep", "1").status()).isZero();
+      assertThat(store.requests)
+          .filteredOn(request -> request.matches("PUT .*COMPLETE"))
+          .hasSize(1);
+      LocalNode.Ran second = node.rondo("backup", "--keep", "1");
+      assertThat(second.status()).isEqualTo(3);
+      assertThat(second.out()).contains("is complete, but old backups were NOT deleted");
+      assertThat(second.err()).contains("AccessDenied");
+    }
+  }
+
+  @Test
+  void aFastNodeMayCloseItsIdleConnections() throws IOException {
+    try (FaultyObjectStore store = new FaultyObjectStore(HttpServer.create());
+        LocalNode fast = nodeOf(store);
+        LocalNode slow = nodeOf(store)) {
+      for (LocalNode node : List.of(fast, slow)) {
+        node.start(
+            "--seeds", fast.address() + "," + slow.address(), "--cluster-bootstrap-quorum", "yes");
+      }
+      LocalNode.await().until(() -> slow.send("AT ALL SET k v").startsWith("+OK"));
+      String id = slow.send("CLUSTER MYID");
+      AtomicBoolean hasWaited = new AtomicBoolean();
+      store.fail(
+          request -> {
+            if (request.matches("PUT .*MANIFEST") && id.contains(request.split("/", -1)[3])) {
+              LocalNode.await()
+                  .until(
+                      () ->
+                          !fast.send("CONFIG SET timeout 1", "CLIENT LIST").contains("cmd=backup"));
+              hasWaited.set(true);
+            }
+            return Fault.NONE;
+          });
+      assertThat(slow.rondo("backup", "--all-nodes")).matches(ran -> ran.status() == 0);
+      assertThat(hasWaited).isTrue();
+    }
+  }
+}
