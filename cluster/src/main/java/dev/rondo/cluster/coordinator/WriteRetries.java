@@ -9,8 +9,8 @@ import dev.rondo.cluster.keyspace.MarkedException;
 import dev.rondo.cluster.keyspace.WriteOrder;
 import dev.rondo.cluster.peer.SlotLeases.Lease;
 import dev.rondo.cluster.quorum.WaitPolicy;
-import dev.rondo.cluster.replica.FlushBarrier;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replica.RequestBarrier;
 import dev.rondo.storage.Completion;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   obstacle                        found by                the write waits for
- *   a flush                         FlushBarrier            its end
+ *   a flush                         RequestBarrier            its end
  *   slot, replicas or lease         WriteAdmission          a few milliseconds
  *   an earlier write of its client  its turn                the end of that write
  *   the end of the lease            the row's update        a few milliseconds
@@ -103,7 +103,7 @@ public final class WriteRetries {
     }
 
     void start() {
-      FlushBarrier barrier = local.flushBarrier();
+      RequestBarrier barrier = local.barrier();
       if (barrier == null) {
         admit();
       } else {

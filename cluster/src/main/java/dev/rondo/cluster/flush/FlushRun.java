@@ -1,6 +1,7 @@
 package dev.rondo.cluster.flush;
 
 import dev.rondo.cluster.Answers;
+import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.FlushMessages.ApplyFlush;
@@ -48,6 +49,10 @@ final class FlushRun {
   }
 
   void start() {
+    if (!peers.state().donors().isEmpty()) { // its rows would outlive the flush
+      done.failure(ClusterException.unavailable("a new node is still handing over its keys"));
+      return;
+    }
     members = peers.members().get();
     for (NodeId node : members) {
       if (!peers.state().isLive(node)) {

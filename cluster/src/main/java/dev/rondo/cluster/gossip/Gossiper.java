@@ -79,6 +79,12 @@ final class Gossiper {
     return refutation.olderTwin();
   }
 
+  /** Whether a node is a member, or was one until it left. */
+  boolean knows(NodeId node) {
+    Report report = table.getEvenForgotten(node);
+    return report != null && !table.isForeign(report);
+  }
+
   double phi(NodeId id, long nowNanos) {
     return detector.phi(id, nowNanos);
   }
@@ -90,6 +96,7 @@ final class Gossiper {
     table.replaceSelf(table.self().at(self.incarnation(), self.heartbeat() + 1));
     table.forgetLeft(nowNanos, TimeUnit.MILLISECONDS.toNanos(config.forgetLeftMillis()));
     detector.check(nowNanos);
+    forgetSilentStrangers();
     applyChanges(nowNanos);
     List<NodeAddress> to = new ArrayList<>(peers.members());
     to.addAll(peers.suspects(1));
@@ -100,6 +107,16 @@ final class Gossiper {
               peer, outdated.isAt(peer) ? exchange.askForAll(shared) : exchange.open(shared)));
     }
     return finish(nowNanos);
+  }
+
+  private void forgetSilentStrangers() {
+    for (Report report : List.copyOf(table.reports())) {
+      NodeId id = report.member().id();
+      if (table.isForeign(report) && detector.isSuspect(id)) {
+        table.forget(id);
+        detector.forget(id);
+      }
+    }
   }
 
   private void discountOwnPause(long nowNanos) {
@@ -128,6 +145,7 @@ final class Gossiper {
         }
       }
     }
+    table.meet(from);
     return finish(nowNanos);
   }
 
@@ -216,6 +234,10 @@ final class Gossiper {
 
   List<Outgoing> setFull(boolean isFull, long nowNanos) {
     return become(table.self().member().withFull(isFull), nowNanos);
+  }
+
+  List<Outgoing> setAffiliation(Affiliation affiliation, long nowNanos) {
+    return become(table.self().member().with(affiliation), nowNanos);
   }
 
   private List<Outgoing> become(Member self, long nowNanos) {

@@ -28,6 +28,7 @@ import java.nio.charset.StandardCharsets;
  * @param share the leases that it accepts
  * @param directPort where it listens for cluster clients, with TLS if it has a TLS port; 0 if it
  *     does not
+ * @param affiliation its cluster
  */
 public record Member(
     NodeId id,
@@ -45,7 +46,8 @@ public record Member(
     int sentinelPort,
     boolean isFull,
     LeaseShare share,
-    int directPort) {
+    int directPort,
+    Affiliation affiliation) {
   /** Longer delays are reported as this one. */
   public static final int MAX_DELAY_MILLIS = 1000;
 
@@ -147,27 +149,21 @@ public record Member(
 
   /** The same member, which is full or not. */
   public Member withFull(boolean full) {
-    return new Member(
-        id,
-        incarnation,
-        heartbeat,
-        state,
-        busAddress,
-        clientAddress,
-        rack,
-        dataCentre,
-        weight,
-        delayMillis,
-        protocolVersion,
-        tlsPort,
-        sentinelPort,
-        full,
-        share,
-        directPort);
+    return with(full, share, delayMillis, affiliation);
+  }
+
+  /** The same member with another affiliation. */
+  Member with(Affiliation newAffiliation) {
+    return with(isFull, share, delayMillis, newAffiliation);
   }
 
   /** The same member with another share and delay. */
   public Member withShare(LeaseShare newShare, int newDelayMillis) {
+    return with(isFull, newShare, newDelayMillis, affiliation);
+  }
+
+  private Member with(
+      boolean full, LeaseShare newShare, int newDelayMillis, Affiliation newAffiliation) {
     return new Member(
         id,
         incarnation,
@@ -182,9 +178,10 @@ public record Member(
         protocolVersion,
         tlsPort,
         sentinelPort,
-        isFull,
+        full,
         newShare,
-        directPort);
+        directPort,
+        newAffiliation);
   }
 
   /** The fields that may differ in a copy. */
@@ -210,6 +207,7 @@ public record Member(
         newSentinelPort,
         isFull,
         share,
-        directPort);
+        directPort,
+        affiliation);
   }
 }

@@ -24,10 +24,18 @@ final class MemberStatuses {
 
   static MembershipView view(MemberTable table, FailureDetector detector) {
     List<Member> members = new ArrayList<>(table.size());
+    List<Member> strangers = new ArrayList<>();
     int present = 0;
     for (Report report : table.reports()) {
-      members.add(report.member());
-      present += report.member().hasLeft() ? 0 : 1;
+      Member member = report.member();
+      if (!table.isForeign(report)) {
+        members.add(member);
+        present += member.hasLeft() ? 0 : 1;
+      } else if (table.hasMet(member.id())
+          && !member.hasLeft()
+          && !detector.isSuspect(member.id())) {
+        strangers.add(member);
+      }
     }
     Map<NodeId, Integer> witnesses = witnesses(table, detector);
     int needed = Math.min(WITNESSES, Math.max(1, present - 1));
@@ -35,7 +43,7 @@ final class MemberStatuses {
     for (Member member : members) {
       statuses.add(status(member, table, detector, witnesses, needed));
     }
-    return new MembershipView(table.self().member().id(), members, statuses);
+    return new MembershipView(table.self().member().id(), members, statuses, strangers);
   }
 
   private static Status status(
@@ -61,7 +69,10 @@ final class MemberStatuses {
     Map<NodeId, Integer> witnesses = new HashMap<>();
     for (Report witness : table.reports()) {
       Member member = witness.member();
-      if (member.hasLeft() || detector.isSuspect(member.id()) || suspectsSelf(witness, table)) {
+      if (member.hasLeft()
+          || table.isForeign(witness)
+          || detector.isSuspect(member.id())
+          || suspectsSelf(witness, table)) {
         continue;
       }
       for (Suspicion suspicion : witness.suspicions()) {

@@ -3,10 +3,12 @@ package dev.rondo.cluster.gossip;
 import dev.rondo.cluster.NodeId;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Iterator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,10 @@ final class MemberTable {
   private final TreeMap<NodeId, Report> reports = new TreeMap<>();
   private final TreeMap<NodeId, Long> leftAtNanos = new TreeMap<>();
   private final Map<NodeId, Report> forgotten = new LinkedHashMap<>();
+
+  /** The nodes from which a packet has come. A report that was passed on may be of a dead node. */
+  private final Set<NodeId> met = new HashSet<>();
+
   private long changes;
 
   MemberTable(Report self, int maxMembers) {
@@ -74,6 +80,22 @@ final class MemberTable {
   /** All reports in the order of ids. */
   Collection<Report> reports() {
     return reports.values();
+  }
+
+  /** Whether a report is that of a node of another cluster. */
+  boolean isForeign(Report report) {
+    return report.member().affiliation().isForeignTo(self().member().affiliation());
+  }
+
+  /** Notes that a packet has come from a node. */
+  void meet(NodeId id) {
+    if (reports.containsKey(id) && met.add(id)) {
+      changes++;
+    }
+  }
+
+  boolean hasMet(NodeId id) {
+    return met.contains(id);
   }
 
   int size() {
@@ -140,18 +162,19 @@ final class MemberTable {
 
   /** Forgets members that left at least so long ago. */
   void forgetLeft(long nowNanos, long ageNanos) {
-    Iterator<Map.Entry<NodeId, Long>> left = leftAtNanos.entrySet().iterator();
-    while (left.hasNext()) {
-      Map.Entry<NodeId, Long> entry = left.next();
-      if (nowNanos - entry.getValue() >= ageNanos) {
-        Report report = reports.remove(entry.getKey());
-        if (report != null) {
-          keepDeparted(report);
-        }
-        left.remove();
-        changes++;
-      }
-    }
+    leftAtNanos.entrySet().stream()
+        .filter(left -> nowNanos - left.getValue() >= ageNanos)
+        .map(Map.Entry::getKey)
+        .toList()
+        .forEach(this::forget);
+  }
+
+  /** Forgets a node until it sends a newer report. */
+  void forget(NodeId id) {
+    keepDeparted(Objects.requireNonNull(reports.remove(id)));
+    leftAtNanos.remove(id);
+    met.remove(id);
+    changes++;
   }
 
   private void keepDeparted(Report report) {

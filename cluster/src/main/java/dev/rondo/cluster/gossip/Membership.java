@@ -161,6 +161,21 @@ public final class Membership {
     act(() -> gossiper.setShare(share, delayMillis, nanoClock.getAsLong()));
   }
 
+  /** Changes this node's cluster, and with it which nodes are members. */
+  public void setAffiliation(Affiliation affiliation) {
+    act(() -> gossiper.setAffiliation(affiliation, nanoClock.getAsLong()));
+  }
+
+  /** Whether a node is a member, or was one until it left. Takes no lock for a member. */
+  public boolean knows(NodeId node) {
+    if (view.member(node) != null) {
+      return true;
+    }
+    synchronized (lock) {
+      return gossiper.knows(node);
+    }
+  }
+
   /** The cluster as this node sees it now. Takes no lock. */
   public MembershipView view() {
     return view;

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,12 +33,20 @@ public final class MembershipView {
   private final List<Member> members;
   private final List<Member> live;
   private final List<NodeId> liveOthers;
+  private final List<NodeId> donors;
+  private final List<Member> strangers;
 
   /**
    * @param members all, in the order of ids, with this node
    * @param statuses their statuses, in the same order
    */
-  MembershipView(NodeId self, List<Member> members, List<Status> statuses) {
+  MembershipView(NodeId self, List<Member> members, List<Status> statuses, List<Member> strangers) {
+    this.strangers = List.copyOf(strangers);
+    this.donors =
+        members.stream()
+            .filter(member -> member.affiliation().isDonor() && !member.hasLeft())
+            .map(Member::id)
+            .toList();
     this.members = List.copyOf(members);
     this.byId = new HashMap<>(2 * members.size());
     List<Member> alive = new ArrayList<>(members.size());
@@ -85,6 +94,16 @@ public final class MembershipView {
     return liveOthers;
   }
 
+  /** The members, live or not, that still have rows to hand over to the cluster. */
+  public List<NodeId> donors() {
+    return donors;
+  }
+
+  /** The live nodes of other clusters that are in contact with this one. They are no members. */
+  public List<Member> strangers() {
+    return strangers;
+  }
+
   /** The member with this id; null when there is none. */
   public @Nullable Member member(NodeId id) {
     Entry entry = byId.get(id);
@@ -106,17 +125,15 @@ public final class MembershipView {
 
   /** Whether the views differ at most by heartbeats. */
   boolean sameAs(MembershipView other) {
-    if (members.size() != other.members.size()) {
-      return false;
-    }
-    for (int i = 0; i < members.size(); i++) {
-      Member mine = members.get(i);
-      Member theirs = other.members.get(i);
-      if (!mine.differsByHeartbeatAtMost(theirs) || status(mine.id()) != other.status(mine.id())) {
-        return false;
-      }
-    }
-    return true;
+    return areSame(members, other.members)
+        && areSame(strangers, other.strangers)
+        && members.stream().map(Member::id).allMatch(id -> status(id) == other.status(id));
+  }
+
+  private static boolean areSame(List<Member> some, List<Member> others) {
+    return some.size() == others.size()
+        && IntStream.range(0, some.size())
+            .allMatch(i -> some.get(i).differsByHeartbeatAtMost(others.get(i)));
   }
 
   @Override

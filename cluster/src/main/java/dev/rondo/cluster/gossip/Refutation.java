@@ -86,7 +86,7 @@ final class Refutation {
 
   private boolean suspected(Member self) {
     for (Report witness : table.reports()) {
-      if (witness.suspects(self)) {
+      if (witness.suspects(self) && !table.isForeign(witness)) {
         return true;
       }
     }

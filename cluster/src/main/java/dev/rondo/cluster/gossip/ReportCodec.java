@@ -20,6 +20,8 @@ final class ReportCodec {
   private static final int SUSPICION_BYTES = 16;
   private static final byte FULL = 1;
   private static final byte HAS_SHARE = 2;
+  private static final byte HAS_CLUSTER = 4;
+  private static final byte DONOR = 8;
   private static final List<LeaseShare.Phase> PHASES = List.of(LeaseShare.Phase.values());
 
   private ReportCodec() {}
@@ -40,7 +42,12 @@ final class ReportCodec {
     }
     into.u8(member.protocolVersion());
     LeaseShare share = member.share();
-    int flags = (member.isFull() ? FULL : 0) | (share.isFull() ? 0 : HAS_SHARE);
+    NodeId cluster = member.affiliation().cluster();
+    int flags =
+        (member.isFull() ? FULL : 0)
+            | (share.isFull() ? 0 : HAS_SHARE)
+            | (cluster == null ? 0 : HAS_CLUSTER)
+            | (member.affiliation().isDonor() ? DONOR : 0);
     boolean hasFlags = flags != 0 || member.directPort() > 0;
     boolean hasMore = member.sentinelPort() > 0 || hasFlags;
     if (member.tlsPort() > 0 || hasMore) {
@@ -56,8 +63,11 @@ final class ReportCodec {
       into.u8(PHASES.indexOf(share.phase()));
       into.u8(share.steps());
     }
-    if (member.directPort() > 0) {
+    if (member.directPort() > 0 || cluster != null) {
       into.u16(member.directPort());
+    }
+    if (cluster != null) {
+      into.i64(cluster.actor());
     }
     byte[] contents = into.done();
     if (contents.length > MAX_CONTENTS_BYTES) {
@@ -117,7 +127,9 @@ final class ReportCodec {
             sentinelPort,
             (flags & FULL) != 0,
             (flags & HAS_SHARE) == 0 ? LeaseShare.FULL : readShare(from),
-            readOptionalPort(from));
+            readOptionalPort(from),
+            new Affiliation(
+                (flags & HAS_CLUSTER) == 0 ? null : new NodeId(from.i64()), (flags & DONOR) != 0));
     return Report.received(member, suspicions, contents);
   }
 

@@ -119,6 +119,11 @@ final class ReportExchange {
     boolean sameContents = theirs.version().sameContents(ours);
     if (order > 0 && table.isSelf(theirs.id())) {
       comparison.claims().add(theirs.version());
+    } else if (order > 0
+        && known != null
+        && !known.member().hasLeft()
+        && table.get(theirs.id()) == null) {
+      comparison.rows().add(new Row(theirs.id(), ReportVersion.NONE)); // a stranger is back
     } else if (order > 0 && sameContents) {
       comparison.progressed().add(theirs);
     } else if (order > 0) {

@@ -178,7 +178,7 @@ public final class RingMember {
   /** Whether slots move: replicas differ for that reason then. */
   public boolean isMoving() {
     Topology topology = rings.topology();
-    return node.merge().isInProgress() || (topology != null && topology.plan() != null);
+    return !membership.view().donors().isEmpty() || (topology != null && topology.plan() != null);
   }
 
   private void topologyChanged(@Nullable Topology before, Topology after) {

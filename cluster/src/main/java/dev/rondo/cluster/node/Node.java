@@ -32,6 +32,7 @@ import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.request.ReplicatedKeyspace;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.Topology;
+import dev.rondo.cluster.ringchange.ClusterAdmission;
 import dev.rondo.cluster.ringchange.NewSlots;
 import dev.rondo.cluster.ringchange.RingAdmin;
 import dev.rondo.cluster.ringchange.RingHolder;
@@ -55,6 +56,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +91,7 @@ public final class Node implements Inbox {
   private final RingHolder rings;
   private final Membership membership;
   private final NodeState state;
+  private final ClusterAdmission admission;
   private final ShareKeeper shares;
   private final SlotReceiver receiver;
   private final ClockComparison clocks;
@@ -231,8 +234,10 @@ public final class Node implements Inbox {
             world.nanoClock(),
             membership::view,
             rings::members,
-            () -> state().replicas(0).size(),
-            () -> state().leasedActor());
+            () -> state().replicas(0).size());
+    this.admission = new ClusterAdmission(rings, membership);
+    rings.beforeAnotherCluster((before, after) -> clocks.leaveCluster());
+    beforeJoining(ring -> hybridTime.join(ring.identity().bootstrapMillis()));
     state.isReady(clocks::isReady);
     SlotSync sync =
         new SlotSync(state, local, requests, timers, world.scheduler(), settings.repair());
@@ -296,8 +301,22 @@ public final class Node implements Inbox {
             this::isMoving,
             data.keyspace.cloneDelivery()::offersUpTo,
             data.keyspace.transactions()::resolve);
-    this.ringPart = new RingPart(core, data, recovery, repair, seeds);
+    this.ringPart = new RingPart(core, data, recovery, clocks, repair, seeds);
+    rings.addListener((before, after) -> clocks.ringChanged());
     this.handlers = handlers();
+  }
+
+  /**
+   * Adds a listener for the ring of a cluster that was bootstrapped without this node. It is called
+   * before the node enters that cluster, and again if the node stops before it has saved the ring.
+   */
+  public void beforeJoining(Consumer<Ring> listener) {
+    rings.beforeAnotherCluster(
+        (before, after) -> {
+          if (before != null || !after.ring().contains(state().self())) {
+            listener.accept(after.ring());
+          }
+        });
   }
 
   private boolean isInRing() {
@@ -451,6 +470,7 @@ public final class Node implements Inbox {
       giveWay(older);
       return;
     }
+    admission.tick();
     clocks.tick();
     recovery.tick();
     ringPart.member.tick();
@@ -492,8 +512,8 @@ public final class Node implements Inbox {
   public void receive(NodeId from, Message message, ReplyTo replyTo) {
     if (!hasBegun) {
       LOG.debug("dropped a message of node {}: this node takes no part", from);
-    } else if (membership.refuses(from) && !(message instanceof Message.Gossip)) {
-      LOG.debug("dropped a message of node {}, which is too old", from);
+    } else if (!admission.accepts(from, message)) {
+      LOG.debug("dropped a message of node {}, which is not admitted", from);
     } else if (message instanceof Message.Request request
         && ((recovery.isRecovering() && Gate.stops(request)) || rings.isFenced(from, request))) {
       replyTo.send(new WriteMessages.WriteReply(request.id(), Message.Status.NOT_READY));

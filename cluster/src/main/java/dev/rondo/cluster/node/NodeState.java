@@ -124,6 +124,11 @@ final class NodeState implements ClusterState {
   }
 
   @Override
+  public List<NodeId> donors() {
+    return membership.view().donors();
+  }
+
+  @Override
   public NodeId self() {
     return self;
   }

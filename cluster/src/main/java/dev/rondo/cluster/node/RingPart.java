@@ -8,8 +8,10 @@ import dev.rondo.cluster.lifecycle.RingMember;
 import dev.rondo.cluster.movement.SlotReceiver;
 import dev.rondo.cluster.movement.SlotSender;
 import dev.rondo.cluster.recovery.Recovery;
+import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.cluster.ringchange.Bootstrap;
 import dev.rondo.cluster.ringchange.ClusterMerge;
+import dev.rondo.cluster.ringchange.HandoverBarrier;
 import dev.rondo.cluster.ringchange.NodeRemoval;
 import dev.rondo.cluster.ringchange.PlanDriver;
 import dev.rondo.cluster.ringchange.Plans;
@@ -17,7 +19,9 @@ import dev.rondo.cluster.ringchange.Readiness;
 import dev.rondo.cluster.ringchange.RingAdmin;
 import dev.rondo.cluster.ringchange.RingHolder;
 import dev.rondo.cluster.ringchange.RingKeeper;
+import dev.rondo.cluster.ringchange.RowHandover;
 import dev.rondo.cluster.ringchange.Seeds;
+import dev.rondo.cluster.time.ClockComparison;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
@@ -34,11 +38,13 @@ final class RingPart {
   final RingMember member;
 
   private final SlotSender sender;
+  private final HandoverBarrier handover;
 
   RingPart(
       Node.Core node,
       DataPath data,
       Recovery recovery,
+      ClockComparison clocks,
       AntiEntropy repair,
       List<NodeAddress> seeds) {
     NodeId self = node.state().self();
@@ -56,12 +62,21 @@ final class RingPart {
                 node.state(),
                 rings,
                 node.local(),
-                world.hints(),
+                membership,
+                new RowHandover(
+                    node.state(),
+                    new ReplicaClient(node.state(), node.local(), node.requests(), node.timers()),
+                    world.hints(),
+                    node.timers()),
                 data.keyspace,
                 world.scheduler(),
                 world.mergeFile(),
                 settings.databases(),
+                clocks::isAgreedHere,
                 recovery::wentBack));
+    this.handover =
+        new HandoverBarrier(node.state(), node.local(), node.requests(), node.timers(), merge);
+    node.local().barrier(handover::current);
     this.driver =
         new PlanDriver(
             self,
@@ -121,6 +136,7 @@ final class RingPart {
   void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
     driver.addHandlers(table);
     sender.addHandlers(table);
+    handover.addHandlers(table);
     member.addHandlers(table);
   }
 }

@@ -61,6 +61,11 @@ public interface ClusterState {
     return false;
   }
 
+  /** The members, live or not, that still have rows from outside the cluster to hand over. */
+  default List<NodeId> donors() {
+    return List.of();
+  }
+
   /** Whether one node coordinates all slots, which makes transactions faster. */
   default boolean keepsTogether() {
     return false;

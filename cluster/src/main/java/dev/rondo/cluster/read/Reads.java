@@ -14,8 +14,8 @@ import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.quorum.Requirement;
 import dev.rondo.cluster.quorum.WaitPolicy;
 import dev.rondo.cluster.replica.ExpiryDoubt;
-import dev.rondo.cluster.replica.FlushBarrier;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replica.RequestBarrier;
 import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.Completion;
@@ -142,16 +142,16 @@ public final class Reads {
 
   /** Reads this node's copy once it holds the slot's lease; fails if another node should. */
   public void readAsHolder(Request request, Completion<@Nullable Entry> done) {
-    FlushBarrier barrier = local.flushBarrier();
+    RequestBarrier barrier = local.barrier();
     if (barrier == null) {
       readHere(request, done);
     } else {
-      afterFlush(barrier, request, done, () -> readHere(request, done));
+      behind(barrier, request, done, () -> readHere(request, done));
     }
   }
 
-  private static void afterFlush(
-      FlushBarrier barrier, Request request, Completion<?> done, Runnable read) {
+  private static void behind(
+      RequestBarrier barrier, Request request, Completion<?> done, Runnable read) {
     barrier.pass(
         List.of(request.key()),
         request.level(),
@@ -238,11 +238,11 @@ public final class Reads {
     }
 
     void attempt() {
-      FlushBarrier barrier = local.flushBarrier();
+      RequestBarrier barrier = local.barrier();
       if (barrier == null) {
         begin();
       } else {
-        afterFlush(barrier, request, done, this::begin);
+        behind(barrier, request, done, this::begin);
       }
     }
 

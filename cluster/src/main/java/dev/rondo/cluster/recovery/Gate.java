@@ -32,6 +32,7 @@ public final class Gate {
         || request instanceof FlushMessages.EndFlush
         || request instanceof FlushMessages.AskFlushState
         || request instanceof UndoMessages.Undo // rows of an earlier flush are not affected
+        || request instanceof RingMessages.HandOver
         || request instanceof RingMessages.TopologyUpdate);
   }
 }

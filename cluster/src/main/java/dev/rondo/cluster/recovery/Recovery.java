@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -100,10 +101,6 @@ public final class Recovery {
   @GuardedBy("this")
   private long settledUpTo;
 
-  /** The same for the flushes of each database. */
-  @GuardedBy("this")
-  private final long[] flushedUpTo;
-
   public Recovery(Dependencies uses) {
     this.uses = uses;
     this.state = uses.state();
@@ -112,7 +109,7 @@ public final class Recovery {
     this.exchange =
         new RollbackCounterExchange(
             state, uses.requests(), uses.timers(), counters, this::judge, this::answered);
-    this.flushedUpTo = ownFlushes().stream().mapToLong(Long::longValue).toArray();
+
     this.settledUpTo = store.settledUpTo();
     this.isMerging = store.mayHaveLostWrites() || counters.wentBack() || counters.hasUnmerged();
   }
@@ -177,8 +174,13 @@ public final class Recovery {
             ownFlushes()));
   }
 
+  /** A donor may not have forgotten the flushes of its former cluster yet. */
   private List<Long> ownFlushes() {
-    return IntStream.range(0, uses.databases()).mapToObj(store::flushedUpTo).toList();
+    return flushTimes(state.donors().contains(state.self()) ? database -> 0L : store::flushedUpTo);
+  }
+
+  private List<Long> flushTimes(IntFunction<Long> ofDatabase) {
+    return IntStream.range(0, uses.databases()).mapToObj(ofDatabase).toList();
   }
 
   /** Does the next steps; called regularly, and when the members have changed. */
@@ -207,9 +209,8 @@ public final class Recovery {
 
   private synchronized void judge(NodeId member, RecoveryMessages.RollbackCounterReply reply) {
     settledUpTo = Math.max(settledUpTo, reply.settledUpTo());
-    for (int i = 0; i < Math.min(flushedUpTo.length, reply.flushedUpTo().size()); i++) {
-      flushedUpTo[i] = Math.max(flushedUpTo[i], reply.flushedUpTo().get(i));
-      uses.local().flushReported(i, flushedUpTo[i]);
+    for (int i = 0; i < Math.min(uses.databases(), reply.flushedUpTo().size()); i++) {
+      uses.local().flushReported(i, reply.flushedUpTo().get(i));
     }
     boolean isNews = !isMerging || !counters.wentBack();
     if (isNews && counters.isUnknown(member, reply.counter())) {
@@ -302,11 +303,9 @@ public final class Recovery {
   private PullRule ruleFor(NodeId member) {
     RecoveryMessages.RollbackCounterReply answer = exchange.answerOf(member);
     uses.local().observe(settledUpTo);
-    List<Long> flushes = new ArrayList<>();
-    for (long upTo : flushedUpTo) {
-      flushes.add(upTo);
-      uses.local().observe(upTo); // other replicas would drop a write with a lower number
-    }
+    List<Long> flushes = flushTimes(uses.local()::lastFlush);
+    flushes.forEach(uses.local()::observe); // other replicas would drop a write with a lower number
+
     return new PullRule(flushes, answer != null && answer.wentBack() ? settledUpTo : 0);
   }
 

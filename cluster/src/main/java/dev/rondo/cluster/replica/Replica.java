@@ -9,6 +9,7 @@ import dev.rondo.cluster.vectorclock.ClockPruning;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.cluster.vectorclock.Versioning;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Store;
@@ -21,6 +22,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +58,7 @@ public final class Replica {
   private volatile KeyEventListener events = KeyEventListener.NONE;
   private volatile ExpiryDoubt expiryDoubt = ExpiryDoubt.NONE;
   private volatile @Nullable FlushBarrier flushBarrier;
+  private volatile Supplier<@Nullable RequestBarrier> barrier = this::flushBarrier;
 
   /**
    * @param store has the rows
@@ -128,6 +132,17 @@ public final class Replica {
   /** Another member has reported when it last flushed a database. */
   public void flushReported(int database, long time) {
     reportedFlushes.merge(database, time, Math::max);
+  }
+
+  /** Forgets all flushes, because those of a former cluster would hide the rows of this one. */
+  public void forgetFlushes(int databases, Completion<Done> done) {
+    reportedFlushes.clear();
+    store.transactExclusively(
+        rows -> {
+          IntStream.range(0, databases).forEach(rows::forgetFlush);
+          return Done.DONE;
+        },
+        done);
   }
 
   /**
@@ -209,7 +224,17 @@ public final class Replica {
     return expiryDoubt;
   }
 
-  /** What requests have to pass first; null unless a flush is unfinished. */
+  /** What requests have to pass first; usually null. */
+  public @Nullable RequestBarrier barrier() {
+    return barrier.get();
+  }
+
+  /** Sets the source of the {@link #barrier}, which must include the {@link #flushBarrier}. */
+  public void barrier(Supplier<@Nullable RequestBarrier> source) {
+    barrier = source;
+  }
+
+  /** Null unless a flush is unfinished. */
   public @Nullable FlushBarrier flushBarrier() {
     return flushBarrier;
   }

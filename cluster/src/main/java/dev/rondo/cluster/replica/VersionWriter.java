@@ -55,13 +55,17 @@ public final class VersionWriter {
     start(SingleWrite.Kind.WRITE_BACK, key, UNCHANGED, permit, done);
   }
 
-  /** Gives a row, if there is one, a weak write of this node that changes nothing else. */
-  public void renew(Key key, Completion<Done> done) {
-    replica.store().mutate(key, this::renewed, done);
+  /**
+   * Gives a row, if there is one, a weak write of this node that changes nothing else.
+   *
+   * @param since a row that has such a write after this hybrid time is left as it is
+   */
+  public void renew(Key key, long since, Completion<Done> done) {
+    replica.store().mutate(key, stored -> renewed(stored, since), done);
   }
 
-  private Outcome<Done> renewed(@Nullable Entry stored) {
-    if (stored == null) {
+  private Outcome<Done> renewed(@Nullable Entry stored, long since) {
+    if (stored == null || stored.clock().counterOf(versioning.actor()) > since) {
       return Outcome.keep(Done.DONE);
     }
     long time = versioning.clock().nextAfter(stored.clock().latest());

@@ -43,7 +43,7 @@ public final class Ring {
   private static final Comparator<Ring> BY_CLUSTER =
       Comparator.comparing((Ring ring) -> !ring.identity.isProvisional())
           // the clock of one empty node must not decide against a whole cluster
-          .thenComparing(ring -> ring.nodes.size() >= ring.replicas && ring.nodes.size() > 1)
+          .thenComparing(Ring::isFullyReplicated)
           .thenComparingLong(ring -> -ring.identity.bootstrapMillis())
           .thenComparingInt(ring -> ring.nodes.size())
           .thenComparing(ring -> ring.identity.founder());
@@ -221,6 +221,11 @@ public final class Ring {
    */
   public boolean keepsTogether() {
     return keepsTogether;
+  }
+
+  /** Whether it has several nodes, and as many as the replication factor. */
+  public boolean isFullyReplicated() {
+    return nodes.size() >= replicas && nodes.size() > 1;
   }
 
   /** The nodes, ascending by id. */

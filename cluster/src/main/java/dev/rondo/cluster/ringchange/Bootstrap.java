@@ -86,8 +86,11 @@ public final class Bootstrap {
   }
 
   private void bootstrap(MembershipView view, long ageNanos) {
-    List<Member> live = view.live();
-    boolean hasMajority = seeds.haveMajority(view, view::isLive);
+    // a node that has a ring here was removed from it, and its cluster is not in sight
+    List<Member> live =
+        view.live().stream().filter(member -> member.affiliation().cluster() == null).toList();
+    boolean hasMajority =
+        seeds.haveMajority(view, live.stream().map(Member::id).toList()::contains);
     String obstacle = obstacle(view, hasMajority);
     if (obstacle != null) {
       allowedSinceNanos = ageNanos; // the other seeds are probably late, too

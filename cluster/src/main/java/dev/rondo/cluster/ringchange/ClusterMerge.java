@@ -6,98 +6,128 @@ import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.StateFile;
+import dev.rondo.cluster.gossip.Affiliation;
+import dev.rondo.cluster.gossip.Member;
+import dev.rondo.cluster.gossip.Membership;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.peer.Placement;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.cluster.ring.ClusterIdentity;
+import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.Topology;
+import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
+import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.store.ScanChunk;
+import dev.rondo.storage.store.Store;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Brings this node's data to the cluster whose ring has replaced its own, or that it enters as a
- * single node. Each row becomes a weak write, delivered as a hint. The deletions of a provisional
- * cluster are applied first, as ordinary writes. The node's slots are not cleared meanwhile, and a
- * restart begins again. Thread-safe.
+ * single node. Until then it is a <i>donor</i>: it sends all rows in turn, and at once those that a
+ * request needs. The deletions of a provisional cluster are applied as ordinary writes. The node's
+ * slots are not cleared meanwhile, and a restart begins again. Thread-safe.
  */
 public final class ClusterMerge {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterMerge.class);
   private static final int CHUNK_ROWS = 1000;
-  private static final int ROWS_IN_FLIGHT = 16;
+  private static final int ROWS_IN_FLIGHT = 64;
   private static final int RETRY_MILLIS = 250;
 
-  /** With more hints for a live node, the next chunk waits, so that no hint is dropped. */
-  private static final int MAX_HINTS = 10 * CHUNK_ROWS;
+  /** How long requests wait for the other nodes of the former ring, which have other rows. */
+  private static final int FOLLOW_MILLIS = 5000;
 
   /**
    * The parts and settings of the node.
    *
    * @param file stores the {@link FormerSlots} until the merge has ended
+   * @param knowsTime whether this node has the time of the cluster that it is in
    * @param wentBack whether this node's rows are so old that they must not be sent
    */
   public record Dependencies(
       ClusterState state,
       RingHolder rings,
       Replica local,
-      HintStore hints,
+      Membership membership,
+      RowHandover rows,
       Keyspace keyspace,
       Scheduler scheduler,
       StateFile file,
       int databases,
+      BooleanSupplier knowsTime,
       BooleanSupplier wentBack) {}
+
+  /** One pass over the rows, which began at a hybrid time. */
+  private record Run(long since) {}
 
   private final Dependencies node;
   private final NodeId self;
 
-  /** A run ends when this is another object. */
-  @GuardedBy("this")
-  private FormerSlots pending;
+  /** The keys whose late deletions are in flight. These must not wait for their own handover. */
+  private final Set<Key> deleting = ConcurrentHashMap.newKeySet();
 
-  @GuardedBy("this")
-  private @Nullable FormerSlots running;
+  // Changed with this object's lock.
+  private volatile FormerSlots pending;
+  private volatile @Nullable Run running;
 
-  /** The cluster whose ring is being adopted; null if none was since the start. */
-  @GuardedBy("this")
-  private @Nullable ClusterIdentity entered;
+  /** Null once the other nodes have had the time to follow. */
+  private volatile @Nullable Ring formerRing;
 
   /** Must be created before the node receives a ring. */
   public ClusterMerge(Dependencies node) {
     this.node = node;
     this.self = node.state().self();
-    this.pending = FormerSlots.decode(node.file().load());
+    FormerSlots saved = FormerSlots.decode(node.file().load());
+    this.pending = node.rings().ring() == null && wasUsed() ? FormerSlots.ofSingleNode() : saved;
     node.rings().beforeAnotherCluster(this::entering);
+    node.rings().addListener((before, after) -> announce());
+    announce();
   }
 
   /** Whether this node has rows that it has not handed over. */
-  public synchronized boolean isInProgress() {
+  public boolean isInProgress() {
     return !pending.slots().isEmpty();
   }
 
+  private synchronized void announce() {
+    Ring ring = node.rings().ring();
+    node.membership()
+        .setAffiliation(
+            new Affiliation(ring == null ? null : ring.identity().founder(), isInProgress()));
+  }
+
   private synchronized void entering(@Nullable Topology before, Topology after) {
-    entered = after.identity();
-    if (before != null && before.ring().contains(self) && !after.follows(before)) {
+    running = null;
+    if (before == null) {
+      if (isInProgress()) {
+        save(isAloneIn(after) ? FormerSlots.NONE : pending);
+      }
+    } else if (before.ring().contains(self)) {
       save(pending.and(before.ring(), self));
-    } else if (before == null && hasKeys() && !isAloneIn(after)) {
-      save(FormerSlots.ofSingleNode());
+      formerRing = before.ring();
+      var unused = node.scheduler().schedule(FOLLOW_MILLIS, () -> formerRing = null);
+    } else if (!isInProgress()) {
+      save(FormerSlots.ofSingleNode()); // it was no replica, but may have flush times
     }
   }
 
-  private boolean hasKeys() {
-    return IntStream.range(0, node.databases()).anyMatch(db -> node.local().store().size(db) > 0);
+  private boolean wasUsed() {
+    Store store = node.local().store();
+    return !store.flushedRows().retention().isEmpty()
+        || IntStream.range(0, node.databases())
+            .anyMatch(db -> store.size(db) > 0 || store.flushedUpTo(db) != 0);
   }
 
   private boolean isAloneIn(Topology topology) {
@@ -112,102 +142,107 @@ public final class ClusterMerge {
 
   /** Begins a merge that is due; called regularly. */
   public void tick() {
-    FormerSlots former;
+    Run run;
     synchronized (this) {
-      Topology topology = node.rings().topology();
-      boolean hasRing =
-          topology != null && (entered == null || entered.isSameCluster(topology.identity()));
-      if (!isInProgress() || running != null || !hasRing) {
+      if (!isInProgress()
+          || running != null
+          || !node.knowsTime().getAsBoolean()
+          || awaitsFormerRing()) {
         return;
       }
-      former = pending;
-      running = former;
+      run = new Run(node.local().nextHybridTime());
+      running = run;
     }
     LOG.info("handing this node's data over to the cluster that it has entered");
-    forgetFlushes(former);
+    begin(run);
   }
 
-  /** The former cluster's flushes would make this node refuse the older rows of the new one. */
-  private void forgetFlushes(FormerSlots former) {
+  private boolean awaitsFormerRing() {
+    Ring former = formerRing;
+    return former != null
+        && node.membership().view().strangers().stream().map(Member::id).anyMatch(former::contains);
+  }
+
+  private void begin(Run run) {
     node.local()
-        .store()
-        .transactExclusively(
-            rows -> {
-              IntStream.range(0, node.databases()).forEach(rows::forgetFlush);
-              return Done.DONE;
-            },
-            retrying(() -> forgetFlushes(former), () -> chunk(former, ScanChunk.END)));
+        .forgetFlushes(
+            node.databases(), retrying(() -> begin(run), () -> chunk(run, ScanChunk.END)));
   }
 
-  private void chunk(FormerSlots former, long cursor) {
-    if (node.wentBack().getAsBoolean()) {
-      finish(former);
+  private void chunk(Run run, long cursor) {
+    if (node.wentBack().getAsBoolean() || !run.equals(running)) {
+      finish(run);
       return;
     }
-    Runnable again = () -> chunk(former, cursor);
-    if (node.state().liveOthers().stream()
-        .anyMatch(to -> node.hints().count(to.actor()) > MAX_HINTS)) {
-      var unused = node.scheduler().schedule(RETRY_MILLIS, again);
-      return;
-    }
+    Runnable again = () -> chunk(run, cursor);
     Completion<ScanChunk> scanned =
         Completions.of(
             chunk ->
                 Loop.forEach(
-                    chunk.rows().stream().filter(former::contains).toList(),
+                    chunk.rows().stream().filter(row -> isDue(row.key(), row.entry())).toList(),
                     ROWS_IN_FLIGHT,
-                    this::handOver,
-                    retrying(again, () -> next(former, chunk.nextCursor()))),
+                    (row, done) -> handOver(run, row, done),
+                    retrying(again, () -> next(run, chunk.nextCursor()))),
             cause -> retry(again, cause));
     node.local().store().scanSlots(0, Slots.COUNT - 1, cursor, CHUNK_ROWS, scanned);
   }
 
-  private void next(FormerSlots former, long cursor) {
+  private boolean isDue(Key key, @Nullable Entry row) {
+    return row != null
+        && !row.isUnreadable()
+        && !node.wentBack().getAsBoolean()
+        && pending.contains(key, row.clock(), self);
+  }
+
+  private void next(Run run, long cursor) {
     if (cursor != ScanChunk.END) {
-      var unused = node.scheduler().schedule(0, () -> chunk(former, cursor));
+      var unused = node.scheduler().schedule(0, () -> chunk(run, cursor));
       return;
     }
     // an exclusive transaction completes after a commit, so the hints are on disk before the file
     node.local()
         .store()
         .transactExclusively(
-            rows -> Done.DONE, retrying(() -> next(former, cursor), () -> finish(former)));
+            rows -> Done.DONE, retrying(() -> next(run, cursor), () -> finish(run)));
   }
 
-  private void handOver(ScanChunk.Row row, Completion<Done> done) {
+  private void handOver(Run run, ScanChunk.Row row, Completion<Done> done) {
     Key key = row.key();
+    Runnable send = () -> node.rows().send(key, run.since(), done);
     long deletedAt = row.entry().clock().version().notedDeletion();
     if (deletedAt == 0) {
-      send(key, done);
+      send.run();
       return;
     }
+    deleting.add(key);
     node.keyspace()
         .transact(
             List.of(key),
             Consistency.QUORUM,
             Transaction.of(
                 Transaction.Kind.BOUND_HERE, view -> view.update(key, new LateDeletion(deletedAt))),
-            Completions.then(done, deleted -> send(key, done)));
+            Completions.after(
+                () -> deleting.remove(key), Completions.then(done, deleted -> send.run())));
   }
 
-  /**
-   * Without a new event, the replicas would take an old row for one that they purged or flushed.
-   */
-  private void send(Key key, Completion<Done> done) {
-    node.local()
-        .writes()
-        .renew(
-            key,
-            Completions.then(
-                done,
-                renewed -> {
-                  Placement placement = node.state().placement(key.slot());
-                  Stream.concat(placement.replicas().stream(), placement.others().stream())
-                      .distinct()
-                      .filter(replica -> !replica.equals(self))
-                      .forEach(replica -> node.hints().add(replica.actor(), key, null));
-                  done.success(Done.DONE);
-                }));
+  /** Hands over the row of a key that a request needs. The answer is OK if there is none, too. */
+  void handOverNow(Key key, Consumer<Message.Status> answer) {
+    Completion<Done> done =
+        Completions.of(
+            sent -> answer.accept(Message.Status.OK),
+            cause -> answer.accept(Message.Status.NOT_READY));
+    Consumer<@Nullable Entry> send =
+        row -> {
+          Run run = running;
+          if (deleting.contains(key) || !(isDue(key, row) || awaitsFormerRing())) {
+            done.success(Done.DONE);
+          } else if (run == null) {
+            answer.accept(Message.Status.NOT_READY);
+          } else {
+            node.rows().send(key, run.since(), done);
+          }
+        };
+    node.local().storedHere(key, false, Completions.<@Nullable Entry>then(done, send));
   }
 
   private Completion<Done> retrying(Runnable again, Runnable next) {
@@ -219,11 +254,11 @@ public final class ClusterMerge {
     var unused = node.scheduler().schedule(RETRY_MILLIS, again);
   }
 
-  @SuppressWarnings("ReferenceEquality") // equal slots may be due for yet another cluster
-  private synchronized void finish(FormerSlots former) {
-    running = null;
-    if (pending == former) {
+  private synchronized void finish(Run run) {
+    if (run.equals(running)) {
+      running = null;
       save(FormerSlots.NONE);
+      announce();
       LOG.info("this node's data is handed over");
     }
   }

@@ -2,11 +2,13 @@ package dev.rondo.cluster.ringchange;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.ring.Ring;
+import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.VectorClock;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +24,7 @@ record FormerSlots(BitSet slots, boolean wasSingle) {
   private static final int HEAD_BYTES = 2;
 
   /** A single node counts a key's writes from 1, so its numbers are times before February 1970. */
-  private static final long MAX_COUNT_MILLIS = 1L << 31;
+  private static final long MAX_COUNT = HybridClock.ofMillis(1L << 31);
 
   static FormerSlots ofSingleNode() {
     BitSet all = new BitSet();
@@ -44,10 +46,15 @@ record FormerSlots(BitSet slots, boolean wasSingle) {
   /**
    * Whether a row is one of them. A node without a ring may have rows that a cluster wrote, as in a
    * copied checkpoint. They may have been deleted since.
+   *
+   * @param self its counter says nothing, because an interrupted handover may have renewed the row
    */
-  boolean contains(ScanChunk.Row row) {
-    return slots.get(row.key().slot())
-        && (!wasSingle || HybridClock.millisOf(row.entry().clock().latest()) < MAX_COUNT_MILLIS);
+  boolean contains(Key key, VectorClock clock, NodeId self) {
+    VectorClock writes = clock.changes();
+    return slots.get(key.slot())
+        && (!wasSingle
+            || IntStream.range(0, writes.size())
+                .allMatch(i -> writes.actor(i) == self.actor() || writes.counter(i) < MAX_COUNT));
   }
 
   /**

@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,8 +39,10 @@ public final class RingHolder implements SharedState {
   private final StateFile store;
   private final List<BiConsumer<@Nullable Topology, Topology>> listeners =
       new CopyOnWriteArrayList<>();
-  private volatile BiConsumer<@Nullable Topology, Topology> entering = (before, after) -> {};
   private Runnable upgradeFormat = () -> {};
+  private final List<BiConsumer<@Nullable Topology, Topology>> entering =
+      new CopyOnWriteArrayList<>();
+  private volatile BiPredicate<@Nullable Ring, Ring> mayEnter = (own, other) -> true;
   private volatile @Nullable Topology topology;
   private volatile Value value = NONE;
   private volatile boolean declaredLost;
@@ -99,11 +102,16 @@ public final class RingHolder implements SharedState {
   }
 
   /**
-   * Sets the listener for the first topology and for that of another cluster. It is called as the
+   * Adds a listener for the first topology and for that of another cluster. It is called as the
    * others are, but before the topology is saved.
    */
-  void beforeAnotherCluster(BiConsumer<@Nullable Topology, Topology> listener) {
-    entering = listener;
+  public void beforeAnotherCluster(BiConsumer<@Nullable Topology, Topology> listener) {
+    entering.add(listener);
+  }
+
+  /** Sets the condition for the first ring, and for that of another cluster. */
+  void enterOnlyIf(BiPredicate<@Nullable Ring, Ring> condition) {
+    mayEnter = condition;
   }
 
   /**
@@ -173,14 +181,16 @@ public final class RingHolder implements SharedState {
         propose(newer.with(merged, self));
         return;
       }
-    } else if (!declaredLost) {
+    } else if (declaredLost || !mayEnter.test(ring(), newer.ring())) {
+      return;
+    } else {
       if (before != null) {
         LOG.warn(
             "the ring of cluster {} replaces that of cluster {}",
             newer.identity().founder(),
             before.identity().founder());
       }
-      entering.accept(before, newer);
+      entering.forEach(listener -> listener.accept(before, newer));
     }
     if (!declaredLost && before != null && newer.hasLost(self, before)) {
       declaredLost = true;

@@ -51,7 +51,7 @@ public final class RingKeeper {
   private void addJoiningNodes(MembershipView view, Ring ring) {
     List<RingNode> fresh =
         joining(view).stream()
-            .filter(member -> !ring.contains(member.id()))
+            .filter(member -> !ring.contains(member.id()) && !member.affiliation().isDonor())
             .map(RingKeeper::ringNode)
             .toList();
     if (!fresh.isEmpty()) {

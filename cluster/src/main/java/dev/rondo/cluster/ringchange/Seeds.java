@@ -73,12 +73,17 @@ public final class Seeds {
     return contact == null ? null : contact.node();
   }
 
+  private static boolean isStranger(NodeId node, MembershipView view) {
+    return view.strangers().stream().map(Member::id).anyMatch(node::equals);
+  }
+
   /** Describes a seed that answers but is not a member; null if there is none. */
   @Nullable String stranger(MembershipView view) {
     for (NodeAddress seed : addresses) {
       Contact contact = transport.contact(seed);
       NodeId node = contact == null ? null : contact.node();
-      if (contact != null && (node == null || view.member(node) == null)) {
+      if (contact != null
+          && (node == null || (view.member(node) == null && !isStranger(node, view)))) {
         String reason =
             node == null
                 ? contact.refusal()

@@ -2,12 +2,14 @@
  * Adds, removes and replaces nodes (Dynamo paper, section 4.9). {@code RingHolder} has the newest
  * ring. {@code Bootstrap} creates it, {@code RingKeeper} admits waiting nodes; {@code RingAdmin}
  * takes an operator's requests. {@code PlanDriver} leads each plan through its phases. {@code
- * ClusterMerge} brings a node's data to another cluster.
+ * ClusterAdmission} decides whether a node enters a cluster. {@code ClusterMerge} then brings its
+ * rows, for which requests wait at the {@code HandoverBarrier}.
  *
  * <p>The package {@code ring} computes the new ring, and {@code movement} moves the rows.
  *
  * <p>In this module it may use {@code gossip}, {@code hintedhandoff}, {@code keyspace}, {@code
- * movement}, {@code peer}, {@code replica}, {@code request}, {@code ring} and {@code transport}.
+ * movement}, {@code peer}, {@code replica}, {@code replication}, {@code request}, {@code ring} and
+ * {@code transport}.
  */
 @NullMarked
 package dev.rondo.cluster.ringchange;

@@ -76,7 +76,7 @@ public final class ClockComparison {
   private final Supplier<MembershipView> members;
   private final Supplier<List<NodeId>> ring;
   private final IntSupplier replicas;
-  private final LongSupplier cluster;
+
   private final long startedNanos;
   private final Map<NodeId, Reading> readings = new TreeMap<>();
   private final Set<NodeId> named = new HashSet<>();
@@ -98,8 +98,8 @@ public final class ClockComparison {
 
   private volatile boolean ready;
 
-  /** The cluster in which the time was last agreed. */
-  private volatile long agreedIn;
+  private volatile boolean isAgreedHere;
+  private boolean isBetweenClusters;
 
   /**
    * The clock of another node, as an offset to this node's monotonic clock, and when it was read.
@@ -112,7 +112,6 @@ public final class ClockComparison {
    * @param local receives the hybrid time of the others
    * @param ring all nodes of the ring; empty while there is no ring
    * @param replicas the number of replicas of a slot
-   * @param cluster a number that changes when this node enters another cluster
    */
   public ClockComparison(
       NodeId self,
@@ -123,9 +122,7 @@ public final class ClockComparison {
       LongSupplier nanoClock,
       Supplier<MembershipView> members,
       Supplier<List<NodeId>> ring,
-      IntSupplier replicas,
-      LongSupplier cluster) {
-    this.cluster = cluster;
+      IntSupplier replicas) {
     this.replicas = replicas;
     this.self = self;
     this.clock = clock;
@@ -181,9 +178,28 @@ public final class ClockComparison {
             agreed ? local.nextHybridTime() : 0));
   }
 
-  /** A node that was a cluster of its own has agreed with nobody but itself. */
-  private boolean isAgreedHere() {
-    return clock.isAgreed() && agreedIn == cluster.getAsLong();
+  /** Whether the time was agreed in the cluster that this node is in now. */
+  public boolean isAgreedHere() {
+    return isAgreedHere;
+  }
+
+  /** This node is about to enter a cluster, in which no earlier agreement holds. */
+  public synchronized void leaveCluster() {
+    isAgreedHere = false;
+    isBetweenClusters = true;
+  }
+
+  /** This node has a new ring. If that is of another cluster, it compares the clocks anew. */
+  public void ringChanged() {
+    synchronized (this) {
+      if (!isBetweenClusters) {
+        return;
+      }
+      isBetweenClusters = false;
+      readings.clear();
+      jumpedNanos = nanoClock.getAsLong();
+    }
+    members.get().live().forEach(this::met);
   }
 
   /** Updates the time, and regularly asks other nodes; called a few times a second. */
@@ -310,7 +326,7 @@ public final class ClockComparison {
     ClockVote.Outcome outcome = vote.outcome();
     if (outcome.isAgreed()) {
       follow(outcome.time(), machine);
-      agreedIn = cluster.getAsLong();
+      isAgreedHere = !isBetweenClusters;
       clock.agreed();
       local.doubtExpiry(ExpiryDoubt.NONE);
     } else if (!clock.isAgreed()) {

@@ -58,6 +58,9 @@ public final class HybridTime implements InstantSource {
   /** That of the last run; null if there is none. */
   private final @Nullable TimeBound former;
 
+  /** Where hybrid time starts while the clock is not agreed; null to trust the clock. */
+  private volatile @Nullable TimeBound origin;
+
   private volatile @Nullable Lead lead;
 
   @GuardedBy("this")
@@ -81,6 +84,7 @@ public final class HybridTime implements InstantSource {
     byte[] bytes = file.load();
     this.former = bytes == null ? null : TimeBound.decode(bytes);
     this.saved = former;
+    this.origin = former;
     if (bytes != null && former == null) {
       LOG.warn("the file CLOCK is corrupt, so hybrid time starts from the clock");
     }
@@ -98,11 +102,20 @@ public final class HybridTime implements InstantSource {
     return time;
   }
 
+  /** A new node joins a cluster. It brings no time from its clock, which nobody has checked. */
+  public void join(long bootstrapMillis) {
+    if (former == null && !clock.isAgreed()) {
+      origin = new TimeBound(bootstrapMillis, false);
+      hybrid.reset();
+    }
+  }
+
   @Override
   public long millis() {
     long millis = clock.millis();
-    if (!clock.isAgreed() && former != null) {
-      millis = Math.min(millis, former.millis() + runningMillis());
+    TimeBound known = origin;
+    if (!clock.isAgreed() && known != null) {
+      millis = Math.min(millis, known.millis() + runningMillis());
     }
     Lead ahead = lead;
     return ahead == null ? millis : Math.max(millis, ahead.millisAt(nanoClock.getAsLong()));

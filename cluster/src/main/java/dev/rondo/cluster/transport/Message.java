@@ -31,6 +31,7 @@ public sealed interface Message
           FlushMessages.AskFlushState,
           UndoMessages.Undo,
           RingMessages.TopologyUpdate,
+          RingMessages.HandOver,
           RingMessages.FetchRows,
           RingMessages.FetchUnloggedRows,
           RingMessages.FetchBodies,

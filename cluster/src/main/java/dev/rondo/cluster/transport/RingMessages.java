@@ -4,6 +4,7 @@ import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.cluster.transport.Message.Reply;
 import dev.rondo.cluster.transport.Message.Request;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.storage.key.Key;
 
 /** The messages that change the ring and move slots. */
 @SuppressWarnings("ArrayRecordComponent") // never compared; copying values is expensive
@@ -34,6 +35,15 @@ public interface RingMessages {
             31,
             (m, out) -> out.varint(m.id).varint(m.epoch).flag(m.ready),
             in -> new TopologyReply(in.varint(), in.varint(), in.flag()));
+  }
+
+  /** Asks a donor to hand over its row of a key now. A WriteReply says whether it has done so. */
+  record HandOver(long id, Key key) implements Request {
+    static final Kind<HandOver, MessageReader> KIND =
+        new Kind<>(
+            37,
+            (m, out) -> out.varint(m.id).lastKey(m.key),
+            in -> new HandOver(in.varint(), in.key()));
   }
 
   /**

@@ -136,7 +136,8 @@ final class GossiperTest {
             0,
             false,
             LeaseShare.FULL,
-            0),
+            0,
+            Affiliation.NONE),
         List.of());
   }
 

@@ -29,7 +29,8 @@ final class Members {
         0,
         false,
         LeaseShare.FULL,
-        0);
+        0,
+        Affiliation.NONE);
   }
 
   static Member member(long actor, long incarnation, long heartbeat) {

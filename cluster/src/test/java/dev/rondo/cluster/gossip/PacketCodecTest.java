@@ -47,7 +47,8 @@ final class PacketCodecTest {
         0,
         false,
         LeaseShare.FULL,
-        directPort);
+        directPort,
+        Affiliation.NONE);
   }
 
   private static final String DELTA_HEX =
@@ -234,8 +235,22 @@ final class PacketCodecTest {
   }
 
   @Test
+  void affiliationFollowsTheDirectPort() {
+    String hex =
+        DELTA_HEX.replace("0029" + "04", "0038" + "04")
+            + "00000000"
+            + "0c"
+            + "0000"
+            + "0000000000000009";
+    Report read = ((Delta) PacketCodec.decode(bytes(hex))).reports().get(0);
+
+    assertThat(read.member()).isEqualTo(MEMBER.with(new Affiliation(new NodeId(9), true)));
+    assertThat(hex(new Delta(List.of(Report.of(read.member(), read.suspicions()))))).isEqualTo(hex);
+  }
+
+  @Test
   void unknownContentsAreForwarded() {
-    String longer = DELTA_HEX.replace("0029" + "04", "002f" + "04") + "00000000" + "bcef";
+    String longer = DELTA_HEX.replace("0029" + "04", "002f" + "04") + "00000000" + "b0ef";
     GossipPacket read = PacketCodec.decode(bytes(longer));
     assertThat(((Delta) read).reports().get(0).member()).isEqualTo(MEMBER);
     assertThat(hex(read)).isEqualTo(longer);
@@ -339,7 +354,8 @@ final class PacketCodecTest {
             1,
             false,
             LeaseShare.FULL,
-            0);
+            0,
+            Affiliation.NONE);
     List<Suspicion> suspicions =
         LongStream.rangeClosed(1, Report.MAX_SUSPICIONS)
             .mapToObj(actor -> new Suspicion(new NodeId(actor), 1))

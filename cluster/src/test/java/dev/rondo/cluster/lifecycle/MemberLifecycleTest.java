@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.KeptInMemory;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.gossip.Affiliation;
 import dev.rondo.cluster.gossip.LeaseShare;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
@@ -63,7 +64,8 @@ class MemberLifecycleTest {
             0,
             false,
             LeaseShare.FULL,
-            0),
+            0,
+            Affiliation.NONE),
         List.of(),
         machine.transport(),
         machine.scheduler(),

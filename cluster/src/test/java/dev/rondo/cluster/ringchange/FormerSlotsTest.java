@@ -3,11 +3,8 @@ package dev.rondo.cluster.ringchange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.rondo.storage.entry.DataType;
-import dev.rondo.storage.entry.Elements;
-import dev.rondo.storage.entry.Entry;
+import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.version.VectorClock;
 import java.util.BitSet;
 import java.util.HexFormat;
@@ -15,6 +12,9 @@ import org.junit.jupiter.api.Test;
 
 /** Holds the bytes of the file MERGE. */
 final class FormerSlotsTest {
+  private static final NodeId SELF = new NodeId(2);
+  private static final long HYBRID_TIME = 1_700_000_000_000L << 16;
+
   @Test
   void bytesStayTheSame() {
     FormerSlots slots = new FormerSlots(BitSet.valueOf(new long[] {0x0201}), true);
@@ -26,15 +26,17 @@ final class FormerSlotsTest {
 
   @Test
   void nodeWithoutARingKeepsBackRowsThatAClusterWrote() {
-    assertThat(FormerSlots.ofSingleNode().contains(row(1_000_000))).isTrue();
-    assertThat(FormerSlots.ofSingleNode().contains(row(1_700_000_000_000L << 16))).isFalse();
+    assertThat(isHandedOver(VectorClock.EMPTY.advance(1, 1_000_000))).isTrue();
+    assertThat(isHandedOver(VectorClock.EMPTY.advance(1, HYBRID_TIME))).isFalse();
   }
 
-  private static ScanChunk.Row row(long event) {
-    VectorClock clock = VectorClock.EMPTY.advance(1, event);
-    return new ScanChunk.Row(
-        new Key(0, new byte[1]),
-        new Entry(DataType.STRING, clock, Entry.NO_EXPIRY, 0, Elements.NONE));
+  @Test
+  void rowThatWasRenewedBeforeACrashIsHandedOverAgain() {
+    assertThat(isHandedOver(VectorClock.EMPTY.advance(SELF.actor(), HYBRID_TIME))).isTrue();
+  }
+
+  private static boolean isHandedOver(VectorClock clock) {
+    return FormerSlots.ofSingleNode().contains(new Key(0, new byte[1]), clock, SELF);
   }
 
   @Test

@@ -149,6 +149,7 @@ final class MessageCodecTest {
         new Golden(
             new ClockReply(1, 0, 0, false, 1L << 58), "010a01000000" + "808080808080808004/"),
         new Golden(new TopologyUpdate(5, ascii("t")), "011e05/74"),
+        new Golden(new RingMessages.HandOver(5, new Key(2, ascii("k"))), "012505026b/"),
         new Golden(new TopologyReply(5, 7, true), "011f050701/"),
         new Golden(new TopologyReply(5, 7, false), "011f050700/"),
         new Golden(

@@ -3,6 +3,7 @@ package dev.rondo.server.node;
 import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.antientropy.RepairSettings;
+import dev.rondo.cluster.gossip.Affiliation;
 import dev.rondo.cluster.gossip.LeaseShare;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
@@ -56,7 +57,8 @@ final class ClusterConfig {
         false,
         LeaseShare.FULL,
         ClusterSettings.announced(
-            config, ClusterSettings.ANNOUNCE_DIRECT_PORT, config.get(ClusterSettings.DIRECT_PORT)));
+            config, ClusterSettings.ANNOUNCE_DIRECT_PORT, config.get(ClusterSettings.DIRECT_PORT)),
+        Affiliation.NONE);
   }
 
   static NodeSettings node(Config config, NodeAddresses addresses) {

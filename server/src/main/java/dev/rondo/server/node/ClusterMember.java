@@ -164,6 +164,7 @@ final class ClusterMember implements OtherNodes {
     }
     this.keyspace = new FanOutKeyspace(peers, node.keyspace(), replica, node.flushes()::flush);
     Metadata metadata = base.data().metadata();
+    node.beforeJoining(ring -> metadata.yieldToCluster(ring.epoch()));
     this.exchange = new MetadataExchange(peers, base.background(), metadata);
     this.sharedUsers =
         new SharedUsers(clients.users().users(), metadata, base.background(), exchange);

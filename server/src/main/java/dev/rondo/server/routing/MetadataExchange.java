@@ -1,5 +1,6 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.server.support.metadata.Exchange;
@@ -69,9 +70,14 @@ public final class MetadataExchange implements RequestHandlers.Feature, Exchange
         > nodes.size();
   }
 
+  /** A node without a ring is in no cluster yet. */
+  private List<NodeId> partners() {
+    return peers.state().epoch() == 0 ? List.of() : peers.state().liveOthers();
+  }
+
   private void check() {
     start();
-    List<NodeId> live = peers.state().liveOthers();
+    List<NodeId> live = partners();
     pulled.retainAll(Set.copyOf(live));
     live.stream().filter(node -> !pulled.contains(node)).forEach(this::pull);
     if (!live.isEmpty() && peers.nanoTime() - turnNanos >= PULL_NANOS) {
@@ -105,7 +111,7 @@ public final class MetadataExchange implements RequestHandlers.Feature, Exchange
   @Override
   public void show(Items items, Runnable done) {
     peers.tell(
-        peers.state().liveOthers(),
+        partners(),
         new ForwardRequest.PushMetadata(MetadataCodec.encode(items)),
         missed -> done.run());
   }
@@ -116,10 +122,14 @@ public final class MetadataExchange implements RequestHandlers.Feature, Exchange
         .on(
             ForwardRequest.PushMetadata.class,
             (at, m, done) -> tasks.merge(() -> MetadataCodec.decode(m.items()), done))
-        .on(
-            ForwardRequest.PullMetadata.class,
-            (at, m, done) ->
-                tasks.run(
-                    () -> MetadataCodec.encode(metadata.items().differingFrom(m.digest())), done));
+        .on(ForwardRequest.PullMetadata.class, (at, m, done) -> answer(m.digest(), done));
+  }
+
+  private void answer(byte[] digest, Completion<byte[]> done) {
+    if (peers.state().epoch() == 0) {
+      done.failure(ClusterException.unavailable("this node has no ring"));
+    } else {
+      tasks.run(() -> MetadataCodec.encode(metadata.items().differingFrom(digest)), done);
+    }
   }
 }

@@ -6,14 +6,10 @@ import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.ring.ClusterIdentity;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.storage.entry.DataType;
-import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -175,9 +171,7 @@ final class BootstrapSimulationTest {
           SimCluster cluster = withSeeds(simulation, 3, 3);
           cluster.needsSeedMajority = true;
           SimMember single = cluster.member(2);
-          cluster.network.isolate(List.of(single.machine));
-          single.start();
-          store(single, "own");
+          single.runAlone(Map.of("own", "1"), metadata -> {});
 
           if (simulation.seed() % 2 == 0) {
             startApart(cluster, List.of(cluster.member(0), cluster.member(1)));
@@ -188,14 +182,6 @@ final class BootstrapSimulationTest {
           simulation.runFor(Duration.ofSeconds(2));
           assertThat(reply(cluster, cluster.member(0), "GET own")).isEqualTo("1");
         });
-  }
-
-  private static void store(SimMember member, String key) {
-    long actor = member.id().actor();
-    SingleElement value = SingleElement.of(new Dot(actor, 1, 1), SimCommand.bytes("1"));
-    member.alter(
-        new Key(0, SimCommand.bytes(key)),
-        new Entry(DataType.STRING, VectorClock.EMPTY.increment(actor), Entry.NO_EXPIRY, 0, value));
   }
 
   /** The only seed is a majority by itself, and its clock makes its cluster look older. */

@@ -1,6 +1,8 @@
 package dev.rondo.server.simulation;
 
+import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.ring.ClusterIdentity;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingCodec;
 import dev.rondo.cluster.ring.RingNode;
@@ -8,6 +10,7 @@ import dev.rondo.cluster.ring.TokenAllocator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.LongStream;
 
 /**
  * Rings by the data centres of their nodes, for clusters that have formed before: making one takes
@@ -28,6 +31,26 @@ final class FormedRings {
   /** As {@link #formed}, with one node that coordinates all slots. */
   static SimCluster together(SimCluster cluster) {
     return cluster.formed(RingCodec.encode(RingCodec.decode(encoded(cluster)).withTogether(true)));
+  }
+
+  /**
+   * Gives a node the ring of a cluster whose other nodes are gone.
+   *
+   * @param isMember false for a node that was decommissioned
+   * @param wins whether that ring has precedence over those of {@link #formed}
+   */
+  static void leaveOver(SimMember node, boolean isMember, boolean wins) {
+    NodeId founder = new NodeId(1000);
+    List<RingNode> nodes =
+        LongStream.range(0, wins ? 7 : 3)
+            .mapToObj(i -> i == 1 && isMember ? node.id() : new NodeId(founder.actor() + i))
+            .map(id -> new RingNode(id, 100, "", ""))
+            .toList();
+    ClusterIdentity identity =
+        new ClusterIdentity(founder, ClusterVersion.CURRENT, wins ? 0 : 1, false);
+    node.disk.ring.save(
+        RingCodec.encode(
+            new TokenAllocator(founder).create(nodes, SimCluster.REPLICAS).with(identity)));
   }
 
   private static byte[] encoded(SimCluster cluster) {

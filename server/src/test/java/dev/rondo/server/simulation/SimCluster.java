@@ -57,6 +57,8 @@ final class SimCluster {
   /** Of the nodes that start from now on. Most scenarios need to know where the leases are. */
   ShareSettings shares = new ShareSettings(0, 0);
 
+  private boolean sharesMetadata;
+
   /** Clients that were ever started. */
   int clients;
 
@@ -131,6 +133,12 @@ final class SimCluster {
     }
   }
 
+  /** Lets all nodes exchange metadata; to be called before they start. */
+  void shareMetadata() {
+    sharesMetadata = true;
+    members.forEach(member -> member.sharesMetadata = true);
+  }
+
   /** Adds a node that is yet to be started. */
   SimMember add() {
     return add(address(members.size() + 1));
@@ -170,6 +178,7 @@ final class SimCluster {
             seedAddresses,
             slowPercent,
             centres.get(members.size() % centres.size()));
+    member.sharesMetadata = sharesMetadata;
     members.add(member);
     return member;
   }

@@ -5,6 +5,7 @@ import dev.rondo.cluster.StateFile;
 import dev.rondo.cluster.simulation.SimBodyFiles;
 import dev.rondo.cluster.simulation.SimLog;
 import dev.rondo.cluster.simulation.SimTable;
+import dev.rondo.server.support.metadata.MemoryDisk;
 import dev.rondo.storage.commit.DiskGuard;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.engine.FormatFile;
@@ -86,6 +87,12 @@ final class SimDisk {
 
   /** Whether a flush may be unfinished. */
   StateFile flush = new KeptInMemory();
+
+  /** Users, functions and shared settings. */
+  MemoryDisk metadata = new MemoryDisk();
+
+  /** Whether the free space is below the limit. */
+  boolean isFull;
 
   /** What is to be dropped yet. */
   StateFile leftovers = new KeptInMemory();
@@ -275,6 +282,7 @@ final class SimDisk {
     flush = new KeptInMemory();
     clock = new KeptInMemory();
     rollbackCounters = new KeptInMemory();
+    metadata = new MemoryDisk();
     merge = new KeptInMemory();
     leftovers = new KeptInMemory();
   }

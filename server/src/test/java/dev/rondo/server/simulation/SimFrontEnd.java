@@ -44,7 +44,6 @@ import dev.rondo.server.session.ClientConnection;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Subscriptions;
-import dev.rondo.server.support.metadata.MemoryDisk;
 import dev.rondo.server.support.metadata.Metadata;
 import dev.rondo.storage.Completion;
 import java.time.InstantSource;
@@ -72,11 +71,14 @@ final class SimFrontEnd implements ForwardHandler {
   private final Witnesses witnesses;
   private final Dispatcher dispatcher;
   private final ForwardService forwards;
+  final Metadata metadata;
+  final MetadataExchange exchange;
 
   SimFrontEnd(
       Node node,
       Replica replica,
       SimNode machine,
+      Metadata.Disk disk,
       InstantSource clock,
       Witnesses witnesses,
       BooleanSupplier hasMemory) {
@@ -110,6 +112,9 @@ final class SimFrontEnd implements ForwardHandler {
             new ClusterRouting(
                 peers, replica, () -> false, node.keyspace().transactions()::awaitEffects),
             blocked);
+    this.metadata = new Metadata(disk, replica::nextHybridTime, state.self().actor());
+    this.exchange = new MetadataExchange(peers, Runnable::run, metadata);
+    node.beforeJoining(ring -> metadata.yieldToCluster(ring.epoch()));
     this.forwards = forwardService(pause, awaited);
   }
 
@@ -142,10 +147,7 @@ final class SimFrontEnd implements ForwardHandler {
   }
 
   private ForwardService forwardService(ClientPause pause, AwaitedKeys awaited) {
-    ClusterState state = node.state();
 
-    long self = state.self().actor();
-    Metadata metadata = new Metadata(new MemoryDisk(), replica::nextHybridTime, self);
     return new ForwardService(
         node.state(),
         dispatcher.forOtherNodes(dispatcher.keyspace()),
@@ -160,7 +162,7 @@ final class SimFrontEnd implements ForwardHandler {
         List.of(
             new KeyspaceService(replica, awaited, pause, clock, DATABASES),
             new SubscriberService(new Subscriptions()),
-            new MetadataExchange(peers, Runnable::run, metadata)));
+            exchange));
   }
 
   Dispatcher dispatcher() {

@@ -1,10 +1,14 @@
 package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.ClusterVersion;
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.gossip.Affiliation;
 import dev.rondo.cluster.gossip.LeaseShare;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.node.NodeSettings;
@@ -23,6 +27,7 @@ import dev.rondo.cluster.transport.OpenParts;
 import dev.rondo.cluster.transport.RelayMessages;
 import dev.rondo.cluster.transport.Transport;
 import dev.rondo.cluster.vectorclock.Deletions;
+import dev.rondo.server.support.metadata.Metadata;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.RangeLimits;
@@ -30,6 +35,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.VectorClock;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -37,6 +43,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +69,9 @@ final class SimMember implements Inbox {
 
   /** What the node reports from its next start on. */
   int protocolVersion = ClusterVersion.CURRENT;
+
+  /** Whether it pulls metadata from its next start on. Most scenarios count or drop messages. */
+  boolean sharesMetadata;
 
   private final Simulation simulation;
   private final History history;
@@ -305,13 +315,57 @@ final class SimMember implements Inbox {
                   node,
                   replica,
                   self,
+                  disk.metadata,
                   time,
                   witnesses,
                   () -> !isMemoryScarce || random.nextBoolean());
           node.start();
+          if (sharesMetadata) {
+            frontEnd.exchange.start();
+          }
           beginExpiry(real, time);
           return this;
         });
+  }
+
+  /** Runs the directory as a single node for a moment, which stores some strings. */
+  void runAlone(Map<String, String> strings, Consumer<Metadata> changes) {
+    machine.start(
+        self -> {
+          SimThreads threads = new SimThreads(self.scheduler(), simulation.newRandom());
+          InstantSource time = self.wallClock();
+          Replica replica =
+              new Replica(disk.open(time, threads), time, new HybridClock(time), Deletions.PURGE);
+          strings.forEach(
+              (key, value) ->
+                  replica
+                      .keyspace()
+                      .update(
+                          new Key(0, SimCommand.bytes(key)),
+                          Consistency.ONE,
+                          (current, now) ->
+                              Change.putString(true, SimCommand.bytes(value), Entry.NO_EXPIRY),
+                          Completions.of(
+                              stored -> {},
+                              cause -> {
+                                throw new AssertionError(cause);
+                              })));
+          var unused =
+              self.scheduler()
+                  .schedule(
+                      100,
+                      () ->
+                          replica
+                              .store()
+                              .transactExclusively(
+                                  rows -> true, Completions.always(() -> {}))); // commits
+          Metadata metadata = new Metadata(disk.metadata, replica::nextHybridTime, id().actor());
+          changes.accept(metadata);
+          metadata.save();
+          return this;
+        });
+    simulation.runFor(Duration.ofMillis(1200)); // until the log is synced
+    crash();
   }
 
   private WatchedStore.Watcher watcher() {
@@ -362,7 +416,8 @@ final class SimMember implements Inbox {
         0,
         false,
         LeaseShare.FULL,
-        0);
+        0,
+        Affiliation.NONE);
   }
 
   /** Begins a commit when a message leaves, and remembers the writes that are in flight. */
@@ -510,6 +565,9 @@ final class SimMember implements Inbox {
 
   @Override
   public void receive(NodeId from, Message message, ReplyTo replyTo) {
+    if (node == null) {
+      return; // it runs alone
+    }
     if (message instanceof Message.Reply reply) {
       OpenParts open = awaited.get(reply.id());
       if (open != null && open.end(reply.parts()) > 0 && open.isEmpty()) {
@@ -522,7 +580,9 @@ final class SimMember implements Inbox {
 
   @Override
   public void disconnected(NodeId peer, NodeAddress address) {
-    node().disconnected(peer, address);
+    if (node != null) {
+      node.disconnected(peer, address);
+    }
   }
 
   /** Lets a reply leave the process. */
@@ -557,7 +617,7 @@ final class SimMember implements Inbox {
     busy.remove(connection);
   }
 
-  private SimFrontEnd frontEnd() {
+  SimFrontEnd frontEnd() {
     return Objects.requireNonNull(frontEnd, "the node does not run");
   }
 

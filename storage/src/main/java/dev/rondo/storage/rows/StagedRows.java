@@ -187,7 +187,7 @@ final class StagedRows implements StoreTransaction.Rows {
   @Override
   public void forgetFlush(int database) {
     requireExclusive();
-    if (map.flushedUpTo(database) != 0) {
+    if (map.flushedUpTo(database) != 0 || map.retention().has(database)) {
       Retention rest =
           map.retention().without(each -> each.database() == database).uncovering(database);
       map = map.withFlushedUpTo(database, 0).with(rest);

@@ -24,6 +24,11 @@ public final class HybridClock {
     physical = source;
   }
 
+  /** Forgets all earlier times. Only for a node that has shown none of them to another. */
+  public void reset() {
+    last.set(0);
+  }
+
   /**
    * The milliseconds of the present hybrid time. Measure the age of a hybrid time against this,
    * because it may be ahead of the wall clock.

@@ -2,6 +2,7 @@ package dev.rondo.server.admin.doctor;
 
 import static dev.rondo.server.admin.doctor.Words.duration;
 
+import dev.rondo.cluster.ringchange.ClusterAdmission;
 import dev.rondo.server.admin.doctor.Layout.Node;
 import dev.rondo.server.admin.doctor.Layout.State;
 import java.time.Duration;
@@ -86,7 +87,25 @@ final class ClusterChecks {
   }
 
   private void bootstrap() {
-    if (survey.layout().isProvisional()) {
+    Layout layout = survey.layout();
+    if (!layout.strangers().isEmpty()) {
+      findings.accept(
+          Check.FOREIGN_NODE.found(
+              "Nodes of another cluster are refused: %s.".formatted(Words.list(layout.strangers())),
+              ClusterAdmission.REMEDY + ". To see a node's cluster, run there:",
+              "rondo nodes"));
+    }
+    for (Layout.Node node : layout.nodes()) {
+      if (!node.canBeAsked() && layout.donors().contains(node.id())) {
+        findings.accept(
+            Check.HANDOVER_STUCK.found(
+                "%s went down while it handed over its keys, so requests for unknown keys fail."
+                    .formatted(node.label()),
+                "Start it, or give up its remaining keys:",
+                "rondo forget " + node.id()));
+      }
+    }
+    if (layout.isProvisional()) {
       findings.accept(
           Check.CLUSTER_PROVISIONAL.found(
               "The cluster is provisional: it was bootstrapped without a majority of its seeds.",

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param change of the ring; null for none
  * @param isUpgrading whether there is a ring, but its cluster version is that of an earlier release
  * @param isProvisional whether the cluster was bootstrapped without a majority of its seeds
+ * @param strangers the addresses of the nodes of other clusters that are in contact with this one
+ * @param donors the nodes that still have keys to hand over
  */
 public record Layout(
     NodeId self,
@@ -30,7 +32,9 @@ public record Layout(
     List<Level> levels,
     @Nullable Change change,
     boolean isUpgrading,
-    boolean isProvisional) {
+    boolean isProvisional,
+    List<String> strangers,
+    List<NodeId> donors) {
 
   /** The state of a node. */
   public enum State {
@@ -152,6 +156,8 @@ public record Layout(
         List.of(Level.Named.ONE),
         null,
         false,
-        false);
+        false,
+        List.of(),
+        List.of());
   }
 }

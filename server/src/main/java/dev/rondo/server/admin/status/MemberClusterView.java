@@ -130,7 +130,9 @@ public final class MemberClusterView implements ClusterView {
             .toList(),
         topology == null ? null : change(topology),
         topology != null && topology.identity().version() < ClusterVersion.CURRENT,
-        topology != null && topology.identity().isProvisional());
+        topology != null && topology.identity().isProvisional(),
+        view.strangers().stream().map(stranger -> stranger.clientAddress().toString()).toList(),
+        view.donors());
   }
 
   private Layout.Node describe(Member member, MembershipView view, long clockOffsetMillis) {

@@ -36,6 +36,30 @@ public final class Items {
     return new Items(kept);
   }
 
+  /**
+   * Returns what a node keeps when it joins a cluster. Its shared settings end, and its users and
+   * functions stay without its deletions.
+   *
+   * @param stamp for these items; lower than every stamp in that cluster
+   */
+  Items yielding(Stamp stamp) {
+    Items kept = EMPTY;
+    for (Namespace namespace : namespaces.keySet()) {
+      Map<String, Item> items = new HashMap<>(in(namespace));
+      switch (namespace) {
+        case USERS, FUNCTIONS -> {
+          items.values().removeIf(item -> item.text() == null);
+          items.replaceAll((key, item) -> Item.of(stamp, item.text()));
+        }
+        case SETTINGS -> items.replaceAll((key, item) -> Item.of(stamp, null));
+        case STATES, TRANSIENT_SETTINGS -> items.clear();
+        case NAMES, EVENTS, COMMANDS, CREDENTIAL_HISTORY, CONFIGURED_USERS -> {} // only records
+      }
+      kept = kept.merge(namespace, items);
+    }
+    return kept;
+  }
+
   public boolean isEmpty() {
     return namespaces.isEmpty();
   }

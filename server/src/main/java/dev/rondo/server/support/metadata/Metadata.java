@@ -118,6 +118,21 @@ public final class Metadata {
     save();
   }
 
+  /**
+   * Makes sure, durably, that nothing here overrides the metadata of a cluster that this node is
+   * about to join. The listeners run at the first {@link #merge}.
+   *
+   * @param epoch of its ring; what a node brought earlier wins, whatever the clocks say
+   */
+  public void yieldToCluster(long epoch) {
+    synchronized (saving) {
+      synchronized (this) {
+        items = items.yielding(new Stamp(Long.MIN_VALUE / 2 - epoch, node));
+      }
+      save();
+    }
+  }
+
   /** Whether there are changes that {@link #save} has not written. */
   public boolean isChanged() {
     return !durable(items).equals(saved);

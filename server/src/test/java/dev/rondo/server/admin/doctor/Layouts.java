@@ -42,7 +42,15 @@ public final class Layouts {
       Collections.rotate(ring, 1);
     }
     return new Layout(
-        new NodeId(self), all, ranges, List.of(Level.Named.QUORUM), null, false, false);
+        new NodeId(self),
+        all,
+        ranges,
+        List.of(Level.Named.QUORUM),
+        null,
+        false,
+        false,
+        List.of(),
+        List.of());
   }
 
   /** The facts of a healthy node, with one field added or replaced. */

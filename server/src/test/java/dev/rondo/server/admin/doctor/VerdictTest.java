@@ -87,7 +87,9 @@ class VerdictTest {
             List.of(level),
             change,
             isUpgrading,
-            isProvisional);
+            isProvisional,
+            List.of(),
+            List.of());
     return Verdict.of(new Survey(layout, facts, silent, 0));
   }
 

@@ -2,6 +2,7 @@ package dev.rondo.server.command.cluster;
 
 import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.gossip.Affiliation;
 import dev.rondo.cluster.gossip.LeaseShare;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
@@ -70,7 +71,8 @@ final class ClusterFixture {
         0,
         false,
         LeaseShare.FULL,
-        0);
+        0,
+        Affiliation.NONE);
   }
 
   ClusterReport report() {

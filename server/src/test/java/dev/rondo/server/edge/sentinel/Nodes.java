@@ -2,6 +2,7 @@ package dev.rondo.server.edge.sentinel;
 
 import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.gossip.Affiliation;
 import dev.rondo.cluster.gossip.LeaseShare;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
@@ -31,7 +32,8 @@ final class Nodes {
             0,
             false,
             LeaseShare.FULL,
-            0)
+            0,
+            Affiliation.NONE)
         .withSentinelPort(26_379);
   }
 

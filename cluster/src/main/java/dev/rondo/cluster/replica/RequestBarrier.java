@@ -1,0 +1,18 @@
+package dev.rondo.cluster.replica;
+
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
+import dev.rondo.storage.key.Key;
+import java.util.List;
+
+/** What requests have to pass while this node's copies do not show the state of their keys. */
+public interface RequestBarrier {
+  /**
+   * Lets a request wait until it may use some keys.
+   *
+   * @param keys none for a request that may use all
+   * @param done fails with UNAVAILABLE at the deadline
+   */
+  void pass(List<Key> keys, Level level, long deadlineNanos, Completion<Done> done);
+}

@@ -1,0 +1,221 @@
+package dev.rondo.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.gossip.Member;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.server.support.metadata.Metadata;
+import dev.rondo.server.support.metadata.Namespace;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What a node brings from outside does no harm to a cluster, and its keys are not lost. */
+final class AdmissionSimulationTest {
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final int KEYS = 1500;
+
+  private static SimCluster serving(Simulation simulation) {
+    SimCluster cluster = new SimCluster(simulation, 3, 3, false, 0);
+    cluster.shareMetadata();
+    FormedRings.formed(cluster).awaitTime();
+    assertThat(reply(cluster, "SET session ada")).isEqualTo("OK");
+    return cluster;
+  }
+
+  private static String reply(SimCluster cluster, String line) {
+    return cluster.ask(cluster.member(0), line).text();
+  }
+
+  private static Map<String, String> manyKeys() {
+    return IntStream.range(0, KEYS).boxed().collect(Collectors.toMap(i -> "k" + i, i -> "1"));
+  }
+
+  /** Starts a single node with many keys, and returns when all nodes have met it. */
+  private static SimMember startDonor(SimCluster cluster) {
+    SimMember single = cluster.add();
+    single.runAlone(manyKeys(), metadata -> {});
+    single.start();
+    single.slowDisk(40);
+    cluster.simulation.runUntil(
+        "the nodes have met",
+        LIMIT,
+        () ->
+            cluster.members.stream()
+                .allMatch(
+                    node ->
+                        node.node().ring() != null
+                            && node.node().state().donors().contains(single.id())));
+    return single;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  void leftoverDirectoryIsRefusedAndUntouched(boolean wasMember, boolean wins) {
+    Seeds.run(
+        Seeds.count(1, 3),
+        simulation -> {
+          SimCluster cluster = serving(simulation);
+          Ring ring = cluster.member(0).node().ring();
+          SimMember old = cluster.add();
+          old.runAlone(
+              Map.of("stale", "1"), metadata -> metadata.put(Namespace.USERS, "eve", "on"));
+          FormedRings.leaveOver(old, wasMember, wins);
+          byte[] oldRing = old.disk.ring.load();
+
+          old.start();
+          simulation.runFor(Duration.ofSeconds(8));
+
+          for (SimMember member : cluster.members.subList(0, 3)) {
+            assertThat(member.node().ring()).isEqualTo(ring);
+            assertThat(member.node().members().members()).hasSize(3);
+            assertThat(member.node().members().strangers())
+                .extracting(Member::id)
+                .containsExactly(old.id());
+            assertThat(member.frontEnd().metadata.items(Namespace.USERS)).isEmpty();
+          }
+          assertThat(reply(cluster, "MGET session stale")).isEqualTo("ada, (nil)");
+          assertThat(old.disk.ring.load()).isEqualTo(oldRing);
+          assertThat(old.rows()).containsOnlyKeys(CommitScene.key("stale"));
+
+          cluster.wipe(old).start();
+          cluster.heal();
+          assertThat(cluster.member(0).node().members().strangers()).isEmpty();
+        });
+  }
+
+  @Test
+  void newClusterIsBootstrappedBesideTheDirectoryOfADecommissionedNode() {
+    Seeds.run(
+        Seeds.count(1, 3),
+        simulation -> {
+          SimCluster cluster = new SimCluster(simulation, 4, 3, false, 0);
+          SimMember old = cluster.member(3);
+          FormedRings.leaveOver(old, false, true);
+          cluster.left.add(old);
+          old.start();
+
+          cluster.heal();
+
+          assertThat(reply(cluster, "SET session ada")).isEqualTo("OK");
+          assertThat(old.node().members().strangers()).hasSize(3);
+        });
+  }
+
+  @Test
+  void keysThatAreBeingHandedOverNeverLookAbsent() {
+    Seeds.run(
+        Seeds.count(1, 6),
+        simulation -> {
+          SimCluster cluster = serving(simulation);
+          SimMember single = startDonor(cluster);
+
+          assertThat(reply(cluster, "FLUSHALL"))
+              .startsWith("CLUSTERDOWN a new node is still handing");
+          assertThat(cluster.ask(single, "GET k0").text()).isEqualTo("1");
+          assertThat(reply(cluster, "INCR k1")).isEqualTo("2");
+          assertThat(reply(cluster, "DEL k2 k3 k4")).isEqualTo("3");
+          assertThat(single.node().state().donors()).as("the handover is not over").isNotEmpty();
+          single.crash();
+          cluster.heal();
+
+          assertThat(reply(cluster, "MGET k1 k2 k3 k4")).isEqualTo("2, (nil), (nil), (nil)");
+          assertThat(reply(cluster, "EXISTS " + String.join(" ", manyKeys().keySet())))
+              .isEqualTo("" + (KEYS - 3));
+        });
+  }
+
+  @Test
+  void lostDonorBlocksOnlyUnknownKeysUntilItIsForgotten() {
+    Seeds.run(
+        Seeds.count(1, 3),
+        simulation -> {
+          SimCluster cluster = serving(simulation);
+          SimMember single = startDonor(cluster);
+
+          cluster.lose(single);
+          simulation.runFor(Duration.ofSeconds(3));
+
+          assertThat(reply(cluster, "GET session")).isEqualTo("ada");
+          assertThat(reply(cluster, "GET unknown"))
+              .startsWith("CLUSTERDOWN keys are still being handed over");
+          cluster.forget(cluster.member(0), single);
+          simulation.runFor(Duration.ofSeconds(1));
+          assertThat(reply(cluster, "GET unknown")).isEqualTo(Answer.NIL);
+        });
+  }
+
+  @Test
+  void joiningNodeAddsUsersAndFunctionsAndOverridesNothing() {
+    Seeds.run(
+        Seeds.count(1, 3),
+        simulation -> {
+          SimCluster cluster = serving(simulation);
+          Metadata own = cluster.member(0).frontEnd().metadata;
+          own.initialize(Namespace.USERS, "app", "of the cluster");
+          own.put(Namespace.USERS, "deleted", null);
+          own.put(Namespace.FUNCTIONS, "library", "of the cluster");
+          SimMember tried = cluster.add();
+          tried.machine.jumpWallClock(Duration.ofHours(2));
+          tried.runAlone(
+              Map.of(),
+              metadata -> {
+                metadata.put(Namespace.SETTINGS, "maxmemory", "1mb");
+                metadata.put(Namespace.FUNCTIONS, Namespace.FLUSH_KEY, null);
+                metadata.put(Namespace.FUNCTIONS, "new", "brought");
+                List.of("app", "deleted", "new")
+                    .forEach(user -> metadata.put(Namespace.USERS, user, "brought"));
+              });
+          tried.start();
+          tried.frontEnd().metadata.append(Namespace.EVENTS, "started", null);
+
+          cluster.heal();
+
+          for (SimMember member : cluster.members) {
+            Metadata metadata = member.frontEnd().metadata;
+            assertThat(metadata.text(Namespace.SETTINGS, "maxmemory")).isEmpty();
+            assertThat(
+                    Stream.of("app", "deleted", "new")
+                        .map(user -> metadata.text(Namespace.USERS, user)))
+                .containsExactly("of the cluster", "", "brought");
+            assertThat(
+                    Stream.of("library", "new")
+                        .map(name -> metadata.text(Namespace.FUNCTIONS, name)))
+                .containsExactly("of the cluster", "brought");
+            assertThat(member.hybridMillis() - member.timeMillis()).isLessThan(1000);
+          }
+        });
+  }
+
+  @Test
+  void flushOfAnotherClusterRemovesNothingInARecovery() {
+    Seeds.run(
+        Seeds.count(1, 3),
+        simulation -> {
+          SimCluster cluster = serving(simulation);
+          SimMember other = cluster.wipe(cluster.member(2));
+          cluster.network.isolate(List.of(other.machine));
+          other.start();
+          simulation.runUntil("it has a cluster of its own", LIMIT, other::isServing);
+          assertThat(cluster.ask(other, "FLUSHALL").text()).isEqualTo("OK");
+          other.crash();
+          cluster.endFaults();
+          cluster.replace(cluster.member(0), cluster.member(2), other);
+          cluster.heal();
+
+          for (SimMember member : cluster.present()) {
+            member.losePower();
+            cluster.heal();
+            assertThat(member.applied(CommitScene.key("session"))).isNotNull();
+          }
+        });
+  }
+}
