@@ -129,8 +129,11 @@ backups:
     secret: ""
   # A PersistentVolumeClaim that all nodes can mount (ReadWriteMany).
   claim: ""
-  schedule: "0 3 * * *"
+  # More often than sessions expire. For a longer interval, also raise the setting backup-max-age.
+  schedule: "*/15 * * * *"
   keep: 7
+  # How long a node may take to store its part. The first backup copies all data.
+  limitSeconds: 21600
   # The ACL user of the job; empty for "default".
   user: ""
   # The key of the chart's Secret that has this user's password.

@@ -29,6 +29,18 @@ tests:
           - exp_labels: {job: r, finding: backup-old, severity: info}
             exp_annotations: {summary: "Advice: backup-old. Run rondo doctor."}
 
+  - name: a flush is reported at once, for as long as it can be undone
+    interval: 1m
+    input_series:
+      - {series: 'rondo_health_findings{job="r", instance="a", finding="flush-undoable", severity="advice"}', values: 0 1x29 0x5}
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: RondoFlushUndoable
+        exp_alerts:
+          - exp_labels: {job: r, severity: critical}
+            exp_annotations: {summary: "A database was flushed. If that was an accident, run rondo doctor now for the command that undoes it."}
+      - {eval_time: 32m, alertname: RondoFlushUndoable}
+
   - name: a restart and a single node are no risk to report, but a lost node is
     interval: 1m
     input_series:

@@ -26,6 +26,13 @@ groups:
         annotations:
           summary: "Requests may fail or become slow: {{ $labels.finding }}. Run rondo doctor."
 
+      # Without a delay: the flushed data is discarded after flush-undo-time.
+      - alert: RondoFlushUndoable
+        expr: max by (namespace, job) (rondo_health_findings{finding="flush-undoable"}) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A database was flushed. If that was an accident, run rondo doctor now for the command that undoes it."
+
       - alert: RondoAdvice
         expr: max by (namespace, job, finding) (rondo_health_findings{severity="advice"}) > 0
         for: 6h

@@ -33,7 +33,7 @@ build() (
   "$root/scripts/rondo" prepare || true
 )
 
-# Jars in RONDO_LIB are used as they are.
+# Jars in RONDO_LIB, and those of an unpacked archive, are used as they are.
 build_if_needed() {
-  [[ -n "${RONDO_LIB:-}" ]] || is_fresh || build
+  [[ -n "${RONDO_LIB:-}" || -d "$root/lib" ]] || is_fresh || build
 }

@@ -3,6 +3,7 @@ package dev.rondo.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.Program;
+import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.storage.Effort;
 import dev.rondo.storage.Prerequisites;
@@ -74,12 +75,15 @@ class PackageTest {
         .containsExactly(
             "LICENSE",
             "bin",
+            "deploy",
             "doc",
+            "examples",
             "lib",
             "rondo-backup.service",
             "rondo-backup.timer",
             "rondo.conf",
-            "rondo.service");
+            "rondo.service",
+            "scripts");
     assertThat(directory.resolve("rondo/doc/docs/reference/restart-crash.svg")).exists();
 
     String started =
@@ -140,6 +144,35 @@ class PackageTest {
           }
         }
       }
+    }
+  }
+
+  @Test
+  void theManualWorksFromTheArchive() throws IOException {
+    shell("mkdir manual && tar -xzf rondo-*.tar.gz -C manual --strip-components 1");
+    Path top = directory.resolve("manual");
+    for (String page : shell("find manual/doc -name '*.md'").lines().toList()) {
+      Path file = directory.resolve(page);
+      Pattern.compile("]\\(([^)#:]+)[)#]")
+          .matcher(Files.readString(file))
+          .results()
+          .forEach(link -> assertThat(file.resolveSibling(link.group(1))).as(page).exists());
+    }
+    assertThat(top.resolve("examples/tutorial/LoginApp.java")).exists();
+    assertThat(top.resolve("deploy/chart/templates/nodes.yaml")).exists();
+
+    Prerequisites.requireProgram("ps");
+    String cluster = "JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1 manual/scripts/cluster ";
+    try {
+      assertThat(
+              shell(
+                  cluster
+                      + "start 1 --port "
+                      + RondoCluster.freePortRange(1)
+                      + " -- --requirepass p"))
+          .contains("running");
+    } finally {
+      shell(cluster + "stop");
     }
   }
 }

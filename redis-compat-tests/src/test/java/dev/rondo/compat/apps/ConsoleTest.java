@@ -119,6 +119,7 @@ class ConsoleTest {
     browser.await(".found:has-text('127.0.0.1:" + cluster.node(2).port() + " is down.')");
     browser.await(".may-stop:has-text('Do not stop.')");
     browser.await(".may-stop:has-text('Down since')");
+    browser.await(".details:has-text('No backup')");
     String colour = "getComputedStyle(document.querySelector('.node.down %s')).color";
     assertThat(browser.run("evaluate", colour.formatted(".may-stop strong")))
         .isEqualTo(browser.run("evaluate", colour.formatted(".badge")));

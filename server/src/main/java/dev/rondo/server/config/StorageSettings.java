@@ -72,6 +72,13 @@ public final class StorageSettings {
           "PEM file with the CAs of the S3-compatible server; empty to use AWS_CA_BUNDLE or"
               + " the public CAs.");
 
+  public static final Setting<Integer> BACKUP_MAX_AGE =
+      changeable(
+          "backup-max-age",
+          integer(1, Integer.MAX_VALUE),
+          3600,
+          "Age of the last backup, in seconds, above which the doctor reports it as old.");
+
   public static final Setting<Integer> DATABASES =
       fixed("databases", integer(1, MAX_DATABASES), 16, "Number of logical databases.");
 
@@ -245,6 +252,7 @@ public final class StorageSettings {
           BACKUP_DIR,
           BACKUP_S3_ENDPOINT,
           BACKUP_S3_REGION,
+          BACKUP_MAX_AGE,
           BACKUP_S3_CA_CERT_FILE,
           DATABASES,
           APPENDFSYNC,

@@ -348,6 +348,13 @@ class DoctorTest {
 
       node.clockOffset(Duration.ofDays(3));
       assertThat(awaitFinding(node, Check.BACKUP_OLD).text()).endsWith("is 3 days old.");
+      node.send("CONFIG SET backup-max-age " + Duration.ofDays(4).toSeconds());
+      LocalNode.await()
+          .untilAsserted(
+              () ->
+                  assertThat(verdict(node).findings())
+                      .extracting(Finding::finding)
+                      .doesNotContain("backup-old"));
 
       try (InputStream file = Files.newInputStream(tls.resolve("server.crt"))) {
         X509Certificate certificate =

@@ -100,6 +100,7 @@ class UnattendedClusterTest {
                 .out())
         .startsWith("OK");
     awaitText(() -> page(first, "overview"), "n2 is down.", "down-since-millis");
+    assertThat(page(first, "overview")).contains("same node-name").doesNotContain("rondo replace");
 
     NODES.set(2, new LocalNode(directory));
     start(2);

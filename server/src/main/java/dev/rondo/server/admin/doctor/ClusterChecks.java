@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -21,14 +22,15 @@ import java.util.stream.Stream;
 final class ClusterChecks {
   private static final Duration STUCK_AFTER = Duration.ofMinutes(5);
 
-  /** A daily backup may be late by some hours. */
+  /** For a node of the previous release, which has no {@code backup-max-age}. */
   private static final Duration BACKUP_OLD_AFTER = Duration.ofHours(36);
 
   /** Below 5,000 commands per second, forwarding costs too little CPU time to matter. */
   private static final long BUSY_COMMANDS_PER_MINUTE = 300_000;
 
   private static final int MANY_FORWARDED_PERCENT = 25;
-  private static final String BACKUP_REMEDY = "Set backup-dir, and run this every day:";
+  private static final String BACKUP_REMEDY =
+      "Set backup-dir, and run this more often than sessions expire:";
 
   private final Survey survey;
   private final Map<Node, Facts> answers;
@@ -218,13 +220,17 @@ final class ClusterChecks {
                     Check.BACKUP_MISSING.found(
                         "There is no backup of %s.".formatted(nodes), BACKUP_REMEDY, command)));
     long oldest = answers.values().stream().mapToLong(this::backupAgeMillis).max().orElse(0);
-    nodesWhere(facts -> backupAgeMillis(facts) > BACKUP_OLD_AFTER.toMillis())
+    nodesWhere(
+            facts ->
+                backupAgeMillis(facts)
+                    > Objects.requireNonNullElse(
+                        facts.backupMaxAgeMillis(), BACKUP_OLD_AFTER.toMillis()))
         .ifPresent(
             nodes ->
                 findings.accept(
                     Check.BACKUP_OLD.found(
                         "The last backup of %s is %s old.".formatted(nodes, duration(oldest)),
-                        "Find out why the daily backup fails, and run:",
+                        "Find out why the scheduled backup fails, and run:",
                         command)));
   }
 

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param leases null without a cluster, and from release 0.1.0
  * @param certificateExpiresMillis of the certificate that expires first; null without TLS
  * @param backupMillis when it last wrote its part of a backup; null for never
+ * @param backupMaxAgeMillis {@code backup-max-age}; null from the previous release
  * @param isBusOpen whether it admits other nodes without a secret
  * @param hasPreviousSecret null unless {@code cluster-previous-secret} is set
  * @param outdatedUsers those whose configuration on it is not in effect; null for none
@@ -48,6 +49,7 @@ public record Facts(
     @Nullable Move move,
     @Nullable Long certificateExpiresMillis,
     @Nullable Long backupMillis,
+    @Nullable Long backupMaxAgeMillis,
     boolean isBusOpen,
     @Nullable Boolean hasPreviousSecret,
     @Nullable List<String> outdatedUsers,

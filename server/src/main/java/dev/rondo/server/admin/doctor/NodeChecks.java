@@ -154,6 +154,14 @@ final class NodeChecks {
                     other.state() == Layout.State.JOINING
                         && other.dataCentre().equals(node.dataCentre()))
             .findFirst();
+    if (waiting.isEmpty() && !node.name().isEmpty()) {
+      found(
+          Check.NODE_DOWN,
+          text,
+          "Start it again. If its data is lost, start an empty node with the same node-name, which takes its place automatically.",
+          "");
+      return;
+    }
     found(
         Check.NODE_DOWN,
         text,

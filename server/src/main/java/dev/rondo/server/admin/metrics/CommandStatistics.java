@@ -5,6 +5,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 
 /**
  * Calls, errors and latencies by command. Written by event loops without locks; any thread may call
@@ -56,10 +57,11 @@ public final class CommandStatistics {
     return figures;
   }
 
-  /** The durations of all commands together. */
-  public LatencyDistribution latency() {
-    return cells.values().stream()
-        .map(cell -> cell.latency.distribution())
+  /** The durations of some commands together. */
+  public LatencyDistribution latency(Predicate<String> names) {
+    return cells.entrySet().stream()
+        .filter(cell -> names.test(cell.getKey()))
+        .map(cell -> cell.getValue().latency.distribution())
         .reduce(LatencyDistribution.EMPTY, LatencyDistribution::plus);
   }
 

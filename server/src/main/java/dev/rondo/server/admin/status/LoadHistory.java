@@ -7,12 +7,17 @@ import dev.rondo.storage.store.StoreStatistics;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** Takes the samples of this node's {@link History}; on one thread. */
 public final class LoadHistory {
   private static final double PERCENTILE = 99;
   private static final long MINUTE_MILLIS = 60_000;
+
+  /** These take seconds by their nature, and would flatten the graph of latency. */
+  private static final Pattern MAINTENANCE =
+      Pattern.compile("save|(backup|undoflush|rebalance)\\|.*");
 
   private record Totals(
       LatencyDistribution latency, long errors, long reads, long diskReads, long diskBytes) {}
@@ -68,7 +73,7 @@ public final class LoadHistory {
   private Totals totals() {
     StoreStatistics statistics = store.statistics();
     return new Totals(
-        metrics.commands().latency(),
+        metrics.commands().latency(name -> !MAINTENANCE.matcher(name).matches()),
         metrics.server().figures().errorReplies(),
         statistics.cacheHits() + statistics.cacheMisses(),
         store.diskReads(),

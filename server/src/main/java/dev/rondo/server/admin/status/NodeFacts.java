@@ -119,6 +119,7 @@ public final class NodeFacts implements Supplier<Facts> {
         clusterView.move(),
         certificateExpiresMillis(),
         parts.lastBackup().millis(),
+        TimeUnit.SECONDS.toMillis(config.get(StorageSettings.BACKUP_MAX_AGE)),
         ClusterSettings.isCluster(config) && !ClusterSettings.requiresSecret(config),
         isRotatingSecret() ? true : null,
         Optional.of(parts.outdatedUsers().get()).filter(names -> !names.isEmpty()).orElse(null),

@@ -3,7 +3,7 @@
 const WHOLE = new Intl.NumberFormat('en', {maximumFractionDigits: 0});
 const SHORT = new Intl.NumberFormat('en', {notation: 'compact', maximumSignificantDigits: 3});
 const ROUND = new Intl.NumberFormat('en', {maximumSignificantDigits: 3});
-const CLOCK = new Intl.DateTimeFormat('en-GB', {timeStyle: 'medium'});
+const CLOCK = new Intl.DateTimeFormat('en-GB', {timeStyle: 'long'});
 const DAY = new Intl.DateTimeFormat('en-GB', {day: 'numeric', month: 'short', year: 'numeric'});
 
 export const whole = (number) => WHOLE.format(number);

@@ -99,6 +99,7 @@ function card({verdict, figures}, node) {
         figure('Hints', () => short(its.hints.reduce((sum, each) => sum + each.count, 0))),
         figure('Peer latency', () => peerLatency(verdict, its.leases.roundTripMicros)),
       ]),
+    its && h('p.details', its.backupMillis ? `Last backup: ${date(its.backupMillis)}` : 'No backup'),
     h(`p.may-stop.${node.mayStop ? 'yes' : 'no'}`,
       node.state !== 'down' && h('strong', node.mayStop ? 'Safe to stop. ' : 'Do not stop. '),
       node.downSinceMillis && h('strong', `Down since ${date(node.downSinceMillis)}. `),
