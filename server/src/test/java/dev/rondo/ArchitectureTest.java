@@ -314,7 +314,7 @@ final class ArchitectureTest {
     @Override
     public boolean includes(Location location) {
       // The tests of another module come as a directory or, once they are packaged, as a jar.
-      return !location.contains("/test-classes/") && !location.contains("-tests.jar");
+      return !location.contains("/test-classes/") && !location.contains("tests.jar");
     }
   }
 }

@@ -8,7 +8,6 @@ import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.store.HintStore;
-import dev.rondo.storage.version.HybridClock;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
@@ -82,7 +81,7 @@ final class Promises {
 
   /** Gives this node's promise, if it can. */
   boolean give(long upTo) {
-    long ageMillis = local.hybridClock().millis() - HybridClock.millisOf(upTo);
+    long ageMillis = local.hybridClock().now().millisSince(upTo);
     boolean can =
         state.isCaughtUp(state.self())
             && ageMillis > 0
@@ -111,7 +110,7 @@ final class Promises {
       return;
     }
 
-    long upTo = HybridClock.ofMillis(local.hybridClock().millis() - settleAgeMillis);
+    long upTo = local.hybridClock().now().timeBefore(settleAgeMillis);
     List<NodeId> others =
         members.get().stream().filter(node -> !node.equals(state.self())).toList();
     if (!others.stream().allMatch(state::isLive) || !give(upTo)) {

@@ -12,7 +12,7 @@ import dev.rondo.storage.store.PurgedChunk;
 import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.Store;
-import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.HybridInstant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -174,7 +174,7 @@ final class Purge {
    */
   private boolean mayHaveJustExpired(Entry entry, long settledUpTo) {
     long now = wallMillis.getAsLong();
-    long oldEnough = Math.min(HybridClock.millisOf(settledUpTo), now - expiryMarginMillis);
+    long oldEnough = HybridInstant.of(settledUpTo).clusterMillisAtMost(now - expiryMarginMillis);
     return entry.hasExpiry() && entry.expireAtMillis() > oldEnough && entry.expireAtMillis() <= now;
   }
 

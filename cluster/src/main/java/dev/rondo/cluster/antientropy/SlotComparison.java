@@ -10,7 +10,6 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.SlotLeaves;
-import dev.rondo.storage.version.HybridClock;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -230,8 +229,8 @@ final class SlotComparison {
 
   private boolean isFresh(@Nullable Entry entry) {
     return entry != null
-        && HybridClock.millisOf(entry.clock().latest())
-            > parts.local().hybridClock().millis() - parts.settings().recheckMillis();
+        && parts.local().hybridClock().now().millisSince(entry.clock().latest())
+            < parts.settings().recheckMillis();
   }
 
   /** Continues with the result; a failure is counted, and ends this part. */

@@ -5,6 +5,7 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.HybridInstant;
 import java.util.Arrays;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -33,12 +34,11 @@ public record RetryGuard(long since, boolean isLater, LongSupplier flushedAt) {
   /**
    * Whether the other attempt may have run by now.
    *
-   * @param nowMillis of the present hybrid time
+   * @param now of the present hybrid time
    * @param quietSince a hybrid time since which no repetition can have run, here or on another node
    */
-  public boolean mayHaveRun(long nowMillis, long quietSince) {
-    return !isLater
-        || (nowMillis - HybridClock.millisOf(since) >= LATE_MILLIS && quietSince > since);
+  public boolean mayHaveRun(HybridInstant now, long quietSince) {
+    return !isLater || (now.millisSince(since) >= LATE_MILLIS && quietSince > since);
   }
 
   /**
@@ -50,7 +50,7 @@ public record RetryGuard(long since, boolean isLater, LongSupplier flushedAt) {
    * @throws ClusterException when the command must not run now
    */
   public void check(
-      @Nullable Entry stored, @Nullable Entry before, @Nullable Entry after, long nowMillis) {
+      @Nullable Entry stored, @Nullable Entry before, @Nullable Entry after, HybridInstant now) {
     if (!isChanged(stored)) {
       return;
     }
@@ -61,7 +61,7 @@ public record RetryGuard(long since, boolean isLater, LongSupplier flushedAt) {
     if (before == null
         || after == null
         || before.clock().equals(after.clock())
-        || !areEqual(before, after, nowMillis)) {
+        || !areEqual(before, after, now)) {
       throw mayHaveBeenApplied();
     }
   }
@@ -83,20 +83,19 @@ public record RetryGuard(long since, boolean isLater, LongSupplier flushedAt) {
         "the command may have run: its key was changed since it was sent");
   }
 
-  private boolean areEqual(Entry before, Entry after, long nowMillis) {
+  private boolean areEqual(Entry before, Entry after, HybridInstant now) {
     return before.type() == after.type()
-        && haveEqualExpiry(before, after, nowMillis)
+        && haveEqualExpiry(before, after, now)
         && haveEqualContents(before, after);
   }
 
   /** A time to live was counted from the first attempt, and is counted from now again. */
-  private boolean haveEqualExpiry(Entry before, Entry after, long nowMillis) {
+  private boolean haveEqualExpiry(Entry before, Entry after, HybridInstant now) {
     if (before.hasExpiry() != after.hasExpiry()) {
       return false;
     }
     return !before.hasExpiry()
-        || Math.abs(after.expireAtMillis() - before.expireAtMillis())
-            <= nowMillis - HybridClock.millisOf(since);
+        || Math.abs(after.expireAtMillis() - before.expireAtMillis()) <= now.millisSince(since);
   }
 
   private static boolean haveEqualContents(Entry before, Entry after) {

@@ -23,6 +23,7 @@ import dev.rondo.cluster.replication.ReadService;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.cluster.replication.WriteService;
 import dev.rondo.cluster.request.ReplicatedKeyspace;
+import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.transaction.Transactions;
 import dev.rondo.cluster.transport.ForwardMessages;
 import dev.rondo.cluster.transport.Handlers;
@@ -30,9 +31,11 @@ import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.cluster.undo.ClusterUndo;
+import dev.rondo.cluster.undo.FlushRings;
 import dev.rondo.storage.Completion;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** The parts of a node that serve requests for keys: its own clients', and those of other nodes. */
@@ -126,6 +129,11 @@ final class DataPath {
                 () -> keyspace.isDoneBefore(Long.MAX_VALUE),
                 timers),
             node.settings().databases());
+    FlushRings flushRings = new FlushRings(world.store(), world.flushRingsFile());
+    node.rings()
+        .addListener(
+            (before, after) ->
+                Optional.ofNullable(before).map(Topology::ring).ifPresent(flushRings::replaced));
     this.undo =
         new ClusterUndo(
             state,
@@ -134,6 +142,7 @@ final class DataPath {
             timers,
             world.iterations(),
             keyspace,
+            flushRings,
             node.settings().databases());
     local.undoWindow().follow(ClusterUndo.viewOf(state));
     this.reads = new ReadService(state, local, leases, timers, timeoutMillis);

@@ -52,6 +52,7 @@ import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.cluster.undo.FlushUndo;
 import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.store.Store;
+import dev.rondo.storage.version.HybridInstant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -139,6 +140,7 @@ public final class Node implements Inbox {
    * @param mergeFile stores which rows are still to be handed over to another cluster
    * @param clockFile stores an upper bound of hybrid time
    * @param flushFile stores whether a flush may be unfinished
+   * @param flushRingsFile stores the former rings of retained flushes
    * @param eventLoops those of the iterations, whose delay is measured
    */
   public record World(
@@ -157,6 +159,7 @@ public final class Node implements Inbox {
       StateFile mergeFile,
       StateFile clockFile,
       StateFile flushFile,
+      StateFile flushRingsFile,
       List<Executor> eventLoops) {}
 
   /**
@@ -617,6 +620,11 @@ public final class Node implements Inbox {
   /** Undoes flushes. */
   public FlushUndo undo() {
     return data.undo;
+  }
+
+  /** The present hybrid time. */
+  public HybridInstant hybridTime() {
+    return local.hybridClock().now();
   }
 
   /** The clocks of all machines. */

@@ -4,7 +4,6 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.storage.version.HybridClock;
 
 /**
  * Decides when the absence of a row is written back as a tombstone: rule 5 of {@code
@@ -32,8 +31,7 @@ public final class MissingRows {
    */
   public boolean needTombstone(int slot, boolean isSerialRead) {
     if (!isSerialRead
-        && local.hybridClock().millis() - HybridClock.millisOf(leases.term(slot))
-            >= FAILOVER_MILLIS) {
+        && local.hybridClock().now().millisSince(leases.term(slot)) >= FAILOVER_MILLIS) {
       return false;
     }
     for (NodeId replica : state.replicas(slot)) {

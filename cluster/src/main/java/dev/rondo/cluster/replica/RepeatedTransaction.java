@@ -3,6 +3,7 @@ package dev.rondo.cluster.replica;
 import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.HybridInstant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -41,13 +42,13 @@ public final class RepeatedTransaction {
   }
 
   /** Throws if the finished work could undo what others wrote, or has read other sources. */
-  public void check(long nowMillis) {
+  public void check(long nowMillis, HybridInstant hybridNow) {
     boolean isChanged = false;
     for (Map.Entry<Key, Optional<Entry>> updated : before.entrySet()) {
       RetryGuard ofKey = other.apply(updated.getKey());
       Entry old = updated.getValue().orElse(null);
       Entry after = Replica.live(rows.read(updated.getKey()), nowMillis);
-      ofKey.check(old, Replica.live(old, nowMillis), after, nowMillis);
+      ofKey.check(old, Replica.live(old, nowMillis), after, hybridNow);
       isChanged |= ofKey.isChanged(old);
     }
     if (isChanged) {

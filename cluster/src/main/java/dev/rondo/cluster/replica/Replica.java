@@ -83,7 +83,7 @@ public final class Replica {
       ClockPruning pruning) {
     this.store = store;
     this.clock = clock;
-    this.undoWindow = new UndoWindow(store, clock, deletions == Deletions.PURGE);
+    this.undoWindow = new UndoWindow(store, deletions == Deletions.PURGE, this::lastFlush);
     this.versioning =
         new Versioning(
             store.actor(),

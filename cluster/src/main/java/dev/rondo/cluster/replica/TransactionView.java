@@ -130,7 +130,7 @@ final class TransactionView implements Transaction.View {
         new RepeatedTransaction(key -> replica.writes().forKey(retryGuard, key), rows::read);
     repeated = repetition;
     R result = runOnce(work);
-    repetition.check(nowMillis);
+    repetition.check(nowMillis, replica.hybridClock().now());
     return result;
   }
 

@@ -3,8 +3,7 @@ package dev.rondo.cluster.replica;
 import dev.rondo.storage.store.FlushedRows;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.StoreTransaction;
-import dev.rondo.storage.version.HybridClock;
-import java.time.InstantSource;
+import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,13 +22,18 @@ public final class UndoWindow {
   }
 
   private final Store store;
-  private final InstantSource clock;
+
   private final boolean isSingle;
+  private final IntToLongFunction lastFlush;
   private volatile @Nullable Cluster cluster;
 
-  UndoWindow(Store store, InstantSource clock, boolean isSingle) {
+  /**
+   * @param lastFlush see {@link Replica#lastFlush}
+   */
+  UndoWindow(Store store, boolean isSingle, IntToLongFunction lastFlush) {
+    this.lastFlush = lastFlush;
     this.store = store;
-    this.clock = clock;
+
     this.isSingle = isSingle;
   }
 
@@ -47,10 +51,8 @@ public final class UndoWindow {
     if (isSingle) {
       return rows.retention().has(database);
     }
-    long flushTime = store.flushedUpTo(database);
-    return flushTime != 0
-        && rows.retentionMillis() > Math.max(0, clock.millis() - HybridClock.millisOf(flushTime))
-        && cluster != null;
+    long flushTime = lastFlush.applyAsLong(database);
+    return flushTime != 0 && !rows.hasExpired(flushTime) && cluster != null;
   }
 
   /**
@@ -60,6 +62,7 @@ public final class UndoWindow {
    * @param time the hybrid time of the flush
    */
   void flush(StoreTransaction.Rows rows, int database, long upTo, long time) {
+    store.flushedRows().flushing(time);
     Cluster state = cluster;
     boolean isComplete = isSingle || (state != null && !state.isRecovering());
     if (isComplete && store.flushedRows().acceptsMore()) {

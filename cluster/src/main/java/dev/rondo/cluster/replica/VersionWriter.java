@@ -210,7 +210,7 @@ public final class VersionWriter {
       repeatedAt.accumulateAndGet(replica.nextHybridTime(), Math::max);
     }
     long quietSince = Math.max(heldSince, repeatedAt.get());
-    return other.mayHaveRun(versioning.clock().millis(), quietSince) ? other : null;
+    return other.mayHaveRun(versioning.clock().now(), quietSince) ? other : null;
   }
 
   /** How this node names writes that have no lease. */

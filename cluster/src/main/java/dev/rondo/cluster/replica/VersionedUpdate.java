@@ -24,7 +24,7 @@ import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.entry.UnloadedElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.HybridInstant;
 import dev.rondo.storage.version.VectorClock;
 import java.util.List;
 import java.util.function.Function;
@@ -288,7 +288,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   private void checkOtherAttempt(
       @Nullable Entry stored, @Nullable Entry current, @Nullable Entry written) {
     if (retryGuard != null) {
-      retryGuard.check(stored, current, written, versioning.clock().millis());
+      retryGuard.check(stored, current, written, versioning.clock().now());
     }
   }
 
@@ -469,7 +469,8 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
         expireAtMillis != Entry.NO_EXPIRY
             || (stored != null && stored.expiryHybridTime() != 0)
             || (type == DataType.STRING && versioning.deletions() == Deletions.KEEP_TOMBSTONE);
-    long created = current == null ? HybridClock.millisOf(time) : current.createdMillis();
+    long created =
+        current == null ? HybridInstant.of(time).millisWithLead() : current.createdMillis();
     return new Entry(type, next, expireAtMillis, expirySet ? time : 0, created, elements);
   }
 
@@ -479,7 +480,8 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     VectorClock seen = stored == null ? source.clock() : stored.clock().merge(source.clock());
     versioning.clock().observe(source.latestHybridTime());
     long time = timeAfter(stored);
-    long created = current == null ? HybridClock.millisOf(time) : current.createdMillis();
+    long created =
+        current == null ? HybridInstant.of(time).millisWithLead() : current.createdMillis();
     return new Entry(
         source.type(),
         versioning.advance(seen, time, nowMillis),

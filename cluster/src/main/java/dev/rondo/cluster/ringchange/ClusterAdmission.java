@@ -7,6 +7,7 @@ import dev.rondo.cluster.gossip.MembershipView;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.transport.Message;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,11 +32,17 @@ public final class ClusterAdmission {
 
   private static final int TICKS_A_REMINDER = 240;
 
+  /** In so many ticks, a new node hears of a serving cluster besides a leftover directory. */
+  private static final int TICKS_TO_MEET_ALL = 8;
+
   private final RingHolder rings;
   private final Membership membership;
 
   /** Used only by {@link #tick}. */
   private long strangerTicks;
+
+  /** For how long this node has been in contact with others, and with at most one cluster. */
+  private volatile long undisputedTicks;
 
   public ClusterAdmission(RingHolder rings, Membership membership) {
     this.rings = rings;
@@ -53,13 +60,15 @@ public final class ClusterAdmission {
   }
 
   /** Whether this node may take a cluster's ring as its first, or in place of a losing one. */
-  private static boolean mayEnter(MembershipView view, @Nullable Ring own, Ring other) {
+  private boolean mayEnter(MembershipView view, @Nullable Ring own, Ring other) {
     Set<NodeId> live =
         Stream.concat(view.live().stream(), view.strangers().stream())
             .map(Member::id)
             .collect(Collectors.toSet());
     if (own == null) {
-      return live.stream().anyMatch(other::contains);
+      return other.contains(view.self().id())
+          || serves(other, live)
+          || (undisputedTicks >= TICKS_TO_MEET_ALL && live.stream().anyMatch(other::contains));
     }
     NodeId cluster = other.identity().founder();
     boolean hasMergeBegun =
@@ -83,9 +92,18 @@ public final class ClusterAdmission {
             replicas -> 2 * replicas.stream().filter(live::contains).count() > replicas.size());
   }
 
-  /** Logs the nodes that stay in another cluster; called four times a second. */
+  /**
+   * Watches the other clusters, and logs the nodes that stay in one; called four times a second.
+   */
   public void tick() {
     MembershipView view = membership.view();
+    long clusters =
+        view.live().stream()
+            .map(node -> node.affiliation().cluster())
+            .filter(Objects::nonNull)
+            .distinct()
+            .count();
+    undisputedTicks = clusters > 1 || view.liveOthers().isEmpty() ? 0 : undisputedTicks + 1;
     strangerTicks = view.strangers().isEmpty() ? 0 : strangerTicks + 1;
     if (strangerTicks % TICKS_A_REMINDER == TICKS_UNTIL_LOGGED) {
       LOG.error(

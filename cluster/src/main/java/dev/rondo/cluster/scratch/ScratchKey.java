@@ -54,7 +54,7 @@ final class ScratchKey {
   private @Nullable Entry entry;
 
   // The merged change, in the order in which its parts are applied.
-  private boolean deleted;
+  private Change.@Nullable Effect removal;
   private Change.@Nullable Effect contents;
   private Change.@Nullable Effect expiry;
 
@@ -148,7 +148,7 @@ final class ScratchKey {
   /** The key's database was flushed: the flush is applied first. */
   void flushed() {
     entry = null;
-    deleted = false;
+    removal = null;
     contents = null;
     expiry = null;
   }
@@ -186,7 +186,7 @@ final class ScratchKey {
     Entry current = entry;
     entry = after == null || after.isTombstone() ? null : EditedElements.fitting(after);
     if (entry == null) {
-      deleted = true;
+      removal = emptying(effect);
       notesDeletion |= addsNotes || (isUndoable && contents != null);
       contents = null;
       expiry = null;
@@ -194,12 +194,25 @@ final class ScratchKey {
       expiry = effect;
     } else if (effect instanceof Change.Edit edit
         && (isOf(current, edit.type())
-            || (current == null && mayMergeWithFlushed() && continues(edit)))) {
+            || (current == null && mayMergeWithFlushed() && continues(contents, edit)))) {
       contents = joined(contents, edit);
     } else {
       contents = replacement(effect);
       expiry = null;
     }
+  }
+
+  /**
+   * What removes the key. Edits that have emptied a collection stay edits, because the undo of a
+   * flush restores its other elements, and nothing of a deleted key.
+   */
+  private Change.Effect emptying(Change.Effect last) {
+    return last instanceof Change.Edit edit
+            && mayMergeWithFlushed()
+            && continues(removal, edit)
+            && continues(contents, edit)
+        ? joined(contents instanceof Change.Edit earlier ? joined(removal, earlier) : removal, edit)
+        : new Change.Delete();
   }
 
   /** An edit of an expired key replaces it, because it may be live by another node's clock. */
@@ -208,16 +221,15 @@ final class ScratchKey {
   }
 
   /** Removes elements that do not exist, so that the undo of a flush does not restore them. */
-  void missed(Change.Edit removal) {
-    if (!deleted && continues(removal)) {
-      contents = joined(contents, removal);
+  void missed(Change.Edit edit) {
+    if (continues(removal, edit) && continues(contents, edit)) {
+      contents = joined(contents, edit);
     }
   }
 
   /** Whether an edit can be added to the earlier changes without replacing the key. */
-  private boolean continues(Change.Edit later) {
-    return contents == null
-        || (contents instanceof Change.Edit edit && edit.type() == later.type());
+  private static boolean continues(Change.@Nullable Effect earlier, Change.Edit later) {
+    return earlier == null || (earlier instanceof Change.Edit edit && edit.type() == later.type());
   }
 
   private static boolean isOf(@Nullable Entry current, DataType type) {
@@ -257,7 +269,7 @@ final class ScratchKey {
   }
 
   private boolean deletes() {
-    return deleted && (existed() || notesDeletion);
+    return removal != null && (existed() || notesDeletion);
   }
 
   /** Whether there is anything to apply. */
@@ -269,7 +281,7 @@ final class ScratchKey {
   UsedKey used(Key key) {
     List<Change.Effect> effects = new ArrayList<>(1);
     if (deletes()) {
-      effects.add(new Change.Delete());
+      effects.add(Objects.requireNonNull(removal));
     }
     if (contents != null) {
       effects.add(contents);

@@ -126,7 +126,7 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
   public <T extends @Nullable Object> T run(Transaction<T> work) {
     T result = work.run(this);
     if (repeated != null) {
-      repeated.check(nowMillis);
+      repeated.check(nowMillis, versions.hybridClock().now());
     }
     return result;
   }

@@ -6,6 +6,7 @@ import dev.rondo.cluster.StateFile;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.HybridInstant;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.function.LongSupplier;
@@ -134,7 +135,7 @@ public final class HybridTime implements InstantSource {
     if (former == null) {
       return 0;
     }
-    long millis = HybridClock.millisOf(hybridTime);
+    long millis = HybridInstant.of(hybridTime).millisWithLead();
     long nowMillis = clock.millis();
     boolean wasSetBack = Math.max(millis, nowMillis) < former.savedAtMillis() - MAX_WAIT_MILLIS;
     long floor =
@@ -158,7 +159,7 @@ public final class HybridTime implements InstantSource {
       return;
     }
     hybrid.observe(floorFor(hybrid.next()));
-    long millis = hybrid.millis();
+    long millis = hybrid.now().millisWithLead();
     long leadMillis = millis - clock.millis();
     boolean isAhead = leadMillis > MAX_WAIT_MILLIS;
     if (isAhead && lead == null) {

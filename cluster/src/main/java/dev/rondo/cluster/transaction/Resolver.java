@@ -14,7 +14,7 @@ import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.HybridInstant;
 import dev.rondo.storage.version.Mark;
 import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
@@ -236,9 +236,9 @@ final class Resolver {
   }
 
   private void finishOld(@Nullable Entry own) {
-    long nowMillis = local.hybridClock().millis();
+    HybridInstant now = local.hybridClock().now();
     for (Mark mark : new Ledger(local.visible(own)).marks()) {
-      if (Math.abs(nowMillis - HybridClock.millisOf(mark.time())) > OLD_MILLIS) {
+      if (Math.abs(now.millisSince(mark.time())) > OLD_MILLIS) {
         decide(
             mark,
             Completions.of(

@@ -6,7 +6,7 @@ import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.HybridInstant;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Supplier;
@@ -70,7 +70,7 @@ final class MessageReader extends FieldReader {
 
   long hybridTime() {
     long time = varint();
-    checked(HybridClock.millisOf(time), ClockReply.MAX_MILLIS + 1);
+    checked(HybridInstant.of(time).millisWithLead(), ClockReply.MAX_MILLIS + 1);
     return time;
   }
 

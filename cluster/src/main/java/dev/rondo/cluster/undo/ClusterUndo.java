@@ -67,12 +67,13 @@ public final class ClusterUndo implements FlushUndo {
       Timers timers,
       Iterations iterations,
       Keyspace keyspace,
+      FlushRings rings,
       int databases) {
     this.state = state;
     this.local = local;
     this.requests = requests;
     this.timers = timers;
-    this.own = new LocalCopy(local.store(), databases, state::epoch);
+    this.own = new LocalCopy(local.store(), databases, state::epoch, rings::all);
     // the writes of one iteration of an event loop are replicated in one batch
     this.target = new UndoStep.Target(local, own, keyspace, iterations::execute);
   }
@@ -156,7 +157,9 @@ public final class ClusterUndo implements FlushUndo {
     Map<NodeId, FlushedCopy> copies = new LinkedHashMap<>();
     copies.put(state.self(), own);
     // after a change of the ring, any node may have been a replica
-    (range.scope().isForced() ? state.liveOthers() : state.live(replicas))
+    (range.scope().isForced() || !own.covers(range.scope(), state.epoch())
+            ? state.liveOthers()
+            : state.live(replicas))
         .forEach(node -> copies.putIfAbsent(node, new RemoteCopy(node)));
     new UndoStep(target, new UndoStep.Sources(replicas, copies), range.scope(), done)
         .start(range.cursor(), last);

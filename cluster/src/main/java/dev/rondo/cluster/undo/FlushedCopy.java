@@ -1,5 +1,6 @@
 package dev.rondo.cluster.undo;
 
+import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -23,8 +24,11 @@ interface FlushedCopy {
    *
    * @param isComplete whether the node has retained all its rows of the scope, in the present ring
    * @param nextCursor as in {@link UndoProgress}
+   * @param formerReplicas of the slots at the flush, if the node has retained all its rows of the
+   *     scope in a former ring; otherwise empty
    */
-  record Chunk(boolean isComplete, long nextCursor, List<Version> rows) {}
+  record Chunk(
+      boolean isComplete, long nextCursor, List<Version> rows, List<NodeId> formerReplicas) {}
 
   /** Reads the next versions, in the order of slots and hashes. */
   void scan(UndoScope scope, long cursor, int lastSlot, Completion<Chunk> done);

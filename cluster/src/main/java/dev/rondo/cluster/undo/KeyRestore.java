@@ -8,6 +8,7 @@ import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HashFields;
 import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.UndoNotes;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,8 @@ record KeyRestore(Saved saved, List<Map.Entry<byte[], byte[]>> elements)
    * @param isForced whether to restore elements that may have been removed
    * @param guard throws if the key's row does not show all later writes
    */
-  record Saved(Entry entry, List<Entry> later, boolean isForced, Runnable guard) {}
+  record Saved(
+      Entry entry, List<Entry> later, boolean isForced, Runnable guard, HybridClock clock) {}
 
   @Override
   public Change<UndoOutcome> apply(@Nullable Entry current, long nowMillis) {
@@ -57,7 +59,8 @@ record KeyRestore(Saved saved, List<Map.Entry<byte[], byte[]>> elements)
     Entry entry = saved.entry();
     // a TTL that was set after the flush has renewed the key, if that still existed then
     boolean isRenewed = current != null && current.expiryHybridTime() != 0;
-    if (entry.isExpired(current != null && isRenewed ? current.createdMillis() : nowMillis)) {
+    if (entry.isExpired(
+        current != null && isRenewed ? nowMillis - ageMillis(current) : nowMillis)) {
       return Change.keep(UndoOutcome.EXPIRED);
     }
     if (!(entry.shownElements() instanceof MapElements)) {
@@ -76,6 +79,11 @@ record KeyRestore(Saved saved, List<Map.Entry<byte[], byte[]>> elements)
         current == null ? UndoOutcome.RESTORED : UndoOutcome.MERGED,
         new Change.Restore(new Change.Edit(entry.type(), missing), expireAtMillis),
         RESTORE.alone());
+  }
+
+  /** The time of a key's creation comes from hybrid time. */
+  private long ageMillis(Entry row) {
+    return saved.clock().now().millisSince(HybridClock.ofMillis(row.createdMillis()));
   }
 
   /** Whether a later row has ended the flushed value without a note: it is another, or expired. */

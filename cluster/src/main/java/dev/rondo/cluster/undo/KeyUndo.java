@@ -10,7 +10,6 @@ import dev.rondo.storage.Done;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -114,9 +113,9 @@ final class KeyUndo {
    */
   void run(Completion<Optional<UndoOutcome>> done) {
     Loop.forEach(
-        flushes.entrySet(),
+        flushes.values(),
         1,
-        (flush, next) -> undo(flush.getKey(), flush.getValue(), next),
+        this::undo,
         Completions.of(
             all -> done.success(Optional.ofNullable(outcome)),
             cause -> {
@@ -129,7 +128,7 @@ final class KeyUndo {
             }));
   }
 
-  private void undo(long flushTime, List<Candidate> candidates, Completion<Done> done) {
+  private void undo(List<Candidate> candidates, Completion<Done> done) {
     if (candidates.stream().anyMatch(each -> each.contents == null)) {
       done.failure(StoreException.unreadable(key));
       return;
@@ -146,7 +145,7 @@ final class KeyUndo {
               if (saved.isMarked()) {
                 count(UndoOutcome.IN_TRANSACTION);
               }
-              if (saved.isLive(HybridClock.millisOf(flushTime))) {
+              if (!saved.isTombstone()) {
                 write(saved, next);
               } else {
                 next.success(Done.DONE);
@@ -164,7 +163,9 @@ final class KeyUndo {
 
   private void write(Entry saved, Completion<Done> done) {
     FlushedParts parts = new FlushedParts(saved);
-    KeyRestore.Saved origin = new KeyRestore.Saved(saved, List.copyOf(later), isForced, guard);
+    KeyRestore.Saved origin =
+        new KeyRestore.Saved(
+            saved, List.copyOf(later), isForced, guard, target.local().hybridClock());
     new Loop(
             loop -> {
               Completion<UndoOutcome> written =

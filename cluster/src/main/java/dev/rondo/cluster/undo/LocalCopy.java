@@ -1,6 +1,8 @@
 package dev.rondo.cluster.undo;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.ring.Ring;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.key.Key;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,8 +27,10 @@ import org.slf4j.LoggerFactory;
  *
  * @param databases how many there are
  * @param epoch of the ring in use
+ * @param formerRings see {@link FlushRings}
  */
-record LocalCopy(Store store, int databases, LongSupplier epoch) implements FlushedCopy {
+record LocalCopy(Store store, int databases, LongSupplier epoch, Supplier<List<Ring>> formerRings)
+    implements FlushedCopy {
   private static final Logger LOG = LoggerFactory.getLogger(LocalCopy.class);
 
   private static final int CHUNK_ROWS = 512;
@@ -56,7 +61,25 @@ record LocalCopy(Store store, int databases, LongSupplier epoch) implements Flus
     store.execute(() -> scan(scope, cursor, lastSlot), done);
   }
 
+  /** Whether all flushes of a scope are retained, and had the ring of an epoch. */
+  boolean covers(UndoScope scope, long ring) {
+    Retention retention = store.flushedRows().retention();
+    return databasesOf(scope).allMatch(each -> retention.covers(each, scope.since(), ring));
+  }
+
+  /** A chunk ends where the replicas of the flush's ring change. */
   private Chunk scan(UndoScope scope, long cursor, int lastSlot) {
+    int slot = ScanChunk.slotOf(cursor);
+    return formerRings.get().stream()
+        .filter(ring -> covers(scope, ring.epoch()))
+        .flatMap(ring -> ring.ranges().stream())
+        .filter(range -> slot <= range.last())
+        .findFirst()
+        .map(range -> scan(scope, cursor, Math.min(lastSlot, range.last()), range.replicas()))
+        .orElseGet(() -> scan(scope, cursor, lastSlot, List.of()));
+  }
+
+  private Chunk scan(UndoScope scope, long cursor, int lastSlot, List<NodeId> formerReplicas) {
     Retention retention = store.flushedRows().retention();
     Map<Integer, Flushed> byId = new HashMap<>();
     for (Flushed each : retention.flushed()) {
@@ -72,14 +95,14 @@ record LocalCopy(Store store, int databases, LongSupplier epoch) implements Flus
       Key key = row.key().inDatabase(origin.database());
       rows.add(new Version(new FlushedKey(origin.time(), key), row.entry()));
     }
-    long ring = epoch.getAsLong();
-    boolean isComplete =
-        databasesOf(scope).allMatch(each -> retention.covers(each, scope.since(), ring))
-            && latestFlush(scope) == scope.until()
-            && store.isWhole(ScanChunk.slotOf(cursor), lastSlot);
+    boolean isWhole =
+        latestFlush(scope) == scope.until() && store.isWhole(ScanChunk.slotOf(cursor), lastSlot);
     long end = ScanChunk.cursorAt(lastSlot + 1, 0);
     return new Chunk(
-        isComplete, chunk.nextCursor() == ScanChunk.END ? end : chunk.nextCursor(), rows);
+        isWhole && covers(scope, epoch.getAsLong()),
+        chunk.nextCursor() == ScanChunk.END ? end : chunk.nextCursor(),
+        rows,
+        isWhole ? formerReplicas : List.of());
   }
 
   @Override

@@ -3,7 +3,6 @@ package dev.rondo.cluster.undo;
 import dev.rondo.storage.store.FlushedRows;
 import dev.rondo.storage.store.Retention;
 import dev.rondo.storage.store.Store;
-import dev.rondo.storage.version.HybridClock;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -38,7 +37,7 @@ public record RetainedFlush(
                         1L << each.database(),
                         rows.keys(each),
                         rows.bytes(each),
-                        HybridClock.millisOf(each.time()) + rows.retentionMillis())));
+                        rows.expiresMillis(each.time()))));
   }
 
   /**

@@ -17,7 +17,7 @@ public final class SingleUndo implements FlushUndo {
    */
   public SingleUndo(Replica local, int databases) {
     NodeId self = new NodeId(local.store().actor());
-    LocalCopy own = new LocalCopy(local.store(), databases, () -> 0);
+    LocalCopy own = new LocalCopy(local.store(), databases, () -> 0, List::of);
     this.local = local;
     this.target = new UndoStep.Target(local, own, local.keyspace(), Runnable::run);
     this.sources = new UndoStep.Sources(List.of(self), Map.of(self, own));

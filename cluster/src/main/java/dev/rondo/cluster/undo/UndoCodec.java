@@ -1,5 +1,6 @@
 package dev.rondo.cluster.undo;
 
+import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.cluster.transport.MalformedMessageException;
@@ -106,9 +107,11 @@ final class UndoCodec {
 
   static byte[] encode(Chunk chunk) {
     FieldWriter out = new FieldWriter().flag(chunk.isComplete()).i64(chunk.nextCursor());
-    return out.list(
-            chunk.rows(), row -> write(row.name(), out).bytes(OfferCodec.encode(row.entry())))
-        .done();
+    out.list(chunk.rows(), row -> write(row.name(), out).bytes(OfferCodec.encode(row.entry())));
+    if (!chunk.formerReplicas().isEmpty()) {
+      out.list(chunk.formerReplicas(), node -> out.i64(node.actor()));
+    }
+    return out.done();
   }
 
   static Chunk chunk(FieldReader in) {
@@ -118,7 +121,10 @@ final class UndoCodec {
         in.list(
             Long.BYTES,
             MAX_ITEMS,
-            () -> new Version(key(in), OfferCodec.decodeRowOrOffer(in.bytes(Integer.MAX_VALUE)))));
+            () -> new Version(key(in), OfferCodec.decodeRowOrOffer(in.bytes(Integer.MAX_VALUE)))),
+        in.remaining() == 0
+            ? List.of()
+            : in.list(Long.BYTES, MAX_ITEMS, () -> new NodeId(in.i64())));
   }
 
   /**

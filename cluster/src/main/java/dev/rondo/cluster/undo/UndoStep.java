@@ -89,12 +89,24 @@ final class UndoStep {
     return Objects.requireNonNull(sources.copies().get(node));
   }
 
-  /** A majority of the replicas has every acknowledged write and deletion. */
+  /** A majority of the replicas at the flush has every acknowledged write and deletion. */
   private Map<NodeId, Chunk> trusted(Answers<Chunk> answers) {
+    List<NodeId> atFlush =
+        answers.values().values().stream()
+            .map(Chunk::formerReplicas)
+            .filter(former -> !former.isEmpty())
+            .findFirst()
+            .orElse(sources.replicas());
     Map<NodeId, Chunk> ofReplicas = new LinkedHashMap<>(answers.values());
-    ofReplicas.keySet().retainAll(sources.replicas());
-    long complete = ofReplicas.values().stream().filter(Chunk::isComplete).count();
-    int replicas = sources.replicas().size();
+    ofReplicas.keySet().retainAll(atFlush);
+    long complete =
+        ofReplicas.values().stream()
+            .filter(
+                chunk ->
+                    atFlush.equals(
+                        chunk.isComplete() ? sources.replicas() : chunk.formerReplicas()))
+            .count();
+    int replicas = atFlush.size();
     if (2 * complete > replicas) {
       if (!target.own().databasesOf(scope).allMatch(this::mayWrite)) {
         throw new UndoRefusedException("flush-undo-time has ended on a node" + FORCE);
@@ -107,8 +119,8 @@ final class UndoStep {
     }
     if (!scope.isForced()) {
       throw new UndoRefusedException(
-          ("only %d of %d replicas have all flushed data of a slot: nodes are down or have"
-                      + " discarded some of it, or the ring has changed since the flush")
+          ("only %d of %d replicas have all flushed data of a slot: nodes are down or were"
+                      + " removed, or have discarded some of it")
                   .formatted(complete, replicas)
               + FORCE);
     }

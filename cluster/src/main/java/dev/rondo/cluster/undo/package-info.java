@@ -10,8 +10,8 @@
  *          +- KeyRestore  the write, which yields to later writes and deletions
  * </pre>
  *
- * <p>In this module it may use {@code keyspace}, {@code peer}, {@code replica} and {@code
- * transport}.
+ * <p>In this module it may use {@code keyspace}, {@code peer}, {@code replica}, {@code ring} and
+ * {@code transport}.
  */
 @NullMarked
 package dev.rondo.cluster.undo;

@@ -1,6 +1,6 @@
 package dev.rondo.cluster.vectorclock;
 
-import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.HybridInstant;
 import dev.rondo.storage.version.ReservedActors;
 import dev.rondo.storage.version.VectorClock;
 import java.util.stream.IntStream;
@@ -49,7 +49,8 @@ public record ClockPruning(int maxActors, long minAgeMillis) {
             .toArray();
     long floor = 0;
     for (int i = 0; i < counters.length - maxActors; i++) {
-      if (HybridClock.millisOf(counters[i]) <= nowMillis - minAgeMillis) {
+      if (HybridInstant.of(counters[i]).clusterMillisAtMost(nowMillis)
+          <= nowMillis - minAgeMillis) {
         floor = counters[i];
       }
     }

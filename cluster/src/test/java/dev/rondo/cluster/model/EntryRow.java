@@ -12,7 +12,7 @@ import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.HashFields;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
-import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.HybridInstant;
 import dev.rondo.storage.version.ReservedActors;
 import dev.rondo.storage.version.VectorClock;
 import java.util.Objects;
@@ -132,12 +132,12 @@ final class EntryRow implements Row {
 
   @Override
   public int floor() {
-    return (int) HybridClock.millisOf(version().floor());
+    return (int) HybridInstant.of(version().floor()).millisWithLead();
   }
 
   /** The number of the write that has set or removed the expiry; the expiry follows from it. */
   private long expiry() {
-    return entry == null ? 0 : HybridClock.millisOf(entry.expiryHybridTime());
+    return entry == null ? 0 : HybridInstant.of(entry.expiryHybridTime()).millisWithLead();
   }
 
   private long expireAtMillis() {
@@ -165,7 +165,10 @@ final class EntryRow implements Row {
     for (int i = 0; i < version().size(); i++) {
       long actor = version().actor(i);
       if (actor == LEASE || ReservedActors.isOfNode(actor)) {
-        clock.append(' ').append(nameOf(actor)).append(HybridClock.millisOf(version().counter(i)));
+        clock
+            .append(' ')
+            .append(nameOf(actor))
+            .append(HybridInstant.of(version().counter(i)).millisWithLead());
       } else if (actor == Alternatives.VARIANT) {
         clock.append(" ~");
       }

@@ -20,6 +20,7 @@ import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.Mutation.Outcome;
 import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.HybridInstant;
 import dev.rondo.storage.version.ReservedActors;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -243,9 +244,9 @@ class VersionedUpdateTest {
   void delayedCommandIsRefusedOnlyIfItsRepetitionMayHaveRun() {
     long sent = versioning.clock().next();
     RetryGuard later = new RetryGuard(sent, true);
-    assertThat(later.mayHaveRun(NOW + 40, sent + 1)).isFalse();
-    assertThat(later.mayHaveRun(NOW + 60, sent + 1)).isTrue();
-    assertThat(later.mayHaveRun(NOW + 60, sent - 1)).isFalse();
+    assertThat(later.mayHaveRun(new HybridInstant(NOW + 40), sent + 1)).isFalse();
+    assertThat(later.mayHaveRun(new HybridInstant(NOW + 60), sent + 1)).isTrue();
+    assertThat(later.mayHaveRun(new HybridInstant(NOW + 60), sent - 1)).isFalse();
   }
 
   @Test

@@ -3,11 +3,17 @@ package dev.rondo.cluster.undo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.RingCodec;
+import dev.rondo.cluster.ring.RingNode;
+import dev.rondo.cluster.ring.TokenAllocator;
 import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.cluster.undo.FlushedCopy.FlushedKey;
 import dev.rondo.cluster.undo.UndoCodec.Operation;
 import dev.rondo.cluster.undo.UndoCodec.Range;
 import dev.rondo.storage.key.Key;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,6 +24,18 @@ class UndoCodecTest {
   private static FieldReader fixed(byte[] bytes, String expected) {
     assertThat(HexFormat.of().formatHex(bytes)).isEqualTo(expected.replace(" ", ""));
     return new FieldReader(bytes);
+  }
+
+  @Test
+  void fileOfFormerRings() {
+    NodeId node = new NodeId(9);
+    Ring ring = new TokenAllocator(node).create(List.of(new RingNode(node, 100, "", "")), 1);
+    byte[] bytes = RingCodec.encode(ring);
+    byte[] file = FlushRings.encode(List.of(ring));
+
+    assertThat(file).startsWith(1, 1, bytes.length).endsWith(bytes).hasSize(3 + bytes.length);
+    assertThat(FlushRings.decode(file)).containsExactly(ring);
+    assertThat(FlushRings.decode(Arrays.copyOf(file, 10))).isEmpty();
   }
 
   @Test
@@ -48,9 +66,14 @@ class UndoCodecTest {
     assertThat(UndoCodec.flushes(fixed(UndoCodec.encodeFlushes(flushes), numbers)))
         .isEqualTo(flushes);
 
-    FlushedCopy.Chunk chunk = new FlushedCopy.Chunk(true, 7, List.of());
+    FlushedCopy.Chunk chunk = new FlushedCopy.Chunk(true, 7, List.of(), List.of());
     assertThat(UndoCodec.chunk(fixed(UndoCodec.encode(chunk), "01 0000000000000007 00")))
         .isEqualTo(chunk);
+    FlushedCopy.Chunk former = new FlushedCopy.Chunk(false, 7, List.of(), List.of(new NodeId(9)));
+    assertThat(
+            UndoCodec.chunk(
+                fixed(UndoCodec.encode(former), "00 0000000000000007 00 01 0000000000000009")))
+        .isEqualTo(former);
 
     UndoProgress progress = new UndoProgress(7, List.of(1L, 300L));
     assertThat(UndoCodec.progress(fixed(UndoCodec.encode(progress), "0000000000000007 02 01 ac02")))

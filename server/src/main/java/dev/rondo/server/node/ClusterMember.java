@@ -246,6 +246,7 @@ final class ClusterMember implements OtherNodes {
             WholeFile.merge(base.directory()),
             WholeFile.clock(base.directory()),
             WholeFile.flush(base.directory()),
+            WholeFile.flushRings(base.directory()),
             base.loops().executors()));
   }
 

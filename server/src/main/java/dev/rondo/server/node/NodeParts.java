@@ -111,6 +111,7 @@ record NodeParts(
           }
         },
         base.clock(),
+        base.replica().hybridClock(),
         new SecureRandom());
   }
 

@@ -121,15 +121,24 @@ public final class MetadataExchange implements RequestHandlers.Feature, Exchange
     table
         .on(
             ForwardRequest.PushMetadata.class,
-            (at, m, done) -> tasks.merge(() -> MetadataCodec.decode(m.items()), done))
-        .on(ForwardRequest.PullMetadata.class, (at, m, done) -> answer(m.digest(), done));
+            (at, m, done) ->
+                asMember(done, () -> tasks.merge(() -> MetadataCodec.decode(m.items()), done)))
+        .on(
+            ForwardRequest.PullMetadata.class,
+            (at, m, done) ->
+                asMember(
+                    done,
+                    () ->
+                        tasks.run(
+                            () -> MetadataCodec.encode(metadata.items().differingFrom(m.digest())),
+                            done)));
   }
 
-  private void answer(byte[] digest, Completion<byte[]> done) {
+  private void asMember(Completion<byte[]> done, Runnable answer) {
     if (peers.state().epoch() == 0) {
       done.failure(ClusterException.unavailable("this node has no ring"));
     } else {
-      tasks.run(() -> MetadataCodec.encode(metadata.items().differingFrom(digest)), done);
+      answer.run();
     }
   }
 }

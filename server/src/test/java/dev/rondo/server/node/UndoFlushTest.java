@@ -95,6 +95,18 @@ class UndoFlushTest {
   }
 
   @Test
+  void collectionsThatAScriptHasEmptiedKeepTheirFlushedElements() throws IOException {
+    run("SADD s old", "ZADD z 1 old", "RPUSH l old", "FLUSHALL", "SADD s new", "RPUSH l new");
+    run(
+        "EVAL \"redis.call('srem','s','new') redis.call('lpop','l') redis.call('rpush','l','last')\" 0");
+    run("EVAL \"redis.call('zadd','z',2,'new') redis.call('zrem','z','new')\" 0");
+
+    undo();
+
+    assertThat(run("SMEMBERS s", "ZRANGE z 0 -1", "LRANGE l 0 -1")).isEqualTo("old old last");
+  }
+
+  @Test
   void laterWritesAndDeletionsWin() throws IOException {
     run("MSET kept 1 earlier 1 later 1 unlinked 1 script 1 written 1 expired 1 taken 1");
     run("SET short 1 PX 60000", "RPUSH queue old", "DEL earlier", "FLUSHDB");

@@ -111,6 +111,28 @@ final class AdmissionSimulationTest {
   }
 
   @Test
+  void wipedSeedThatMeetsALeftoverDirectoryFirstJoinsTheServingCluster() {
+    Seeds.run(
+        Seeds.count(1, 3),
+        simulation -> {
+          SimCluster cluster = serving(simulation);
+          SimMember old = cluster.add();
+          FormedRings.leaveOver(old, true, true);
+          SimMember empty = cluster.wipe(cluster.member(2));
+          cluster.network.isolate(List.of(old.machine, empty.machine));
+          old.start();
+          empty.start();
+          simulation.runUntil("they have met", LIMIT, () -> empty.node().state().isLive(old.id()));
+          simulation.runFor(Duration.ofSeconds(1));
+
+          cluster.network.heal();
+
+          simulation.runUntil("it has a ring", LIMIT, () -> empty.node().ring() != null);
+          assertThat(empty.node().ring()).isEqualTo(cluster.member(0).node().ring());
+        });
+  }
+
+  @Test
   void keysThatAreBeingHandedOverNeverLookAbsent() {
     Seeds.run(
         Seeds.count(1, 6),

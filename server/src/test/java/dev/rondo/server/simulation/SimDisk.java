@@ -88,6 +88,9 @@ final class SimDisk {
   /** Whether a flush may be unfinished. */
   StateFile flush = new KeptInMemory();
 
+  /** The former rings of retained flushes. */
+  StateFile flushRings = new KeptInMemory();
+
   /** Users, functions and shared settings. */
   MemoryDisk metadata = new MemoryDisk();
 
@@ -282,6 +285,7 @@ final class SimDisk {
     flush = new KeptInMemory();
     clock = new KeptInMemory();
     rollbackCounters = new KeptInMemory();
+    flushRings = new KeptInMemory();
     metadata = new MemoryDisk();
     merge = new KeptInMemory();
     leftovers = new KeptInMemory();

@@ -6,6 +6,7 @@ import dev.rondo.server.config.EvictionPolicy;
 import dev.rondo.server.feature.eviction.Limits;
 import dev.rondo.server.feature.eviction.MaxMemory;
 import dev.rondo.storage.store.Store;
+import dev.rondo.storage.version.HybridClock;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -19,11 +20,17 @@ final class SimEviction implements MaxMemory.Effects {
   private int evicted;
 
   SimEviction(
-      Node node, Store store, Scheduler scheduler, InstantSource clock, RandomGenerator random) {
+      Node node,
+      Store store,
+      Scheduler scheduler,
+      InstantSource clock,
+      HybridClock hybridClock,
+      RandomGenerator random) {
     this.scheduler = scheduler;
     MaxMemory.Tuning tuning = new MaxMemory.Tuning(() -> 5, () -> 10, () -> 1);
     this.maxMemory =
-        new MaxMemory(store, node.keyspace(), node.state()::leads, tuning, this, clock, random);
+        new MaxMemory(
+            store, node.keyspace(), node.state()::leads, tuning, this, clock, hybridClock, random);
     tick();
   }
 

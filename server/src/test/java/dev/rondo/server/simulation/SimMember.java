@@ -246,6 +246,7 @@ final class SimMember implements Inbox {
               store(),
               machine.scheduler(),
               Objects.requireNonNull(clock),
+              Objects.requireNonNull(hybridClock),
               simulation.newRandom());
     }
     return eviction;
@@ -253,7 +254,7 @@ final class SimMember implements Inbox {
 
   /** The milliseconds of this running node's hybrid time. */
   long hybridMillis() {
-    return Objects.requireNonNull(hybridClock).millis();
+    return Objects.requireNonNull(hybridClock).now().millisWithLead();
   }
 
   /** Whether this node runs, and goes by a time that the nodes agreed on. */
@@ -309,6 +310,7 @@ final class SimMember implements Inbox {
                       disk.merge,
                       disk.clock,
                       disk.flush,
+                      disk.flushRings,
                       List.of()));
           frontEnd =
               new SimFrontEnd(

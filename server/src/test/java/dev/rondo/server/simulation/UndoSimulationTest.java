@@ -19,11 +19,14 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.ScanChunk;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** An undo restores the state just before a flush, except what was written or deleted later. */
@@ -264,6 +267,140 @@ final class UndoSimulationTest {
           assertThat(scene.run("HMGET touched user seen")).isEqualTo("ada, 2");
           assertThat(scene.run("HMGET trimmed user seen")).isEqualTo("(nil), 1");
           assertThat(scene.run("HMGET multi user seen new")).isEqualTo("ada, (nil), 3");
+        });
+  }
+
+  @Test
+  void undoIsExactAfterAJoinAReplacementAndARestart() {
+    Seeds.run(
+        Seeds.count(1, 8),
+        simulation -> {
+          Scene scene = new Scene(simulation, 3);
+          SimCluster cluster = scene.cluster;
+          List<String> keys = IntStream.range(0, 40).mapToObj(i -> "s" + i).toList();
+          keys.forEach(key -> scene.run("SET " + key + " ada"));
+          scene.run("FLUSHALL");
+          keys.subList(0, 10).forEach(key -> scene.run("DEL " + key));
+          cluster.add();
+          cluster.heal();
+          SimMember fresh = cluster.wipe(scene.c);
+          fresh.start();
+          cluster.replace(scene.a, scene.c, fresh);
+          cluster.heal();
+          cluster.present().forEach(SimMember::crash);
+          cluster.heal();
+          keys.subList(10, 20).forEach(key -> scene.run("DEL " + key));
+
+          scene.undo();
+
+          assertThat(keys)
+              .filteredOn(key -> scene.run("GET " + key).equals("ada"))
+              .isEqualTo(keys.subList(20, 40));
+        });
+  }
+
+  @Test
+  void leadOfHybridTimeNeitherExpiresKeysNorProlongsTheRetention() {
+    Seeds.run(
+        Seeds.count(1, 5),
+        simulation -> {
+          Scene scene = new Scene(simulation, 3);
+          for (int hours : List.of(2, -2)) {
+            scene.cluster.members.forEach(
+                each -> each.machine.jumpWallClock(Duration.ofHours(hours)));
+            scene.pass(3000);
+          }
+          assertThat(scene.a.hybridMillis() - scene.a.timeMillis()).isGreaterThan(3_600_000);
+          scene.run(
+              "SET session ada EX 1800",
+              "HSET touched user ada",
+              "EXPIRE touched 1800",
+              "FLUSHALL");
+          scene.run("HSET touched seen 1", "EXPIRE touched 1800");
+
+          scene.undo();
+
+          assertThat(scene.run("GET session")).isEqualTo("ada");
+          assertThat(scene.run("HGET touched user")).isEqualTo("ada");
+          assertThat(
+                  scene
+                      .<List<RetainedFlush>>await(scene.a.node().undo()::list)
+                      .get(0)
+                      .expiresMillis())
+              .isLessThanOrEqualTo(scene.a.timeMillis() + scene.a.undoMillis);
+        });
+  }
+
+  @Test
+  void undoIsTheSameAfterPlainCommandsAndAfterATransaction() {
+    List<String> commands =
+        List.of(
+            "HSET # new 2",
+            "HSET # new 2",
+            "HDEL # new",
+            "HDEL # new",
+            "HDEL # a",
+            "HSET # b 2",
+            "HDEL # b new",
+            "PEXPIREAT # 4102444800123",
+            "DEL #");
+    play(
+        scene -> {
+          RandomGenerator random = scene.simulation.newRandom();
+          List<List<String>> cases =
+              Stream.generate(
+                      () ->
+                          random
+                              .ints(2 + random.nextInt(5), 0, commands.size())
+                              .mapToObj(commands::get)
+                              .toList())
+                  .limit(60)
+                  .toList();
+          for (int i = 0; i < cases.size(); i++) {
+            scene.run("HSET plain" + i + " a 1 b 1 c 1", "HSET multi" + i + " a 1 b 1 c 1");
+          }
+          scene.run("FLUSHALL");
+          for (int i = 0; i < cases.size(); i++) {
+            List<String> lines = new ArrayList<>();
+            for (String command : cases.get(i)) {
+              scene.run(command.replace("#", "plain" + i));
+              lines.add(command.replace("#", "multi" + i));
+            }
+            lines.add(random.nextInt(lines.size()), "MULTI");
+            lines.addAll(List.of("SET other 1", "EXEC"));
+            assertThat(scene.cluster.ask(scene.b, Level.Named.QUORUM, lines).isDone()).isTrue();
+          }
+
+          scene.undo();
+
+          for (int i = 0; i < cases.size(); i++) {
+            for (String read : List.of("HMGET # a b c new", "PEXPIRETIME #")) {
+              assertThat(scene.run(read.replace("#", "multi" + i)))
+                  .as("%s", cases.get(i))
+                  .isEqualTo(scene.run(read.replace("#", "plain" + i)));
+            }
+          }
+        });
+  }
+
+  @Test
+  void restartWithAFastClockDiscardsNoFlushedData() {
+    Seeds.run(
+        Seeds.count(1, 5),
+        simulation -> {
+          Scene scene = new Scene(simulation, 3);
+          scene.run("SET session ada", "FLUSHALL");
+          scene.b.crash();
+          scene.b.machine.jumpWallClock(Duration.ofHours(2));
+          scene.cluster.network.isolate(List.of(scene.b.machine));
+          scene.b.start();
+          scene.pass(3000);
+          scene.cluster.heal();
+          scene.c.crash();
+
+          scene.undo();
+
+          assertThat(scene.run("GET session")).isEqualTo("ada");
         });
   }
 

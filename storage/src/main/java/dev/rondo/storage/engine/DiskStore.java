@@ -646,6 +646,7 @@ public final class DiskStore implements Store {
   /** Stops and resumes the removal of expired keys, for the node's start and for tests. */
   public void pauseExpiry(boolean paused) {
     parts.sweeper.pause(paused);
+    parts.retained.pause(paused);
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.rondo.storage.entry;
 
 import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.HybridInstant;
 import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.VectorClock;
 import java.util.Arrays;
@@ -60,7 +61,7 @@ public record Entry(
         clock,
         expireAtMillis,
         expiryHybridTime,
-        HybridClock.millisOf(Math.max(expiryHybridTime, elements.latestHybridTime())),
+        HybridInstant.of(Math.max(expiryHybridTime, elements.latestHybridTime())).millisWithLead(),
         elements);
   }
 

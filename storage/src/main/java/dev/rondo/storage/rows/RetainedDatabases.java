@@ -16,12 +16,15 @@ import dev.rondo.storage.store.Retention.Flushed;
 import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.StoreTransaction;
 import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.HybridInstant;
 import java.time.InstantSource;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +61,10 @@ public final class RetainedDatabases implements FlushedRows {
   private final DiskGuard guard;
   private final InstantSource clock;
   private volatile long retentionMillis = NOT_SET;
+  private volatile boolean isPaused;
+
+  /** The clock at the latest flushes of this run, if their hybrid times were ahead of it. */
+  private final NavigableMap<Long, Long> flushMillis = new ConcurrentSkipListMap<>();
 
   public RetainedDatabases(
       PhysicalDatabases databases,
@@ -91,8 +98,21 @@ public final class RetainedDatabases implements FlushedRows {
   }
 
   @Override
-  public long retentionMillis() {
-    return Math.max(0, retentionMillis);
+  public void flushing(long flushTime) {
+    long nowMillis = clock.millis();
+    if (flushTime > HybridClock.ofMillis(nowMillis + 1)) {
+      flushMillis.putIfAbsent(flushTime, nowMillis);
+    }
+    if (flushMillis.size() > DatabaseMap.IDS) {
+      flushMillis.pollFirstEntry();
+    }
+  }
+
+  @Override
+  public long expiresMillis(long flushTime) {
+    long millis = retentionMillis;
+    long latest = flushMillis.getOrDefault(flushTime, Long.MAX_VALUE);
+    return millis <= 0 ? 0 : HybridInstant.of(flushTime).clusterMillisAtMost(latest) + millis;
   }
 
   @Override
@@ -187,10 +207,16 @@ public final class RetainedDatabases implements FlushedRows {
     return rest;
   }
 
-  private boolean hasExpired(long flushTime) {
+  /** Stops and resumes the expiry of flushed rows, because the clock may be wrong. */
+  public void pause(boolean paused) {
+    isPaused = paused;
+  }
+
+  @Override
+  public boolean hasExpired(long flushTime) {
     long millis = retentionMillis;
-    return millis == 0
-        || (millis != NOT_SET && clock.millis() - HybridClock.millisOf(flushTime) >= millis);
+    boolean waits = (isPaused || millis == NOT_SET) && !retention().isEmpty();
+    return millis == 0 || (!waits && clock.millis() >= expiresMillis(flushTime));
   }
 
   /**

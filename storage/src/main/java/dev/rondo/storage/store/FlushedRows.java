@@ -17,8 +17,14 @@ public interface FlushedRows {
    */
   void retainFor(long millis);
 
-  /** See {@link #retainFor}. */
-  long retentionMillis();
+  /** Notes that a flush happens now, because its hybrid time may lead the clock. */
+  void flushing(long flushTime);
+
+  /** When the retention of a flush ends by the store's clock, since 1970; 0 if there is none. */
+  long expiresMillis(long flushTime);
+
+  /** Whether that time has passed. While expiry is paused, nothing that is retained expires. */
+  boolean hasExpired(long flushTime);
 
   /** Whether the rows of a flush would be retained now: that is enabled, and the disk has room. */
   boolean acceptsMore();

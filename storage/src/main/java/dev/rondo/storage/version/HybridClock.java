@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Thread-safe.
  */
 public final class HybridClock {
-  private static final int LOGICAL_BITS = 16;
+  static final int LOGICAL_BITS = 16;
 
   private volatile InstantSource physical;
   private final AtomicLong last = new AtomicLong();
@@ -30,11 +30,11 @@ public final class HybridClock {
   }
 
   /**
-   * The milliseconds of the present hybrid time. Measure the age of a hybrid time against this,
-   * because it may be ahead of the wall clock.
+   * The present hybrid time. Measure the age of a hybrid time against this, because it may be ahead
+   * of the wall clock.
    */
-  public long millis() {
-    return Math.max(physical.millis(), millisOf(last.get()));
+  public HybridInstant now() {
+    return new HybridInstant(Math.max(physical.millis(), last.get() >>> LOGICAL_BITS));
   }
 
   /** The first hybrid time of a millisecond since 1970. */
@@ -69,11 +69,6 @@ public final class HybridClock {
     if (hybridTime > last.get()) {
       last.accumulateAndGet(hybridTime, Math::max);
     }
-  }
-
-  /** The wall clock part of a reading, in milliseconds since 1970. */
-  public static long millisOf(long hybridTime) {
-    return hybridTime >>> LOGICAL_BITS;
   }
 
   /** A reading that is later by so many milliseconds. */

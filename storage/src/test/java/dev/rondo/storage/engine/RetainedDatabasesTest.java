@@ -115,6 +115,9 @@ class RetainedDatabasesTest {
 
     store.clock.advance(1);
     purge();
+    assertThat(retained()).as("while the clock is not trusted").containsExactly(flushed);
+    store.store.pauseExpiry(false);
+    purge();
 
     assertThat(rows().retention()).isEqualTo(Retention.NONE);
     assertThat(store.table().rows(Family.ROWS)).isZero();

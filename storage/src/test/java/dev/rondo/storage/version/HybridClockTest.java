@@ -19,14 +19,14 @@ class HybridClockTest {
     long first = clock.next();
     assertThat(first).isEqualTo(NOW << 16);
     assertThat(clock.next()).isEqualTo((NOW << 16) + 1);
-    assertThat(HybridClock.millisOf(first)).isEqualTo(NOW);
+    assertThat(HybridInstant.of(first).millisWithLead()).isEqualTo(NOW);
   }
 
   @Test
   void followsTheWallClock() {
     clock.next();
     physical.advance(5);
-    assertThat(HybridClock.millisOf(clock.next())).isEqualTo(NOW + 5);
+    assertThat(HybridInstant.of(clock.next()).millisWithLead()).isEqualTo(NOW + 5);
   }
 
   @Test
@@ -36,7 +36,7 @@ class HybridClockTest {
     long after = clock.next();
     assertThat(after).isEqualTo(before + 1);
     physical.advance(60_001);
-    assertThat(HybridClock.millisOf(clock.next())).isEqualTo(NOW + 1);
+    assertThat(HybridInstant.of(clock.next()).millisWithLead()).isEqualTo(NOW + 1);
   }
 
   @Test

@@ -4,7 +4,7 @@ import static dev.rondo.server.admin.doctor.Words.count;
 import static dev.rondo.server.admin.doctor.Words.duration;
 
 import dev.rondo.cluster.undo.RetainedFlush;
-import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.HybridInstant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -57,7 +57,7 @@ final class FlushChecks {
 
   private static Finding finding(FlushReport report, long nowMillis) {
     RetainedFlush flush = report.flush();
-    long ageMillis = Math.max(0, nowMillis - HybridClock.millisOf(flush.time()));
+    long ageMillis = nowMillis - HybridInstant.of(flush.time()).clusterMillisAtMost(nowMillis);
     return Check.FLUSH_UNDOABLE.found(
         "%s removed about %s %s ago."
             .formatted(report.origin(), count(flush.keys(), "key"), duration(ageMillis)),

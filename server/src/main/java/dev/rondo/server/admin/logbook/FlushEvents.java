@@ -6,7 +6,7 @@ import dev.rondo.server.admin.doctor.FlushReport;
 import dev.rondo.server.support.metadata.Item;
 import dev.rondo.server.support.metadata.Metadata;
 import dev.rondo.server.support.metadata.Namespace;
-import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.HybridInstant;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
@@ -53,7 +53,7 @@ public final class FlushEvents implements UndoCommands.History {
 
   @Override
   public FlushReport report(RetainedFlush flush) {
-    long millis = HybridClock.millisOf(flush.time());
+    long millis = HybridInstant.of(flush.time()).millisWithLead();
     Optional<Item> origin =
         metadata.items(Namespace.COMMANDS).values().stream()
             .filter(item -> String.valueOf(item.text()).startsWith("FLUSH"))
@@ -72,7 +72,7 @@ public final class FlushEvents implements UndoCommands.History {
   public void undone(long flushTime, String user) {
     String text =
         "The flush of %s was undone by the user %s."
-            .formatted(Instant.ofEpochMilli(HybridClock.millisOf(flushTime)), user);
+            .formatted(Instant.ofEpochMilli(HybridInstant.of(flushTime).millisWithLead()), user);
     metadata.put(Namespace.STATES, keyOf(flushTime), UNDONE);
     events.add(text);
     LOG.info("{}", text);

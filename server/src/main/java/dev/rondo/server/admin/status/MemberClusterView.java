@@ -25,7 +25,6 @@ import dev.rondo.server.routing.DoctorQuestion;
 import dev.rondo.server.support.json.Json;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.store.HintStore;
-import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.Mark;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -271,7 +270,7 @@ public final class MemberClusterView implements ClusterView {
     return new Facts.OpenTransaction(
         "%x-%x".formatted(mark.time(), mark.origin()),
         mark.ledgerSlot(),
-        clock.millis() - HybridClock.millisOf(mark.time()),
+        node.hybridTime().millisSince(mark.time()),
         stuck.reason());
   }
 

@@ -13,7 +13,7 @@ import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.KeySpec;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.store.Store;
-import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.HybridInstant;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -79,7 +79,7 @@ public final class EntryCommand {
     fields.put("version", entry.clock().toString());
     fields.put("bytes", isDeleted ? 0L : entry.elements().weightBytes());
     fields.put("created", isDeleted ? NONE : entry.createdMillis());
-    fields.put("changed", HybridClock.millisOf(entry.latestHybridTime()));
+    fields.put("changed", HybridInstant.of(entry.latestHybridTime()).millisWithLead());
     fields.put("expires", entry.hasExpiry() ? entry.expireAtMillis() : NONE);
     return fields;
   }

@@ -15,7 +15,7 @@ import dev.rondo.server.redis.syntax.Numbers;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.HybridInstant;
 import java.time.InstantSource;
 import java.util.List;
 
@@ -144,7 +144,8 @@ final class ObjectCommands {
   }
 
   private long sinceWritten(Entry entry) {
-    return Math.max(0, clock.millis() - HybridClock.millisOf(entry.latestHybridTime()));
+    long nowMillis = clock.millis();
+    return nowMillis - HybridInstant.of(entry.latestHybridTime()).clusterMillisAtMost(nowMillis);
   }
 
   private void frequency(Invocation call) {

@@ -82,6 +82,7 @@ final class Evictor {
   private final Ranking ranking;
   private final MaxMemory.Effects effects;
   private final InstantSource clock;
+  private final HybridClock hybridClock;
   private final RandomGenerator random;
   private final AtomicBoolean running = new AtomicBoolean();
 
@@ -114,6 +115,7 @@ final class Evictor {
       Ranking ranking,
       MaxMemory.Effects effects,
       InstantSource clock,
+      HybridClock hybridClock,
       RandomGenerator random) {
     this.store = store;
     this.keyspace = keyspace;
@@ -122,6 +124,7 @@ final class Evictor {
     this.ranking = ranking;
     this.effects = effects;
     this.clock = clock;
+    this.hybridClock = hybridClock;
     this.random = random;
   }
 
@@ -246,7 +249,7 @@ final class Evictor {
           && !entry.isUnreadable()
           && policy.mayEvict(entry)
           && coordinates.test(row.key().slot())) {
-        current.add(candidate(row.key(), entry, policy.order(), nowMillis));
+        current.add(candidate(row.key(), entry, policy.order()));
       }
     }
     current.passed(chunk.nextCursor());
@@ -266,10 +269,10 @@ final class Evictor {
     }
   }
 
-  private Candidate candidate(Key key, Entry entry, EvictionPolicy.Order order, long nowMillis) {
+  private Candidate candidate(Key key, Entry entry, EvictionPolicy.Order order) {
     long rank =
         switch (order) {
-          case IDLE_TIME -> idleMillis(key, entry, nowMillis);
+          case IDLE_TIME -> idleMillis(key, entry);
           case MODIFICATION -> -entry.latestHybridTime();
           case FREQUENCY -> -ranking.useCount(key);
           case EXPIRY -> -entry.expireAtMillis();
@@ -280,9 +283,9 @@ final class Evictor {
         key, entry.clock().changes(), entry.latestHybridTime(), bytes, order, rank);
   }
 
-  private long idleMillis(Key key, Entry entry, long nowMillis) {
+  private long idleMillis(Key key, Entry entry) {
     long idle = store.idleMillis(key);
-    return idle >= 0 ? idle : nowMillis - HybridClock.millisOf(entry.latestHybridTime());
+    return idle >= 0 ? idle : hybridClock.now().millisSince(entry.latestHybridTime());
   }
 
   private void evict(Deque<Candidate> chosen, long excessBytes) {

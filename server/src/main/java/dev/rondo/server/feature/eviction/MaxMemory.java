@@ -5,6 +5,7 @@ import dev.rondo.server.command.dispatch.DataLimit;
 import dev.rondo.server.config.EvictionPolicy;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Store;
+import dev.rondo.storage.version.HybridClock;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -64,13 +65,22 @@ public final class MaxMemory implements DataLimit {
       Tuning tuning,
       Effects effects,
       InstantSource clock,
+      HybridClock hybridClock,
       RandomGenerator random) {
     this.store = store;
     this.tuning = tuning;
     this.clock = clock;
     this.evictor =
         new Evictor(
-            store, keyspace, coordinates, () -> limits, new Ranking(), effects, clock, random);
+            store,
+            keyspace,
+            coordinates,
+            () -> limits,
+            new Ranking(),
+            effects,
+            clock,
+            hybridClock,
+            random);
   }
 
   private final class Ranking implements Evictor.Ranking {

@@ -1,6 +1,6 @@
 package dev.rondo.server.support.metadata;
 
-import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.HybridInstant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +21,6 @@ public record Item(long time, long node, @Nullable String text, @Nullable String
   }
 
   public long millis() {
-    return HybridClock.millisOf(time);
+    return HybridInstant.of(time).millisWithLead();
   }
 }

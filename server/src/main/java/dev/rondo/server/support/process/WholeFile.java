@@ -57,6 +57,10 @@ public final class WholeFile implements StateFile {
     return dispensable(dataDirectory, "FLUSH");
   }
 
+  public static WholeFile flushRings(Path dataDirectory) {
+    return dispensable(dataDirectory, "FLUSH_RINGS");
+  }
+
   public static WholeFile maxmemory(Path dataDirectory) {
     return dispensable(dataDirectory, "MAXMEMORY");
   }

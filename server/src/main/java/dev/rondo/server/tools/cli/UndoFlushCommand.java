@@ -6,7 +6,7 @@ import dev.rondo.server.admin.doctor.FlushReport;
 import dev.rondo.server.redis.bulk.RetryPolicy;
 import dev.rondo.server.redis.client.ServerErrorException;
 import dev.rondo.server.support.json.JsonReader;
-import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.HybridInstant;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -129,7 +129,7 @@ final class UndoFlushCommand implements Callable<Integer> {
     return other.time() >= undone.time() && (other.databases() & ~undone.databases()) == 0;
   }
 
-  /** Returns whether no key has failed or was skipped. */
+  /** Returns whether the expected keys were found, and none has failed or was skipped. */
   private boolean undo(RetainedFlush flush, PrintWriter out)
       throws IOException, InterruptedException {
     ProgressLine progress = ProgressLine.on(spec.commandLine().getErr());
@@ -151,7 +151,16 @@ final class UndoFlushCommand implements Callable<Integer> {
       if (isForced && list().stream().noneMatch(each -> each.flush().time() == flush.time())) {
         throw new IOException("the flushed data was discarded during the undo");
       }
-      return run.count(UndoOutcome.FAILED) + run.count(UndoOutcome.SKIPPED) == 0;
+      // The estimate also counts stale copies and those of moving slots, which at most double it.
+      long missing = flush.keys() - run.keys();
+      if (missing > 0) {
+        out.printf(
+            "%,11d of the estimate not found: stale copies, or flushed data that is lost%n",
+            missing);
+        out.flush();
+      }
+      return run.count(UndoOutcome.FAILED) + run.count(UndoOutcome.SKIPPED) == 0
+          && missing <= run.keys() + 1;
     }
   }
 
@@ -180,7 +189,8 @@ final class UndoFlushCommand implements Callable<Integer> {
   private static String describe(FlushReport report) {
     RetainedFlush flush = report.flush();
     return "%s at %s, which removed about %,d keys."
-        .formatted(report.origin(), timeOf(HybridClock.millisOf(flush.time())), flush.keys());
+        .formatted(
+            report.origin(), timeOf(HybridInstant.of(flush.time()).millisWithLead()), flush.keys());
   }
 
   private static Map<String, Object> row(FlushReport report) {
@@ -191,7 +201,7 @@ final class UndoFlushCommand implements Callable<Integer> {
             .collect(Collectors.joining(","));
     return Map.of(
         "flush", Long.toString(flush.time()),
-        "time", timeOf(HybridClock.millisOf(flush.time())),
+        "time", timeOf(HybridInstant.of(flush.time()).millisWithLead()),
         "databases", databases,
         "keys", flush.keys(),
         "expires", timeOf(flush.expiresMillis()),

@@ -66,10 +66,15 @@ final class UndoRun implements AutoCloseable {
     return counts.getOrDefault(outcome, 0L);
   }
 
+  /** How many keys were found. */
+  long keys() {
+    return counts.values().stream().mapToLong(Long::longValue).sum();
+  }
+
   private void show() {
     double fraction = (double) lanes.stream().mapToInt(Lane::slotsDone).sum() / Slots.COUNT;
-    long keys = counts.values().stream().mapToLong(Long::longValue).sum();
-    progress.show("restoring", fraction, "%,d keys".formatted(keys), retries.stallReason());
+
+    progress.show("restoring", fraction, "%,d keys".formatted(keys()), retries.stallReason());
   }
 
   @Override

@@ -22,7 +22,15 @@ enum NoFlushedRows implements FlushedRows {
   }
 
   @Override
-  public long retentionMillis() {
+  public boolean hasExpired(long flushTime) {
+    return true;
+  }
+
+  @Override
+  public void flushing(long flushTime) {}
+
+  @Override
+  public long expiresMillis(long flushTime) {
     return 0;
   }
 

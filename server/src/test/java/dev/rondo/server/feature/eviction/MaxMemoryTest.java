@@ -69,6 +69,7 @@ class MaxMemoryTest {
               public void holdsBack(boolean anything) {}
             },
             clock,
+            new HybridClock(clock),
             new Random(2));
   }
 
