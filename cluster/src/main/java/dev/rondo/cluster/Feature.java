@@ -8,6 +8,8 @@ package dev.rondo.cluster;
 public enum Feature {
   /** LOCAL levels use the leases of their region, and their writes cross the WAN once. */
   REGIONS(11),
+  /** Changes of users have version vectors, so that concurrent ones undo no revocation. */
+  USER_VERSIONS(11),
   /** Data directories have on-disk format 10. */
   DISK_FORMAT_10(11),
   ;

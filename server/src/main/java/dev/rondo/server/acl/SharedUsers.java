@@ -16,12 +16,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node's users in the cluster metadata, where the last explicit change of each wins.
+ * Keeps this node's users in the cluster metadata, where a revocation wins over concurrent changes
+ * ({@link UserVersion}).
  *
  * <p>A node that was down cannot tell a new configuration from an old one. So an edit that it finds
  * at its start holds only here until it is {@linkplain #confirm confirmed}.
@@ -31,7 +34,11 @@ import org.slf4j.LoggerFactory;
 public final class SharedUsers implements Users.Journal, Sharing {
   private static final Logger LOG = LoggerFactory.getLogger(SharedUsers.class);
   private static final Set<Namespace> NAMESPACES =
-      Set.of(Namespace.USERS, Namespace.CREDENTIAL_HISTORY, Namespace.CONFIGURED_USERS);
+      Set.of(
+          Namespace.USERS,
+          Namespace.USER_VERSIONS,
+          Namespace.CREDENTIAL_HISTORY,
+          Namespace.CONFIGURED_USERS);
 
   /** The state at the node's start; {@code summary} is that of its previous configuration. */
   private record Start(
@@ -40,6 +47,7 @@ public final class SharedUsers implements Users.Journal, Sharing {
   private final Users users;
   private final Metadata metadata;
   private final CredentialHistory history;
+  private final UserVersions versions;
   private final Executor background;
   private final Exchange exchange;
   private final String self;
@@ -54,11 +62,18 @@ public final class SharedUsers implements Users.Journal, Sharing {
 
   /**
    * @param background writes to the disk
+   * @param hasVersions whether all nodes can read the versions of users
    */
-  public SharedUsers(Users users, Metadata metadata, Executor background, Exchange exchange) {
+  public SharedUsers(
+      Users users,
+      Metadata metadata,
+      Executor background,
+      Exchange exchange,
+      BooleanSupplier hasVersions) {
     this.users = users;
     this.metadata = metadata;
     this.history = new CredentialHistory(metadata);
+    this.versions = new UserVersions(metadata, hasVersions, this::decode);
     this.background = background;
     this.exchange = exchange;
     this.self = HexFormat.of().toHexDigits(metadata.node());
@@ -167,7 +182,7 @@ public final class SharedUsers implements Users.Journal, Sharing {
   }
 
   private void decodeChanges() {
-    Map<String, Item> items = metadata.items(Namespace.USERS);
+    Map<String, Item> items = versions.merged();
     items.forEach(
         (name, item) -> {
           if (!item.equals(decoded.get(name))) {
@@ -194,6 +209,11 @@ public final class SharedUsers implements Users.Journal, Sharing {
   }
 
   private void store(String name, @Nullable User user) {
+    changed(name, user, UserVersions.RESET);
+  }
+
+  @Override
+  public void changed(String name, @Nullable User user, List<String> rules) {
     Start start = unconfirmed;
     if (start != null) { // the definition that this change revokes is not in the history yet
       start.configured().all().stream()
@@ -204,14 +224,14 @@ public final class SharedUsers implements Users.Journal, Sharing {
       history.add(
           name, User.unrestricted()); // its state until now, which ACL SAVE may have written
     }
-    metadata.put(Namespace.USERS, name, user == null ? null : user.rules());
+    Stream<User> before =
+        Stream.concat(
+            Stream.ofNullable(stored.get(name)),
+            Stream.ofNullable(users.find(name)).map(Account::user));
+    versions.put(
+        name, user == null ? null : user.rules(), UserVersion.subjects(before, rules, user));
     history.add(name, user);
     ignored.remove(name);
-  }
-
-  @Override
-  public void changed(String name, @Nullable User user) {
-    store(name, user);
   }
 
   /**

@@ -33,11 +33,12 @@ public final class Users {
   /** In a cluster, records the changes that commands make to users; see {@link SharedUsers}. */
   interface Journal {
     /**
-     * Records a change.
+     * Records a change while the previous definition is in effect, or a deletion.
      *
      * @param user null when it was deleted
+     * @param rules that made the change
      */
-    void changed(String name, @Nullable User user);
+    void changed(String name, @Nullable User user, List<String> rules);
 
     /** Replaces the users with those of a file that ACL LOAD has read. */
     void loaded(List<User> users);
@@ -79,9 +80,9 @@ public final class Users {
     journal = keeper;
   }
 
-  private void record(String name, @Nullable User user) {
+  private void record(String name, @Nullable User user, List<String> rules) {
     if (journal != null) {
-      journal.changed(name, user);
+      journal.changed(name, user, rules);
     }
   }
 
@@ -188,8 +189,8 @@ public final class Users {
     Account account = accounts.get(name);
     User before = account == null ? created(name) : account.user();
     User after = UserEditor.edit(before, rules, names, allChannels.getAsBoolean());
+    record(name, after, Rules.joined(rules));
     put(after);
-    record(name, after);
   }
 
   /** Creates a new user from rules. */
@@ -206,7 +207,7 @@ public final class Users {
     int deleted = 0;
     for (String name : names) {
       if (remove(name)) {
-        record(name, null);
+        record(name, null, UserVersions.RESET);
         deleted++;
       }
     }
@@ -216,8 +217,8 @@ public final class Users {
   /** To be called when {@code requirepass} has changed: it becomes the default user's password. */
   public synchronized void passwordRequired() {
     User changed = defaultAccount.user().withOnlyPassword(requiredPassword.get());
+    record(User.DEFAULT, changed, List.of("resetpass"));
     put(changed);
-    record(User.DEFAULT, changed);
   }
 
   /** Replaces the users with those of a file. */

@@ -10,7 +10,7 @@
  * <p>Commands are known here by their names and categories alone, which the command table gives;
  * {@code command.access.AccessControl} checks calls.
  *
- * <p>In this module it may use {@code metadata} and {@code syntax}.
+ * <p>In this module it may use {@code json}, {@code metadata} and {@code syntax}.
  */
 @NullMarked
 package dev.rondo.server.acl;

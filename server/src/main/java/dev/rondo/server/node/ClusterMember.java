@@ -1,6 +1,7 @@
 package dev.rondo.server.node;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.forward.Forwarder;
@@ -167,7 +168,12 @@ final class ClusterMember implements OtherNodes {
     node.beforeJoining(ring -> metadata.yieldToCluster(ring.epoch()));
     this.exchange = new MetadataExchange(peers, base.background(), metadata);
     this.sharedUsers =
-        new SharedUsers(clients.users().users(), metadata, base.background(), exchange);
+        new SharedUsers(
+            clients.users().users(),
+            metadata,
+            base.background(),
+            exchange,
+            () -> state.has(Feature.USER_VERSIONS));
     this.settings =
         new ClusterWideSettings(config, node, metadata, exchange, sharedUsers, scheduler);
     this.expiryTurns = new ClusterExpiryPublisher(state, clock);

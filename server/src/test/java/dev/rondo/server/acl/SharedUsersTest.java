@@ -13,11 +13,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The last explicit change of a user wins on every node. */
+/** Commands and edited files change the users of every node, and old files do not. */
 final class SharedUsersTest {
   private static final String[] FIRST_FILE = {"shop on >first", "former on >first"};
 
   private final AtomicLong time = new AtomicLong();
+  private boolean isUpgraded = true;
   private final Node one = new Node(1);
   private final Node two = new Node(2);
 
@@ -40,7 +41,7 @@ final class SharedUsersTest {
       metadata = new Metadata(disk, time::incrementAndGet, number);
       users = new Users(() -> requirepass, () -> false);
       load(lines);
-      shared = new SharedUsers(users, metadata, Runnable::run, Exchange.ALONE);
+      shared = new SharedUsers(users, metadata, Runnable::run, Exchange.ALONE, () -> isUpgraded);
       shared.start(false, wasMember);
       users.listener(this);
     }
@@ -103,7 +104,8 @@ final class SharedUsersTest {
   }
 
   @Test
-  void theLatestCommandWinsAndReachesClients() throws RuleException {
+  void duringAnUpgradeTheLatestCommandWinsAndReachesClients() throws RuleException {
+    isUpgraded = false;
     startSecondNode();
     Account client = requireNonNull(one.users.find("shop"));
     one.set("shop", "resetpass >second");

@@ -52,12 +52,26 @@ public final class Items {
           items.replaceAll((key, item) -> Item.of(stamp, item.text()));
         }
         case SETTINGS -> items.replaceAll((key, item) -> Item.of(stamp, null));
-        case STATES, TRANSIENT_SETTINGS -> items.clear();
+        case STATES, TRANSIENT_SETTINGS, USER_VERSIONS -> items.clear();
         case NAMES, EVENTS, COMMANDS, CREDENTIAL_HISTORY, CONFIGURED_USERS -> {} // only records
       }
       kept = kept.merge(namespace, items);
     }
     return kept;
+  }
+
+  /** The {@link Namespace#USER_VERSIONS} of a user. Their keys are its name, a space and a node. */
+  public Map<String, Item> versionsOf(String user) {
+    return in(Namespace.USER_VERSIONS).subMap(user + " ", user + "!");
+  }
+
+  /** Drops the versions of users whose tombstones were dropped. Only for a node's whole copy. */
+  Items withoutOrphans() {
+    Map<String, Item> versions = new HashMap<>(in(Namespace.USER_VERSIONS));
+    return versions.keySet().removeIf(key -> !in(Namespace.USERS).containsKey(key.split(" ", 2)[0]))
+        ? only(namespace -> namespace != Namespace.USER_VERSIONS)
+            .merge(Namespace.USER_VERSIONS, versions)
+        : this;
   }
 
   public boolean isEmpty() {

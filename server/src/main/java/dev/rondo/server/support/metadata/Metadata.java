@@ -76,11 +76,15 @@ public final class Metadata {
    * says.
    */
   public synchronized Item put(Namespace namespace, String key, @Nullable String text) {
-    Item before = item(namespace, key);
-    Item item =
-        new Item(Math.max(nextTime(), before == null ? 0 : before.time() + 1), node, text, null);
+    Item item = Item.of(nextStamp(namespace, key), text);
     add(namespace, Map.of(key, item));
     return item;
+  }
+
+  /** A stamp of this node that is later than that of a key. */
+  public Stamp nextStamp(Namespace namespace, String key) {
+    Item before = item(namespace, key);
+    return new Stamp(Math.max(nextTime(), before == null ? 0 : before.time() + 1), node);
   }
 
   /**
@@ -102,8 +106,11 @@ public final class Metadata {
     items = items.merge(namespace, added);
   }
 
-  private synchronized void add(Items added) {
-    items = items.merge(added);
+  /** Adds items of several namespaces atomically. */
+  public synchronized void add(Items added) {
+    if (!added.isEmpty()) {
+      items = items.merge(added).withoutOrphans();
+    }
   }
 
   /** Adds a task that runs when items of another node have arrived. No lock is held then. */

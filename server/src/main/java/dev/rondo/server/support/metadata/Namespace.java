@@ -17,7 +17,10 @@ public enum Namespace {
   CONFIGURED_USERS(500),
 
   /** Settings that last until all nodes have stopped; not written to the disk. */
-  TRANSIENT_SETTINGS(500);
+  TRANSIENT_SETTINGS(500),
+
+  /** Each node's latest change of each user. They are dropped with the user's tombstone. */
+  USER_VERSIONS(Integer.MAX_VALUE);
 
   /** In {@link #FUNCTIONS}, the key whose item removes all older ones. No library has this name. */
   public static final String FLUSH_KEY = "";

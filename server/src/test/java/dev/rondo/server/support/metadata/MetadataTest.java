@@ -123,4 +123,13 @@ final class MetadataTest {
     assertThat(metadata.items()).isEqualTo(revocation);
     assertThat(metadata.isChanged()).isTrue();
   }
+
+  @Test
+  void versionsAreDroppedWithTheirUsersTombstone() {
+    Items all =
+        one(Namespace.USERS, "kept", 1, "on")
+            .merge(one(Namespace.USER_VERSIONS, "kept 1", 1, ""))
+            .merge(one(Namespace.USER_VERSIONS, "dropped 1", 1, ""));
+    assertThat(all.withoutOrphans().in(Namespace.USER_VERSIONS)).containsOnlyKeys("kept 1");
+  }
 }
