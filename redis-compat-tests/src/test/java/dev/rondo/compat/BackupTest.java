@@ -31,6 +31,7 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.Response;
 import redis.clients.jedis.StreamEntryID;
+import redis.clients.jedis.args.ClientPauseMode;
 import redis.clients.jedis.params.SetParams;
 
 /**
@@ -158,6 +159,34 @@ class BackupTest {
       jedis.flushAll();
       assertThat(restore(node).output()).contains("1 were written");
       assertThat(jedis.get("session")).isEqualTo("v");
+    }
+  }
+
+  @Test
+  void aTerminatedRestoreLeavesNoFiles(@TempDir Path work) throws Exception {
+    RondoProcess.requirePackaged();
+    try (RondoProcess node = RondoProcess.start("--backup-dir", backups.toString());
+        Jedis jedis = connect(node.port())) {
+      jedis.set("session", "v");
+      backup(node);
+      jedis.clientPause(LIMIT.toMillis(), ClientPauseMode.WRITE);
+      Process restore =
+          new ProcessBuilder(
+                  "../scripts/rondo",
+                  "restore",
+                  "--replace",
+                  "--from=" + backups,
+                  "--work-dir=" + work,
+                  "--port=" + node.port())
+              .start();
+      try {
+        Awaitility.await().atMost(LIMIT).until(() -> jedis.clientList().contains("cmd=backup|put"));
+        assertThat(work).isNotEmptyDirectory();
+      } finally {
+        restore.destroy();
+        restore.waitFor();
+      }
+      assertThat(work).isEmptyDirectory();
     }
   }
 

@@ -2,6 +2,7 @@ package dev.rondo.server.node;
 
 import dev.rondo.server.acl.User;
 import dev.rondo.server.acl.Users;
+import dev.rondo.server.admin.backup.BackupRing;
 import dev.rondo.server.admin.backup.BackupWriter;
 import dev.rondo.server.admin.backup.Manifest;
 import dev.rondo.server.admin.backup.OwnedSlots;
@@ -9,11 +10,13 @@ import dev.rondo.server.admin.backup.SavedSettings;
 import dev.rondo.server.admin.logbook.NodeLogbook;
 import dev.rondo.server.command.scripting.functions.Library;
 import dev.rondo.server.config.ClusterSettings;
+import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.redis.rdb.FunctionPayload;
 import dev.rondo.storage.engine.CheckpointMoment;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /** What a backup saves of this node. */
 record BackupSource(NodeBase base, OtherNodes others, Users users, NodeLogbook logbook)
@@ -46,5 +49,13 @@ record BackupSource(NodeBase base, OtherNodes others, Users users, NodeLogbook l
   @Override
   public boolean isRecovering() {
     return others.isRecovering();
+  }
+
+  @Override
+  public BackupRing ring() {
+    return others.backupRing(
+        IntStream.range(0, base.config().get(StorageSettings.DATABASES))
+            .mapToLong(base.store()::size)
+            .sum());
   }
 }

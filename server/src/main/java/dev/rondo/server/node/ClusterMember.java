@@ -27,6 +27,7 @@ import dev.rondo.cluster.undo.FlushUndo;
 import dev.rondo.server.acl.PasswordAdmission;
 import dev.rondo.server.acl.SharedUsers;
 import dev.rondo.server.acl.Sharing;
+import dev.rondo.server.admin.backup.BackupRing;
 import dev.rondo.server.admin.backup.Manifest;
 import dev.rondo.server.admin.backup.OwnedSlots;
 import dev.rondo.server.admin.commands.SharedSettings;
@@ -417,12 +418,15 @@ final class ClusterMember implements OtherNodes {
     return node.state().isRecovering();
   }
 
-  /** A node outside the ring may have rows that no other node has yet. */
+  @Override
+  public BackupRing backupRing(long keys) {
+    return BackupRing.of(node.state(), node.ring(), keys);
+  }
+
   @Override
   public BitSet ownedSlots() {
-    Topology topology = node.topology();
     NodeId self = node.state().self();
-    return topology == null || !topology.contains(self) ? OwnedSlots.all() : topology.slotsOf(self);
+    return OwnedSlots.of(self, node.topology(), node.state().donors().contains(self));
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.rondo.cluster.ringchange.RingAdmin;
 import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.cluster.time.ClusterClock;
 import dev.rondo.cluster.undo.FlushUndo;
+import dev.rondo.server.admin.backup.BackupRing;
 import dev.rondo.server.admin.backup.Manifest;
 import dev.rondo.server.admin.backup.OwnedSlots;
 import dev.rondo.server.admin.logbook.NodeLogbook;
@@ -108,6 +109,11 @@ interface OtherNodes extends Drain.Successors, UsersConfig.Others, NodeLogbook.O
 
   /** How a backup describes this node and its cluster. */
   Manifest.Origin backupOrigin();
+
+  /** Which nodes a backup needs, with the number of this node's keys. */
+  default BackupRing backupRing(long keys) {
+    return BackupRing.single(backupOrigin().node(), keys);
+  }
 
   /** Whether this node's disk may have gone back in time, and it has not caught up yet. */
   default boolean isRecovering() {

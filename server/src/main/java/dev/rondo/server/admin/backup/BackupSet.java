@@ -137,6 +137,15 @@ public final class BackupSet {
     return damage == null && !parts.isEmpty() && (hasSummary() || missingNodes().isEmpty());
   }
 
+  Optional<Summary> summary() {
+    return Optional.ofNullable(summary);
+  }
+
+  /** The only data centre that was backed up; empty for a backup of the whole cluster. */
+  public Optional<String> region() {
+    return summary().map(Summary::dataCentre);
+  }
+
   boolean hasSummary() {
     return summary != null;
   }
@@ -165,9 +174,17 @@ public final class BackupSet {
         .missingFrom(Stream.concat(parts.keySet().stream(), unread.stream()).toList());
   }
 
+  /** The replication factor, or the number of nodes if that is lower. */
+  int replicas() {
+    Manifest.Origin origin = latest().manifest().origin();
+    List<String> nodes = summary != null && region().isPresent() ? summary.nodes() : origin.ring();
+    return Math.min(origin.replicas(), nodes.size());
+  }
+
   /** Whether every key lies on a node that has a part here. */
   public boolean coversAllKeys() {
-    return missingNodes().size() < latest().manifest().origin().replicas();
+    return (summary != null && parts.keySet().containsAll(summary.nodes()))
+        || missingNodes().size() < latest().manifest().origin().replicas();
   }
 
   /** The {@link #FIELDS} that are known, as strings and numbers. */
@@ -175,7 +192,13 @@ public final class BackupSet {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("name", name);
     BackupName.timeOf(name).ifPresent(time -> fields.put("time", time.toString()));
-    fields.put("status", damage != null ? "damaged" : isComplete() ? "complete" : "incomplete");
+    fields.put(
+        "status",
+        damage != null
+            ? "damaged"
+            : isComplete()
+                ? region().map(only -> "regional:" + only).orElse("complete")
+                : "incomplete");
     fields.put("parts", parts.size() + "/" + nodes().size());
     Summary known = summary;
     fields.put(

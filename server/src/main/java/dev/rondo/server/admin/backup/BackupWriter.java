@@ -45,6 +45,8 @@ public final class BackupWriter {
 
     Origin origin();
 
+    BackupRing ring();
+
     /** Whether its disk may have gone back in time, so that its rows count for no quorum. */
     boolean isRecovering();
   }

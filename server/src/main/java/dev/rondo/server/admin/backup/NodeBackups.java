@@ -83,6 +83,10 @@ public final class NodeBackups {
         done);
   }
 
+  public BackupRing ring() {
+    return writer.source().ring();
+  }
+
   /** Whether this node has to stay out of a snapshot, because its rows may be stale. */
   public boolean isRecovering() {
     return writer.source().isRecovering();

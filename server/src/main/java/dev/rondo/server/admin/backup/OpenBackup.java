@@ -26,6 +26,7 @@ public final class OpenBackup implements AutoCloseable {
   private final String name;
   private final ScratchDirectory scratch;
   private final List<Path> directories = new ArrayList<>();
+  private @Nullable BackupSet source;
   private @Nullable Path latest;
   private @Nullable SavedKeys keys;
 
@@ -61,6 +62,7 @@ public final class OpenBackup implements AutoCloseable {
   }
 
   private void fetch(BackupSet backup, Progress progress) throws IOException {
+    source = backup;
     List<BackupSet.Part> parts = backup.parts();
     long allBytes = parts.stream().mapToLong(part -> part.manifest().bytes()).sum();
     AtomicLong fetched = new AtomicLong();
@@ -117,6 +119,29 @@ public final class OpenBackup implements AutoCloseable {
       keys = SavedKeys.open(directories, scratch.path());
     }
     return keys;
+  }
+
+  /**
+   * Why acknowledged keys may be missing or outdated. Call it after all {@link #keys} were read.
+   */
+  public List<String> gaps() {
+    List<String> gaps = new ArrayList<>();
+    if (keys().unreadable() > 0) {
+      gaps.add(
+          keys().unreadable()
+              + " keys cannot be read in the part of some node; they are as other parts have them, or missing");
+    }
+    BackupSet backup = source;
+    if (backup != null) {
+      long slots = keys().slotsWithoutQuorum(backup.replicas());
+      if (slots > 0 || !backup.coversAllKeys()) {
+        gaps.add(
+            (slots > 0 ? "%,d slots have".formatted(slots) : "slots may have")
+                + " parts of fewer than half of their replicas, so their keys may be missing or outdated");
+      }
+      backup.summary().flatMap(summary -> summary.shortfall(keys().count())).ifPresent(gaps::add);
+    }
+    return gaps;
   }
 
   /** The payload of FUNCTION DUMP; empty for data directories. */

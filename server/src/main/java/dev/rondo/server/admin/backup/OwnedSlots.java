@@ -1,5 +1,7 @@
 package dev.rondo.server.admin.backup;
 
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.ring.Topology;
 import dev.rondo.storage.key.Slots;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,6 +11,7 @@ import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The file of a part that names the slots of its node; see {@code server/BACKUP.md}. Rows of other
@@ -26,6 +29,15 @@ public final class OwnedSlots {
     BitSet slots = new BitSet();
     slots.set(0, Slots.COUNT);
     return slots;
+  }
+
+  /**
+   * The slots of a member. Outside the ring, its rows are leftovers.
+   *
+   * @param isDonor whether it has rows that no replica has yet, as may a node without a ring
+   */
+  public static BitSet of(NodeId node, @Nullable Topology topology, boolean isDonor) {
+    return topology == null || isDonor ? all() : topology.slotsOf(node);
   }
 
   /**

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,8 @@ final class Retention {
    * all nodes. A backup is the cluster's if it shares a node with a later one that is. So other
    * clusters that use the repository, and a lost predecessor, keep their backups.
    *
+   * <p>A regional backup displaces only those of the same data centre.
+   *
    * @param name the backup that has just been completed
    */
   void keepComplete(String name, int count) throws IOException {
@@ -50,12 +53,19 @@ final class Retention {
   private record Expired(List<BackupSet> backups, Set<String> departedNodes) {}
 
   private Expired expired(List<BackupSet> all, String name, int count) {
+    Optional<String> region =
+        all.stream()
+            .filter(backup -> backup.name().equals(name))
+            .findAny()
+            .flatMap(BackupSet::region);
     List<BackupSet> old = new ArrayList<>();
     Set<String> everMembers = new HashSet<>(Set.of(self));
     Set<String> members = new HashSet<>();
     int complete = 0;
     for (BackupSet backup : withoutRenamed(all)) {
-      if (backup.name().compareTo(name) > 0 || Collections.disjoint(everMembers, backup.nodes())) {
+      if (backup.name().compareTo(name) > 0
+          || (region.isPresent() && !backup.region().equals(region))
+          || Collections.disjoint(everMembers, backup.nodes())) {
         continue;
       }
       everMembers.addAll(backup.nodes());
@@ -63,7 +73,7 @@ final class Retention {
         members.addAll(backup.nodes());
       }
       if (complete < count) {
-        complete += backup.isComplete() ? 1 : 0;
+        complete += backup.isComplete() && backup.region().equals(region) ? 1 : 0;
       } else {
         old.add(backup);
       }
@@ -83,7 +93,7 @@ final class Retention {
       for (BackupSet.Part part : backup.parts()) {
         if (part.node().equals(self)) {
           boolean isSpared = backup.hasSummary() || (backup.isComplete() && !hasComplete);
-          hasComplete |= backup.isComplete();
+          hasComplete |= backup.isComplete() && backup.region().isEmpty();
           if (++seen > count && !isSpared) {
             repository.delete(List.of(part.location()));
           }

@@ -6,6 +6,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.RangeDifference;
 import dev.rondo.storage.entry.RangeLimits;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.file.Path;
@@ -18,14 +19,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * Iterates over the keys of several nodes' checkpoints together, in ring order. Each key's versions
- * are merged as replicas merge them, without data that any of the nodes had flushed, and without
- * rows of slots that their node did not own. Committed transactions are applied to the keys that
- * still had their write intents. Expired entries and tombstones are included.
+ * are merged as replicas merge them, without data that was flushed, and without rows of slots that
+ * their node did not own. Committed transactions are applied to the keys that still had their write
+ * intents. Expired entries and tombstones are included.
  *
  * <p>Not thread-safe. A returned entry stays usable until this is closed.
  */
@@ -35,6 +38,9 @@ public final class SavedKeys implements AutoCloseable {
   private final Map<CheckpointReader, BitSet> owned = new HashMap<>();
   private final SavedTransactions transactions = new SavedTransactions(this::find);
   private Iterator<Map.Entry<Key, Entry>> here = List.<Map.Entry<Key, Entry>>of().iterator();
+
+  private long count;
+  private long flushedElsewhere;
 
   private SavedKeys() {}
 
@@ -70,6 +76,7 @@ public final class SavedKeys implements AutoCloseable {
       }
       here = mergeNextPosition().entrySet().iterator();
     }
+    count++;
     return Optional.of(here.next());
   }
 
@@ -80,7 +87,7 @@ public final class SavedKeys implements AutoCloseable {
     for (CheckpointReader reader : List.copyOf(atRow)) {
       boolean more = true;
       while (more && position(reader) == position) {
-        if (isOwned(reader, reader.key()) && !isFlushed(reader.key(), reader.entry())) {
+        if (isOwned(reader, reader.key()) && !isFlushed(reader, reader.key(), reader.entry())) {
           merged.merge(reader.key(), reader.entry(), SavedKeys::merge);
         }
         more = reader.next();
@@ -113,9 +120,38 @@ public final class SavedKeys implements AutoCloseable {
     return ScanChunk.cursorAt(reader.key().slot(), reader.key().hash());
   }
 
-  private boolean isFlushed(Key key, Entry entry) {
-    return readers.stream()
-        .anyMatch(reader -> entry.version().isFlushedBy(reader.flushedUpTo(key.database())));
+  /** An acknowledged flush has reached all members, so a minority cannot hide the others' rows. */
+  private boolean isFlushed(CheckpointReader source, Key key, Entry entry) {
+    Predicate<CheckpointReader> hides =
+        reader -> entry.version().isFlushedBy(reader.flushedUpTo(key.database()));
+    long votes = readers.stream().filter(hides).count();
+    if (votes == 0 || hides.test(source)) {
+      return votes > 0;
+    }
+    boolean isFlushed = 2 * votes >= readers.size();
+    flushedElsewhere += isFlushed ? 1 : 0;
+    return isFlushed;
+  }
+
+  /** How many rows were left out so far because other parts had flushed them. */
+  public long flushedElsewhere() {
+    return flushedElsewhere;
+  }
+
+  /** How many keys were returned so far. */
+  long count() {
+    return count;
+  }
+
+  /**
+   * How many slots have fewer than half of their replicas here, and so may lack a write of a
+   * quorum.
+   */
+  long slotsWithoutQuorum(int replicas) {
+    return IntStream.range(0, Slots.COUNT)
+        .filter(
+            slot -> 2 * owned.values().stream().filter(slots -> slots.get(slot)).count() < replicas)
+        .count();
   }
 
   private static Entry merge(Entry one, Entry other) {

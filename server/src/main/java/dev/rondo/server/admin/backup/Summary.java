@@ -2,6 +2,7 @@ package dev.rondo.server.admin.backup;
 
 import dev.rondo.server.support.json.Json;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,19 +11,44 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nodes the ids of those that wrote a part
  * @param bytes the size of all parts
- * @param keys the sum of DBSIZE of all databases when the backup began; null if unknown
+ * @param keys the sum of DBSIZE of all databases before or after the backup, whichever is lower;
+ *     null if unknown
+ * @param dataCentre the only one that was backed up; null for the whole cluster
  */
-public record Summary(long version, List<String> nodes, long bytes, @Nullable Long keys) {
+public record Summary(
+    long version,
+    List<String> nodes,
+    long bytes,
+    @Nullable Long keys,
+    @Nullable String dataCentre) {
   static final String FILE = "COMPLETE";
 
   private static final int VERSION = 1;
+
+  /** Release 0.2.0 must not take a regional backup for a whole one. */
+  private static final int REGIONAL_VERSION = 2;
+
+  /** Keys are counted while clients write, so a tenth of them and this many more may be missing. */
+  private static final int COUNT_TOLERANCE = 100;
 
   public Summary {
     nodes = List.copyOf(nodes);
   }
 
   public static Summary of(List<String> nodes, long bytes, @Nullable Long keys) {
-    return new Summary(VERSION, nodes, bytes, keys);
+    return new Summary(VERSION, nodes, bytes, keys, null);
+  }
+
+  /** The same for a backup of one data centre. */
+  public Summary limitedTo(String region) {
+    return new Summary(REGIONAL_VERSION, nodes, bytes, keys, region);
+  }
+
+  /** Why the number of keys in the parts is implausible; empty if it is not. */
+  public Optional<String> shortfall(long found) {
+    return keys == null || found >= keys - keys / 10 - COUNT_TOLERANCE
+        ? Optional.empty()
+        : Optional.of("the parts have %,d keys, but the cluster had %,d".formatted(found, keys));
   }
 
   public String encode() {
@@ -36,6 +62,6 @@ public record Summary(long version, List<String> nodes, long bytes, @Nullable Lo
    * @throws BackupException if it is corrupt or of a newer version
    */
   public static Summary decode(String text, String where) {
-    return JsonFile.read(text, where, Summary.class, Summary::version, VERSION);
+    return JsonFile.read(text, where, Summary.class, Summary::version, REGIONAL_VERSION);
   }
 }

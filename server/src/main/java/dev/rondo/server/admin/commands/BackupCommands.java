@@ -86,6 +86,8 @@ public final class BackupCommands {
         "    Begin this node's part of a snapshot of the cluster.",
         "STEP <name> HOLD|CUT|WRITE|CANCEL",
         "    Pause all changes, fix the contents of the part, write it, or abandon it.",
+        "RING",
+        "    Show which nodes a complete backup needs.",
         "COMMIT <name> <summary> [DIRECTORY <path>] [KEEP <count>]",
         "    Record that a backup is complete. KEEP deletes the cluster's older backups.",
         "LIST [DIRECTORY <path>]",

@@ -4,6 +4,7 @@ import static dev.rondo.server.command.table.CommandFlag.ADMIN;
 import static dev.rondo.server.command.table.CommandFlag.NOSCRIPT;
 import static dev.rondo.server.command.table.CommandFlag.NO_MULTI;
 import static dev.rondo.server.command.table.CommandGroup.RONDO;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.resp.ReplyWriter;
@@ -18,6 +19,7 @@ import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.server.redis.syntax.Numbers;
+import dev.rondo.server.support.json.Json;
 import dev.rondo.storage.Completion;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -48,6 +50,9 @@ final class BackupWriteCommands {
         of("step", 4, this::step)
             .complexity(NEW_BYTES)
             .summary("Continues this node's part of a snapshot of the cluster."),
+        of("ring", 2, this::ring)
+            .complexity("O(N) with N ranges of slots")
+            .summary("Shows which nodes a complete backup needs."),
         of("commit", -4, this::commit)
             .complexity(ALL_BACKUPS)
             .summary("Records that a backup is complete, and deletes old ones."),
@@ -75,6 +80,9 @@ final class BackupWriteCommands {
     if (backups.isRecovering()) {
       throw new CommandException("LOADING this node is recovering its data from other replicas");
     }
+    if (backups.ring().replicas().isEmpty()) {
+      throw new CommandException("LOADING this node belongs to no cluster yet");
+    }
     backups.prepare(call.text(2), options(call, 3), answeringStep(call));
   }
 
@@ -87,10 +95,15 @@ final class BackupWriteCommands {
     backups.step(call.text(2), step, answeringStep(call));
   }
 
+  private void ring(Invocation call) {
+    String ring = Json.of(backups.ring());
+    call.reply(out -> out.bulk(ring.getBytes(UTF_8)));
+  }
+
   private void commit(Invocation call) {
     backups.commit(
         call.text(2),
-        Summary.decode(call.text(3), "the summary"),
+        Summary.decode(new String(call.argument(3), UTF_8), "the summary"),
         options(call, 4),
         answering(call, (done, out) -> out.ok()));
   }

@@ -21,6 +21,7 @@ final class AuditedCommands {
           "backup|append",
           "backup|finish",
           "backup|list",
+          "backup|ring",
           "backup|step",
           "client|list",
           "client|no-evict",

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -43,6 +44,14 @@ final class BackupCommand implements Callable<Integer> {
 
   @Option(names = "--all-nodes", description = "Backs up all nodes of the cluster.")
   private boolean allNodes;
+
+  @Option(
+      names = "--data-centre",
+      paramLabel = "NAME",
+      description =
+          "Backs up all nodes of one data centre, also while the others are lost. Such a"
+              + " backup never displaces one of the whole cluster.")
+  private @Nullable String region;
 
   @Option(
       names = "--keep",
@@ -84,8 +93,9 @@ final class BackupCommand implements Callable<Integer> {
             options,
             keep > 0 ? List.of("KEEP", Integer.toString(keep)) : List.of(),
             Duration.ofSeconds(limitSeconds),
+            region,
             warning -> spec.commandLine().getErr().println("rondo: warning: " + warning));
-    BackupRun.Result result = allNodes ? run.ofAllNodes() : run.ofNode();
+    BackupRun.Result result = allNodes || region != null ? run.ofAllNodes() : run.ofNode();
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       out.println(Json.of(result));
@@ -108,6 +118,9 @@ final class BackupCommand implements Callable<Integer> {
   private String verdict(BackupRun.Result result) {
     if (!result.complete()) {
       return "is NOT complete";
+    }
+    if (region != null) {
+      return "is complete for the data centre " + region + " only";
     }
     // the part of one member is not a snapshot of its cluster
     return allNodes || result.consistent() ? "is complete" : "is complete for this node only";

@@ -12,13 +12,16 @@ import picocli.CommandLine.Option;
 
 /** The options that choose a backup to read. */
 final class BackupOptions {
+  /** The exit status after using a backup that lacks something. */
+  private static final int INCOMPLETE = 3;
+
   @Mixin private RepositoryOptions repositories = new RepositoryOptions();
 
   @Option(
       names = "--name",
       paramLabel = "NAME",
       defaultValue = "",
-      description = "Name of the backup. Default: the latest complete one")
+      description = "Name of the backup. Default: the latest complete one of the whole cluster")
   private String name = "";
 
   @Option(
@@ -73,6 +76,19 @@ final class BackupOptions {
     }
   }
 
+  /** Prints what was left out of a backup that has been read, and returns the exit status. */
+  static int reportGaps(OpenBackup backup, PrintWriter err) {
+    long flushed = backup.keys().flushedElsewhere();
+    if (flushed > 0) {
+      err.println(
+          "rondo: warning: %,d rows were left out, because other nodes had flushed them"
+              .formatted(flushed));
+    }
+    List<String> gaps = backup.gaps();
+    gaps.forEach(gap -> err.println("rondo: warning: " + gap));
+    return gaps.isEmpty() ? 0 : INCOMPLETE;
+  }
+
   private BackupSet choose(List<BackupSet> all, PrintWriter err) {
     if (all.isEmpty()) {
       throw new BackupException(
@@ -91,11 +107,19 @@ final class BackupOptions {
     // a damaged backup may have been complete, so it is not passed over
     BackupSet chosen =
         all.stream()
+            .filter(backup -> backup.region().isEmpty())
             .filter(backup -> backup.isComplete() || backup.damage().isPresent())
             .findFirst()
             .orElse(all.get(0));
+    if (chosen.region().isPresent()) {
+      throw new BackupException(
+          "there is no backup of the whole cluster; --name %s chooses one of the data centre %s"
+              .formatted(chosen.name(), chosen.region().get()));
+    }
     for (BackupSet later : all.subList(0, all.indexOf(chosen))) {
-      err.println("rondo: warning: skipping the incomplete backup " + later.name());
+      err.println(
+          "rondo: warning: skipping the %s backup %s"
+              .formatted(later.region().isPresent() ? "regional" : "incomplete", later.name()));
     }
     return chosen;
   }
@@ -104,6 +128,11 @@ final class BackupOptions {
     if (backup.damage().isPresent()) {
       throw backup.damage().get();
     }
+    backup
+        .region()
+        .ifPresent(
+            region ->
+                err.println("rondo: warning: this backup has only the data centre " + region));
     List<String> missing = backup.missingNodes();
     if (missing.isEmpty()) {
       return;

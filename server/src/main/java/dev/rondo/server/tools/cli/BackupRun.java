@@ -1,6 +1,7 @@
 package dev.rondo.server.tools.cli;
 
 import dev.rondo.server.admin.backup.BackupName;
+import dev.rondo.server.admin.backup.BackupRing;
 import dev.rondo.server.admin.backup.NodeBackups;
 import dev.rondo.server.admin.backup.Summary;
 import dev.rondo.server.redis.bulk.Server;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -33,33 +35,39 @@ final class BackupRun {
    *
    * @param consistent whether the parts are one snapshot
    * @param retentionFailed whether old backups could not be deleted
+   * @param dataCentre the only one that was backed up; null for all
    * @param nodes the fields of each node's part, or why it has none
    */
   public record Result(
       String name,
       boolean complete,
       boolean consistent,
+      List<Map<String, Object>> nodes,
       boolean retentionFailed,
-      List<Map<String, Object>> nodes) {}
+      @Nullable String dataCentre) {}
 
   private final NodeOptions node;
   private final ClusterQueries queries;
   private final List<String> options;
   private final List<String> keep;
   private final Duration limit;
+  private final @Nullable String region;
   private final Consumer<String> warnings;
 
   /**
    * @param options DIRECTORY and FULL, as arguments of BACKUP
    * @param keep KEEP and its count, or nothing
    * @param limit how long a node may take
+   * @param region the only data centre to back up; null for all
    */
   BackupRun(
       NodeOptions node,
       List<String> options,
       List<String> keep,
       Duration limit,
+      @Nullable String region,
       Consumer<String> warnings) {
+    this.region = region;
     this.node = node;
     this.queries = new ClusterQueries(node);
     this.options = options;
@@ -86,8 +94,9 @@ final class BackupRun {
           part.name(),
           part.failures().isEmpty() && part.absent().isEmpty(),
           false,
+          rows,
           retentionFailed,
-          rows);
+          null);
     }
   }
 
@@ -123,7 +132,7 @@ final class BackupRun {
     }
   }
 
-  /** The count only describes the backup, so a failure does not prevent that. */
+  /** A cluster that cannot count its keys is still backed up. */
   private @Nullable Long countKeys() {
     try (Server server = Server.open(node.server(COUNT_LIMIT))) {
       return server.sizes(database -> true).values().stream().mapToLong(Long::longValue).sum();
@@ -140,11 +149,17 @@ final class BackupRun {
     }
     List<Address> live = new ArrayList<>();
     for (Map<String, Object> member : queries.members()) {
+      if (region != null && !region.equals(member.get("data-centre"))) {
+        continue;
+      }
       if ("live".equals(member.get("status"))) {
         live.add(ClusterQueries.address(member));
       } else if (!"left".equals(member.get("state"))) {
         down.put(ClusterQueries.address(member), "not reachable: " + member.get("status"));
       }
+    }
+    if (live.isEmpty() && region != null) {
+      throw new IOException("no live node is in the data centre " + region);
     }
     return live;
   }
@@ -159,7 +174,11 @@ final class BackupRun {
   private Result finish(ClusterSnapshot snapshot, Outcome outcome, @Nullable Long keys)
       throws IOException, InterruptedException {
     Map<Address, RedisValue> parts = Map.of();
-    if (outcome == Outcome.TAKEN) {
+    List<BackupRing> rings = outcome == Outcome.TAKEN ? snapshot.rings() : List.of();
+    boolean hasAllRings = !rings.isEmpty() && rings.size() == snapshot.participants().size();
+    if (hasAllRings && isReported(gap(rings, rings.stream().map(BackupRing::node).toList()))) {
+      snapshot.cancel(); // no retention would delete the parts of scheduled runs that keep failing
+    } else if (outcome == Outcome.TAKEN) {
       parts = snapshot.write();
     } else if (outcome == Outcome.UNSUPPORTED) {
       warnings.accept(
@@ -167,14 +186,23 @@ final class BackupRun {
               + " one snapshot, and no old backup is deleted");
       parts = snapshot.writeIndependently(List.of());
     }
-    boolean hasAllKeys = !parts.isEmpty() && snapshot.failures().isEmpty() && isMajority(snapshot);
+    Summary summary = summaryOf(parts, keys);
+    boolean hasAllKeys =
+        !parts.isEmpty()
+            && snapshot.failures().isEmpty()
+            && !isReported(rings.isEmpty() ? gapByGossip(snapshot) : gap(rings, summary.nodes()))
+            && !(hasAllRings
+                && isReported(summary.shortfall(rings.stream().mapToLong(BackupRing::keys).sum())));
+    if (hasAllKeys && !snapshot.absent().isEmpty()) {
+      warnings.accept("unreachable nodes have no part; most replicas of each key have one");
+    }
     Map<Address, IOException> undeleted = Map.of();
     if (hasAllKeys && outcome == Outcome.TAKEN) {
-      String summary = summaryOf(parts, keys).encode();
-      snapshot.failures().putAll(snapshot.commit(summary, List.of()));
+
+      snapshot.failures().putAll(snapshot.commit(summary.encode(), List.of()));
       // old backups are deleted only once the new one is complete in all repositories
       if (!keep.isEmpty() && snapshot.failures().isEmpty()) {
-        undeleted = snapshot.commit(summary, keep);
+        undeleted = snapshot.commit(summary.encode(), keep);
         undeleted.forEach(
             (address, cause) ->
                 warnings.accept(address + " cannot delete old backups: " + cause.getMessage()));
@@ -184,22 +212,32 @@ final class BackupRun {
         snapshot.name(),
         hasAllKeys && snapshot.failures().isEmpty(),
         outcome == Outcome.TAKEN,
+        rowsOf(snapshot, parts),
         !undeleted.isEmpty(),
-        rowsOf(snapshot, parts));
+        region);
   }
 
-  private boolean isMajority(ClusterSnapshot snapshot) throws IOException, InterruptedException {
-    if (snapshot.absent().isEmpty()) {
-      return true;
-    }
-    boolean isMajority = queries.areMajorityOfAllSlots(snapshot.participants());
-    if (isMajority) {
-      warnings.accept("unreachable nodes have no part; most replicas of each key have one");
-    }
-    return isMajority;
+  private boolean isReported(Optional<String> gap) {
+    gap.ifPresent(reason -> warnings.accept("the backup is not complete: " + reason));
+    return gap.isPresent();
   }
 
-  private static Summary summaryOf(Map<Address, RedisValue> parts, @Nullable Long keys)
+  private Optional<String> gap(List<BackupRing> rings, List<String> parts) {
+    return rings.stream().flatMap(ring -> ring.gap(parts, region).stream()).findFirst();
+  }
+
+  /** For nodes that do not answer BACKUP RING. */
+  private Optional<String> gapByGossip(ClusterSnapshot snapshot)
+      throws IOException, InterruptedException {
+    if (region != null) {
+      return Optional.of("a backup of one data centre needs the command BACKUP RING");
+    }
+    return snapshot.absent().isEmpty() || queries.areMajorityOfAllSlots(snapshot.participants())
+        ? Optional.empty()
+        : Optional.of("some slots lack a majority of their replicas");
+  }
+
+  private Summary summaryOf(Map<Address, RedisValue> parts, @Nullable Long keys)
       throws IOException {
     List<String> nodes = new ArrayList<>();
     long bytes = 0;
@@ -207,7 +245,11 @@ final class BackupRun {
       nodes.add(ClusterQueries.field(part.fields(), "node").toString());
       bytes += ClusterQueries.field(part.fields(), "bytes").number();
     }
-    return Summary.of(nodes, bytes, keys);
+    // a flush since the first count must not look like a loss
+    Long after = keys == null || parts.isEmpty() ? null : countKeys();
+    Summary summary =
+        Summary.of(nodes, bytes, keys != null && after != null && after < keys ? after : keys);
+    return region == null ? summary : summary.limitedTo(region);
   }
 
   private static List<Map<String, Object>> rowsOf(

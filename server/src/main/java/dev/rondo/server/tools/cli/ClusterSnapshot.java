@@ -1,12 +1,15 @@
 package dev.rondo.server.tools.cli;
 
+import dev.rondo.server.admin.backup.BackupRing;
 import dev.rondo.server.redis.client.RedisConnection;
 import dev.rondo.server.redis.client.RedisValue;
 import dev.rondo.server.redis.client.ServerErrorException;
+import dev.rondo.server.support.json.JsonReader;
 import dev.rondo.server.tools.cli.NodeOptions.Address;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -112,8 +115,9 @@ final class ClusterSnapshot implements AutoCloseable {
       }
     }
     if (!failures.isEmpty()) {
+      Outcome outcome = outcomeOfPrepare();
       cancel();
-      return outcomeOfPrepare();
+      return outcome;
     }
     for (String step : List.of("HOLD", "CUT")) {
       askAll(false, request("STEP", Stream.of(step)));
@@ -141,11 +145,24 @@ final class ClusterSnapshot implements AutoCloseable {
   }
 
   /** Each node replies with an error once it has abandoned its part. */
-  private void cancel() {
+  void cancel() {
+    var unused = askIgnoringErrors(request("STEP", Stream.of("CANCEL")));
+  }
+
+  /** The ring of each participant, except those that run the previous release. */
+  List<BackupRing> rings() {
+    return askIgnoringErrors("BACKUP", "RING").stream()
+        .map(reply -> JsonReader.read(reply.toString(), BackupRing.class))
+        .toList();
+  }
+
+  /** A broken connection stays a failure, because its next reply may be a late one. */
+  private Collection<RedisValue> askIgnoringErrors(String... request) {
     Map<Address, IOException> causes = new LinkedHashMap<>(failures);
-    askAll(false, request("STEP", Stream.of("CANCEL")));
-    failures.clear();
+    Collection<RedisValue> replies = askAll(false, request).values();
+    failures.values().removeIf(ServerErrorException.class::isInstance);
     failures.putAll(causes);
+    return replies;
   }
 
   /** Makes the nodes write the parts that were taken, and returns the replies of those that did. */

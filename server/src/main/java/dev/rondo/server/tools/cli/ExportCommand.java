@@ -98,6 +98,7 @@ final class ExportCommand implements Callable<Integer> {
     Migration.Options choices = options.choices(List.of());
     ProgressLine display = ProgressLine.on(spec.commandLine().getErr());
     long keys;
+    int status = 0;
     try (DumpWriter file = new DumpWriter(path, loader)) {
       DoubleConsumer progress =
           fraction -> display.show("exporting", fraction, file.keys() + " keys", "");
@@ -109,6 +110,7 @@ final class ExportCommand implements Callable<Integer> {
       } else {
         try (OpenBackup backup = backups.open(spec.commandLine().getErr())) {
           BackupDump.write(backup, choices.selection(), file, progress);
+          status = BackupOptions.reportGaps(backup, spec.commandLine().getErr());
         }
       }
       file.commit();
@@ -124,6 +126,6 @@ final class ExportCommand implements Callable<Integer> {
             options.isJson()
                 ? Json.of(new TreeMap<>(Map.of("copied", keys, "bytes", bytes)))
                 : "wrote %,d keys to %s, %,d MB".formatted(keys, path, bytes / 1_000_000));
-    return 0;
+    return status;
   }
 }

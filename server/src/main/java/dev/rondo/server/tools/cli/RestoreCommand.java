@@ -110,9 +110,8 @@ final class RestoreCommand implements Callable<Integer> {
             : OpenBackup.ofData(dataDirectories, backups.workDirectory())) {
       SavedSettings saved = savedSettings(source);
       report(source, check ? count(source.keys()) : restore(source, saved), saved);
-      warnOfUnreadable(source.keys().unreadable());
+      return BackupOptions.reportGaps(source, spec.commandLine().getErr());
     }
-    return 0;
   }
 
   /** The users and settings that were requested. */
@@ -132,17 +131,6 @@ final class RestoreCommand implements Callable<Integer> {
 
   private String title(OpenBackup source) {
     return (backups.isGiven() ? "backup " : "data in ") + source.name();
-  }
-
-  private void warnOfUnreadable(int keys) {
-    if (keys > 0) {
-      spec.commandLine()
-          .getErr()
-          .println(
-              "rondo: warning: %d keys cannot be read in the part of some node; they are as other"
-                      .formatted(keys)
-                  + " parts have them, or missing");
-    }
   }
 
   private Restore.Outcome count(SavedKeys keys) throws IOException {
@@ -208,9 +196,11 @@ final class RestoreCommand implements Callable<Integer> {
 
   private void report(OpenBackup source, Restore.Outcome outcome, SavedSettings saved) {
     PrintWriter out = spec.commandLine().getOut();
+    boolean isComplete = source.gaps().isEmpty();
     if (json) {
       Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("name", source.name());
+      fields.put("complete", isComplete);
       fields.put("parts", source.parts());
       fields.put("keys", outcome.keys());
       fields.put("written", outcome.written());
@@ -222,8 +212,13 @@ final class RestoreCommand implements Callable<Integer> {
       out.println(Json.of(fields));
     } else if (check) {
       out.println(
-          "%s is sound: %d parts, %d keys, %d deleted or expired"
-              .formatted(title(source), source.parts(), outcome.keys(), outcome.dead()));
+          "%s is %s: %d parts, %d keys, %d deleted or expired"
+              .formatted(
+                  title(source),
+                  isComplete ? "sound" : "NOT complete",
+                  source.parts(),
+                  outcome.keys(),
+                  outcome.dead()));
     } else {
       out.println(
           "%s%s: %d keys, of which %d were written and %d are later in the target; %d deleted or expired"

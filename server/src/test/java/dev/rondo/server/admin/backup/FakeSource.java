@@ -78,4 +78,9 @@ public class FakeSource implements BackupWriter.Source, CheckpointMoment.Control
   public boolean isRecovering() {
     return false;
   }
+
+  @Override
+  public BackupRing ring() {
+    return BackupRing.single(origin.node(), 0);
+  }
 }

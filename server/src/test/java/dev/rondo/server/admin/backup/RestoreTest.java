@@ -295,4 +295,11 @@ final class RestoreTest {
     assertThat(restore(one).written()).isEqualTo(1000);
     assertThat(text(0, "k999")).isEqualTo("v999");
   }
+
+  @Test
+  void aFlushTimeOfOneNodeInThreeHidesNothing() throws Exception {
+    Filling session = node -> node.put(0, "session", string(seen(A, 10), A, 10, "here"));
+    restore(checkpoint(session), checkpoint(session), checkpoint(node -> node.flush(0, 20)));
+    assertThat(text(0, "session")).isEqualTo("here");
+  }
 }

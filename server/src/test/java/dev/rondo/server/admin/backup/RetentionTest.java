@@ -90,4 +90,23 @@ final class RetentionTest {
     assertThat(days()).containsExactly(5, 3, 1);
     assertThat(repository().partsOf("a")).hasSize(3);
   }
+
+  private void regional(int day, String region, String nodes) throws IOException {
+    writeParts(day, "abxy", nodes);
+    Summary summary = Summary.of(List.of(nodes.split("")), 70, 5L).limitedTo(region);
+    repository().write(repository().locationOf(name(day)) + "/COMPLETE", summary.encode());
+  }
+
+  @Test
+  void aRegionalBackupDisplacesOnlyItsOwnKind() throws IOException {
+    regional(1, "west", "xy");
+    complete(2, "abxy", "abxy");
+    regional(3, "east", "ab");
+    regional(4, "east", "ab");
+    new Retention(repository(), "a").keepComplete(name(4), 1);
+    assertThat(days()).containsExactly(4, 2, 1);
+    complete(5, "abxy", "abxy");
+    new Retention(repository(), "a").keepComplete(name(5), 2);
+    assertThat(days()).containsExactly(5, 4, 2);
+  }
 }
