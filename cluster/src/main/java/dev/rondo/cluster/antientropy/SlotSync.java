@@ -11,6 +11,7 @@ import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Pacing;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.transport.RegionMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import java.util.BitSet;
@@ -67,6 +68,15 @@ public final class SlotSync {
   /** Syncs for a plan. A node that recovers does not answer, because its rows may be old. */
   public void forPlan(NodeId peer, BitSet slots, Bandwidth bandwidth, Consumer<Result> done) {
     new Run(peer, Purpose.PLAN, SyncRule.MERGE, bandwidth, PLAN_SLOTS_AT_ONCE).start(slots, done);
+  }
+
+  /**
+   * As {@link #forPlan}, with a node of another region. It answers as soon as it counts in its own.
+   */
+  public void forRegion(NodeId peer, BitSet slots, Bandwidth bandwidth, Consumer<Result> done) {
+    new SlotSync(
+            state, local, requests.in(RegionMessages.InRegion::new), timers, scheduler, settings)
+        .forPlan(peer, slots, bandwidth, done);
   }
 
   /** Syncs for a recovery, without a limit on its bandwidth. */

@@ -75,17 +75,17 @@ record AppliedWrite<T extends @Nullable Object>(
   }
 
   /** As in {@link WriteMessages.Write}; no replica refuses a weak write. */
-  long leaseNumber() {
+  long leaseNumber(ClusterState scope) {
     if (lease != null && isLeased) {
       return lease.number();
     }
-    return request.level().isLocal()
+    return request.level().isLocal() && scope.region() == 0
         ? WriteMessages.Write.NO_CLIENT
         : WriteMessages.Write.WITHOUT_LEASE;
   }
 
-  BatchCodec.Item item() {
-    return new BatchCodec.Item(leaseNumber(), part.record());
+  BatchCodec.Item item(ClusterState scope) {
+    return new BatchCodec.Item(leaseNumber(scope), part.record());
   }
 
   void succeed() {

@@ -114,6 +114,36 @@ public final class CoordinatedWrites {
         });
   }
 
+  /**
+   * Sends a record of another scope, which this node has merged, to the replicas under this node's
+   * lease. After that, this holder and all later ones have it, as they have a write of their own.
+   */
+  public void importRecord(WriteRecord record, long deadlineNanos, Completion<Done> done) {
+    WriteAdmission.Request request =
+        new WriteAdmission.Request(
+            List.of(record.rows().get(0).key()),
+            null,
+            state.majority(),
+            WriteAdmission.Mode.IMPORT,
+            deadlineNanos);
+    long failedCommits = local.store().failedCommits();
+    retries.run(
+        request,
+        null,
+        done,
+        (present, lease, ended) ->
+            replication.replicate(
+                new AppliedWrite<>(
+                    AppliedWrite.Part.all(record),
+                    present,
+                    lease,
+                    true,
+                    UnconfirmedKeys.UNTRACKED,
+                    Done.DONE,
+                    ended),
+                failedCommits));
+  }
+
   /** Runs a transaction on the keys of a request. */
   public <T extends @Nullable Object> void transact(
       WriteAdmission.Request request, Transaction<T> work, Completion<T> done) {
@@ -383,7 +413,7 @@ public final class CoordinatedWrites {
     if (lease == null) {
       // the request has read a majority, unless fallback nodes had to stand in
       if (hasWritten
-          || request.level().isLocal()
+          || (request.level().isLocal() && state.region() == 0)
           || state.hasMajority(replicas)
           || read.keySet().stream().noneMatch(unconfirmed::isListed)) {
         done.success(result);

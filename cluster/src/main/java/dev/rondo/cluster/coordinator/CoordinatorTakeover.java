@@ -67,6 +67,8 @@ public final class CoordinatorTakeover {
       WriteAdmission.Request request, @Nullable Lease lease, Runnable write, Completion<?> done) {
     if (request.keys().isEmpty()) {
       write.run(); // it has waited until this node has everything
+    } else if (request.mode() == WriteAdmission.Mode.IMPORT) {
+      write.run(); // it is based on no row
     } else if (lease == null) {
       withoutLease.run(request, write, done);
     } else if (request.isForAny(slot -> !leases.isUpToDate(slot))) {

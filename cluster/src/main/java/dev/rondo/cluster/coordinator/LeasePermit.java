@@ -64,7 +64,7 @@ record LeasePermit(
       node.local.observe(clock.latest()); // so that the next lease allows it
       throw new LeaseEndedException();
     }
-    if (clock.size() == 0) {
+    if (clock.size() == 0 || clock.version().isForeignTo(node.state.leasedActor())) {
       boolean isSerialRead =
           request.mode() == WriteAdmission.Mode.READ && request.level() == Level.Named.SERIAL;
       return node.missingRows.needTombstone(key.slot(), isSerialRead);
@@ -79,5 +79,10 @@ record LeasePermit(
   @Override
   public long flushedUpTo(Key key) {
     return node.local.lastFlush(key.database());
+  }
+
+  @Override
+  public boolean decides(int region) {
+    return node.state.decides(region);
   }
 }

@@ -1,5 +1,8 @@
 package dev.rondo.cluster.coordinator;
 
+import dev.rondo.cluster.AllOf;
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Placement;
@@ -15,6 +18,8 @@ import dev.rondo.cluster.replication.ReplicaQueues;
 import dev.rondo.cluster.replication.WriteRecord;
 import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.cluster.transport.KeyedRow;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.EntryDeltaCodec;
@@ -44,6 +49,7 @@ public final class Replication {
   final Consumer<Restatement> restate;
 
   private final Iterations iterations;
+  private volatile Exports exports = Exports.NONE;
   private final ReplicaQueues streams;
 
   private final ReplicaAvailability availability;
@@ -79,6 +85,11 @@ public final class Replication {
     this.availability = availability;
     this.leases = leases;
     this.outboxes = new Outbox[iterations.loops()];
+  }
+
+  /** Sets where writes go besides their replicas. */
+  public void exportTo(Exports regions) {
+    exports = regions;
   }
 
   public ReplicaQueues streams() {
@@ -159,15 +170,48 @@ public final class Replication {
     /** A write joins only the latest group of its placement, so a slot's records stay in order. */
     private final Map<Placement, WriteGroup> latest = new HashMap<>();
 
+    /** Each sends one export, or fails it if the commit has failed. */
+    private final List<Completion<Done>> exported = new ArrayList<>(0);
+
     Outbox(int loop) {
       this.loop = loop;
     }
 
-    void add(AppliedWrite<?> write) {
+    void add(AppliedWrite<?> applied) {
+      AppliedWrite<?> write = exporting(applied);
       WriteGroup group = latest.get(state.placement(write.slot()));
       if (group == null || !group.tryAdd(write, state.epoch())) {
         beginGroup(write);
       }
+    }
+
+    private <T extends @Nullable Object> AppliedWrite<?> exporting(AppliedWrite<T> write) {
+      Exports.Need need = exports.needOf(write.level());
+      if (need == Exports.Need.NONE || write.request().mode() == WriteAdmission.Mode.IMPORT) {
+        return write;
+      }
+      if (need == Exports.Need.IN_BACKGROUND) {
+        export(write, Completions.always(deliveries.begin(state.epoch())::end));
+        return write;
+      }
+      AllOf<T> both = new AllOf<>(2, write.result(), write.done());
+      export(write, both);
+      return new AppliedWrite<>(
+          write.part(),
+          write.request(),
+          write.lease(),
+          write.isLeased(),
+          write.open(),
+          Done.DONE,
+          both);
+    }
+
+    private void export(AppliedWrite<?> write, Completion<Done> done) {
+      exported.add(
+          Completions.then(
+              done,
+              committed ->
+                  exports.send(write.part().record(), write.request().deadlineNanos(), done)));
     }
 
     private void beginGroup(AppliedWrite<?> first) {
@@ -190,11 +234,13 @@ public final class Replication {
       List<ReplicaQueues.Shipment> shipments = new ArrayList<>(groups.size());
       groups.forEach(group -> group.start(shipments));
       streams.send(shipments);
+      exported.forEach(export -> export.success(Done.DONE));
     }
 
     @Override
     public void drop() {
       groups.forEach(WriteGroup::giveUp);
+      exported.forEach(export -> export.failure(ClusterException.timeout("the disk has failed")));
     }
   }
 

@@ -54,7 +54,8 @@ public final class WriteAdmission {
     LEASED,
     /** As LEASED, and deferred for no replica: a client may scan the copies of any. */
     LEASED_PROMPTLY,
-
+    /** As LEASED, for the versions of another scope, which are not sent back there. */
+    IMPORT,
     /** It changes nothing, and needs the replicas that a read needs. */
     READ
   }
@@ -171,7 +172,7 @@ public final class WriteAdmission {
         request.mode() == Mode.READ
             ? availability.readers(request.level(), replicasOfLevel)
             : availability.writers(slot, request.level());
-    if (obstacle != null) {
+    if (obstacle != null && request.mode() != Mode.IMPORT) {
       return waitPolicy.isWorthWaiting(obstacle, replicasOfLevel, request.deadlineNanos())
           ? new Decision.Wait(WaitPolicy.RECHECK_MILLIS, obstacle)
           : new Decision.Refuse(obstacle);
@@ -186,7 +187,7 @@ public final class WriteAdmission {
               ? ClusterException.unavailable("this node is not a replica of the key any more")
               : new MovedException(coordinator));
     }
-    // each data centre has a coordinator of its own for LOCAL levels
+    // until an upgrade is complete, a region has a coordinator for LOCAL levels, but no leases
     return replicasOfLevel.size() < replicas.size()
         ? new Decision.Run(null)
         : decideByLeases(request);
@@ -272,7 +273,9 @@ public final class WriteAdmission {
           ClusterException.unavailable("the slot's lease was not granted in time"));
     }
 
-    if (request.mode() == Mode.LEASED || request.mode() == Mode.LEASED_PROMPTLY) {
+    if (request.mode() == Mode.LEASED
+        || request.mode() == Mode.LEASED_PROMPTLY
+        || request.mode() == Mode.IMPORT) {
       return new Decision.Refuse(cutOff);
     }
     return level == Level.Named.SERIAL

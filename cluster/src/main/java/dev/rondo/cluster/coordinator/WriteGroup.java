@@ -66,7 +66,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
     this.requirement = requirement;
     this.delivery = delivery;
     this.first = first;
-    this.records = new RecordRun(epoch, first.request().deadlineNanos(), first.item());
+    this.records = new RecordRun(epoch, first.request().deadlineNanos(), first.item(node.state));
     this.progress = new WriteProgress(node.state, placement, requirement, this);
     writes.add(first);
   }
@@ -75,7 +75,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
   boolean tryAdd(AppliedWrite<?> write, long epoch) {
     boolean fits =
         write.level().equals(first.level())
-            && records.tryAdd(epoch, write.request().deadlineNanos(), write.item());
+            && records.tryAdd(epoch, write.request().deadlineNanos(), write.item(node.state));
     if (fits) {
       writes.add(write);
     }
@@ -225,7 +225,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
 
   @Override
   public long leaseNumber() {
-    return first.leaseNumber();
+    return first.leaseNumber(node.state);
   }
 
   @Override
@@ -273,7 +273,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
   @Override
   public void sendToFallback(NodeId fallback, NodeId replica) {
     Destination to =
-        new Destination(fallback, replica, first.leaseNumber(), records.deadlineNanos());
+        new Destination(fallback, replica, first.leaseNumber(node.state), records.deadlineNanos());
     AllOf.each(
         first.part().rows(),
         (row, sent) -> {

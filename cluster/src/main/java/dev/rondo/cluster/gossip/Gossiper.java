@@ -79,6 +79,11 @@ final class Gossiper {
     return refutation.olderTwin();
   }
 
+  /** May be called without the lock. */
+  boolean wasSuspectedFromAfar() {
+    return refutation.wasFromAfar();
+  }
+
   /** Whether a node is a member, or was one until it left. */
   boolean knows(NodeId node) {
     Report report = table.getEvenForgotten(node);

@@ -186,6 +186,11 @@ public final class Membership {
     return gossiper.olderTwin();
   }
 
+  /** Whether only members of other data centres had the suspicion that this node refuted last. */
+  public boolean wasSuspectedFromAfar() {
+    return gossiper.wasSuspectedFromAfar();
+  }
+
   /** Whether a node is too old, see {@link OutdatedNodes}. Takes no lock. */
   public boolean refuses(NodeId node) {
     return gossiper.refuses(node);

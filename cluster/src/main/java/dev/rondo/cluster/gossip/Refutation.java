@@ -2,6 +2,7 @@ package dev.rondo.cluster.gossip;
 
 import dev.rondo.cluster.transport.NodeAddress;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +20,7 @@ final class Refutation {
   private final long firstIncarnation;
   private long claimedIncarnation = -1;
   private volatile @Nullable NodeAddress olderTwin;
+  private volatile boolean wasFromAfar;
   private boolean everRefuted;
   private long lastNanos;
 
@@ -61,7 +63,7 @@ final class Refutation {
     boolean claimed = claimedIncarnation >= incarnation;
     if (self.member().hasLeft()
         || olderTwin != null
-        || !(claimed || suspected(self.member()))
+        || !(claimed || isSuspectedBy(witness -> true))
         || (everRefuted && nowNanos - lastNanos < minIntervalNanos)) {
       return false;
     }
@@ -77,6 +79,9 @@ final class Refutation {
               + " running under its id?",
           self.member().id());
     }
+    wasFromAfar =
+        !claimed
+            && !isSuspectedBy(witness -> witness.dataCentre().equals(self.member().dataCentre()));
     table.replaceSelf(self.at(next, self.member().heartbeat() + 1));
     claimedIncarnation = -1;
     everRefuted = true;
@@ -84,9 +89,17 @@ final class Refutation {
     return true;
   }
 
-  private boolean suspected(Member self) {
+  /**
+   * Whether only other data centres had made the last refuted claim. May be called on any thread.
+   */
+  boolean wasFromAfar() {
+    return wasFromAfar;
+  }
+
+  private boolean isSuspectedBy(Predicate<Member> counts) {
+    Member self = table.self().member();
     for (Report witness : table.reports()) {
-      if (witness.suspects(self) && !table.isForeign(witness)) {
+      if (witness.suspects(self) && !table.isForeign(witness) && counts.test(witness.member())) {
         return true;
       }
     }

@@ -11,8 +11,10 @@ import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.PeerCopies;
 import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.RegionMessages;
 import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
@@ -20,6 +22,8 @@ import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Hint;
 import dev.rondo.storage.store.HintStore;
+import dev.rondo.storage.version.ReservedActors;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +53,12 @@ public final class HintDelivery {
   /** A chunk occupies an event loop of its target, which a congested one notices. */
   private static final int SMALL_CHUNK_HINTS = 64;
 
+  /** Chunks for a region grow up to this, because each takes a round trip across the WAN. */
+  private static final int MAX_REGION_CHUNK_HINTS = 4096;
+
+  /** After a slower chunk, the next one for a region is smaller. */
+  private static final long QUICK_CHUNK_MILLIS = 500;
+
   private static final int CHUNK_BYTES = 1 << 20;
   private static final long FIRST_WAIT_MILLIS = 250;
   private static final long MAX_WAIT_MILLIS = 8000;
@@ -56,7 +66,16 @@ public final class HintDelivery {
   /** All hints of a target, for when even their log cannot be read. */
   private static final long ALL = Long.MAX_VALUE;
 
+  /** The regions for which hints are kept as a whole. */
+  public interface RegionTargets {
+    /** The nodes of a target; none unless it is a region of the ring. */
+    List<NodeId> nodesOf(NodeId target);
+
+    void deliver(NodeId target, KeyedRow row, Consumer<Outcome> ended);
+  }
+
   private final ClusterState state;
+  private final RegionTargets regions;
   private final Replica local;
   private final HintStore hints;
   private final Requests requests;
@@ -79,7 +98,9 @@ public final class HintDelivery {
       HintStore hints,
       Requests requests,
       Timers timers,
+      RegionTargets regions,
       long timeoutMillis) {
+    this.regions = regions;
     this.state = state;
     this.local = local;
     this.hints = hints;
@@ -94,6 +115,23 @@ public final class HintDelivery {
     return hints.count(node.actor()) > 0;
   }
 
+  /** Whether there are hints for a region that has one of some nodes. */
+  public boolean keepsAnyForRegionOf(Collection<NodeId> nodes) {
+    return hints.targets().stream()
+        .anyMatch(target -> !Collections.disjoint(regions.nodesOf(new NodeId(target)), nodes));
+  }
+
+  /** Whether a target of hints is a region, and not a node. */
+  public static boolean isRegion(NodeId target) {
+    return ReservedActors.isLease(target.actor());
+  }
+
+  private boolean isReachable(NodeId target) {
+    return isRegion(target)
+        ? !state.live(regions.nodesOf(target)).isEmpty()
+        : state.isLive(target) && state.addressOf(target) != null;
+  }
+
   /** Starts deliveries that are possible and not in progress; called regularly. */
   public void tick() {
     long now = timers.nowNanos();
@@ -101,11 +139,10 @@ public final class HintDelivery {
       NodeId target = new NodeId(actor);
       Refusals refused = refusals.get(target);
       boolean waits = refused != null && now - refused.untilNanos() < 0;
-      if (!waits
-          && state.isLive(target)
-          && state.addressOf(target) != null
-          && underWay.add(target)) {
-        chunk(target);
+      if (isRegion(target) && regions.nodesOf(target).isEmpty()) {
+        hints.removeAll(actor); // it has left the ring
+      } else if (!waits && isReachable(target) && underWay.add(target)) {
+        chunk(target, SMALL_CHUNK_HINTS);
       }
     }
   }
@@ -114,11 +151,15 @@ public final class HintDelivery {
     return new Pacing(state, timers, target);
   }
 
-  private void chunk(NodeId target) {
+  /**
+   * @param regionHints the size of the chunk if the target is a region
+   */
+  private void chunk(NodeId target, int regionHints) {
+    int nodeHints = pacing(target).yields() ? SMALL_CHUNK_HINTS : CHUNK_HINTS;
     hints.next(
         target.actor(),
         0,
-        pacing(target).yields() ? SMALL_CHUNK_HINTS : CHUNK_HINTS,
+        isRegion(target) ? regionHints : nodeHints,
         CHUNK_BYTES,
         Completions.of(
             chunk -> {
@@ -165,16 +206,21 @@ public final class HintDelivery {
                   ended.success(Done.DONE);
                 }),
         Completions.always(
-            () -> pacing(target).next(beganMillis, () -> delivered(target, chunk, failures))));
+            () ->
+                pacing(target)
+                    .next(beganMillis, () -> delivered(target, chunk, failures, beganMillis))));
   }
 
   /**
    * @param failures by the sequence numbers of their hints
    */
-  private void delivered(NodeId target, List<Hint> chunk, Map<Long, Outcome> failures) {
+  private void delivered(
+      NodeId target, List<Hint> chunk, Map<Long, Outcome> failures, long beganMillis) {
     if (failures.isEmpty()) {
       hints.remove(target.actor(), chunk.get(chunk.size() - 1).sequence());
-      chunk(target);
+      boolean isQuick = timers.monotonicMillis() - beganMillis < QUICK_CHUNK_MILLIS;
+      int size = isQuick ? 4 * chunk.size() : chunk.size() / 2;
+      chunk(target, Math.max(SMALL_CHUNK_HINTS, Math.min(size, MAX_REGION_CHUNK_HINTS)));
       return;
     }
     long firstFailed = Collections.min(failures.keySet());
@@ -198,7 +244,7 @@ public final class HintDelivery {
             });
     if (hint.row() != null) {
       done.success(Optional.of(hint.row()));
-    } else if (local.recent().has(key) && !refusals.containsKey(target)) {
+    } else if (!isRegion(target) && local.recent().has(key) && !refusals.containsKey(target)) {
       copies.missing(
           target, key, Completions.orElse(done, () -> local.encoding().encoded(key, done)));
     } else {
@@ -206,7 +252,8 @@ public final class HintDelivery {
     }
   }
 
-  private enum Outcome {
+  /** What became of a hint. */
+  public enum Outcome {
     ARRIVED,
     /** The target refused it, and may always do so. */
     REFUSED,
@@ -217,12 +264,16 @@ public final class HintDelivery {
   }
 
   private void send(NodeId target, Key key, byte[] row, Consumer<Outcome> ended) {
+    if (isRegion(target)) {
+      regions.deliver(target, new KeyedRow(key, row), ended);
+      return;
+    }
     requests.send(
         target,
         state.addressOf(target),
         ConnectionClass.BULK,
         timers.deadlineIn(timeoutMillis),
-        id -> new WriteMessages.Write(id, state.epoch(), key, row, null),
+        id -> addressed(new WriteMessages.Write(id, state.epoch(), key, row, null)),
         new Requests.Outcome() {
           @Override
           public void replied(Message.Reply reply) {
@@ -259,5 +310,10 @@ public final class HintDelivery {
         .filter(node -> !node.equals(state.self()))
         .forEach(node -> hints.add(node.actor(), key, isHere ? null : row));
     return Outcome.ARRIVED;
+  }
+
+  /** A node takes hints as soon as it counts in its region, also while it waits for the others. */
+  private Message.Request addressed(Message.Request hint) {
+    return state.hasRegions() ? new RegionMessages.InRegion(hint) : hint;
   }
 }

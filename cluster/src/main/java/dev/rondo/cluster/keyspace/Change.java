@@ -63,18 +63,32 @@ public record Change<T extends @Nullable Object>(T result, Effect effect, List<K
   /** An edit by the undo of a flush, which also sets the expiry. It counts as no later write. */
   public record Restore(Edit edit, long expireAtMillis) implements Effect {}
 
-  /** The key is deleted. */
-  public record Delete() implements Effect {
+  /**
+   * The key is deleted.
+   *
+   * @param isEviction whether it only makes room, and so beats no concurrent update
+   */
+  public record Delete(boolean isEviction) implements Effect {
     private static final Delete INSTANCE = new Delete();
+
+    public Delete() {
+      this(false);
+    }
   }
 
   /**
    * The key becomes a string with this expiry, whatever it was. The caller must not use the array
    * any more.
+   *
+   * @param ifExists whether the write depends on the key, and so yields to a concurrent deletion
    */
   @SuppressWarnings(
       "ArrayRecordComponent") // never compared, and copying 2 KB for each write is expensive
-  public record PutString(byte[] value, long expireAtMillis) implements Effect {}
+  public record PutString(byte[] value, long expireAtMillis, boolean ifExists) implements Effect {
+    public PutString(byte[] value, long expireAtMillis) {
+      this(value, expireAtMillis, false);
+    }
+  }
 
   /**
    * Elements of a collection are added and removed; the key keeps its expiry. An absent key becomes

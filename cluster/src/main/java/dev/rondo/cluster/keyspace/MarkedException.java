@@ -7,6 +7,7 @@ import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Mark;
 import dev.rondo.storage.version.VectorClock;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** A request was abandoned, and did nothing, because a transaction has marked a key. */
@@ -32,9 +33,9 @@ public final class MarkedException extends ClusterException {
     this.mark = mark;
   }
 
-  /** The failure of a request that meets a version; null if that has no mark. */
-  public static @Nullable MarkedException at(Key key, VectorClock clock) {
-    Mark mark = clock.version().intent();
+  /** The failure of a request that meets a version; null if that has no mark of some regions. */
+  public static @Nullable MarkedException at(Key key, VectorClock clock, IntPredicate regions) {
+    Mark mark = clock.version().intent(regions);
     return mark == null ? null : new MarkedException(key, mark);
   }
 

@@ -59,4 +59,9 @@ public interface WritePermit {
   default long flushedUpTo(Key key) {
     return 0;
   }
+
+  /** Whether the write waits for the transactions of a region, or of the whole cluster for 0. */
+  default boolean decides(int region) {
+    return true;
+  }
 }

@@ -137,7 +137,7 @@ public final class Leases implements SlotLeases {
     this.incarnation = incarnation;
     this.slotsBeingWritten = slotsBeingWritten;
     this.shouldHold = new WantedSlots(state);
-    this.log = new TermLog(state.self());
+    this.log = new TermLog(state.self() + (state.region() == 0 ? "" : " (in its region)"));
     this.states = new LeaseStates(state::replicas);
     this.granted = new GrantedLeases(nanoClock.getAsLong());
     this.lastRoundNanos = nanoClock.getAsLong();

@@ -1,7 +1,6 @@
 package dev.rondo.cluster.lease;
 
 import dev.rondo.cluster.Invariants;
-import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.key.Slots;
 import java.util.BitSet;
 import org.slf4j.Logger;
@@ -17,11 +16,14 @@ final class TermLog {
   /** A node with many tokens has hundreds of ranges. */
   private static final int MAX_RANGES = 8;
 
-  private final NodeId self;
+  private final String self;
   private final long[] lastTerms = new long[Slots.COUNT];
   private Terms logged = Terms.NONE;
 
-  TermLog(NodeId self) {
+  /**
+   * @param self the node, and the scope unless that is the whole cluster
+   */
+  TermLog(String self) {
     this.self = self;
   }
 

@@ -4,12 +4,15 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.gossip.MembershipView;
+import dev.rondo.cluster.region.Regions;
 import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.Plan.Phase;
 import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ringchange.RingKeeper;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   JOINING     -> CATCHING_UP  the ring has this node, or a plan gives it slots and it has fetched
  *                               their rows
- *   CATCHING_UP -> UP           most members of the ring are live, and each of them has delivered
- *                               its hints for this run of the node
+ *   CATCHING_UP -> UP           most members of the ring or of its region are live, and each live one
+ *                               has delivered its hints for this run of the node
  *   UP          -> CATCHING_UP  this node was suspected and refuted that, or a node was removed from
  *                               the ring without a plan: this node may have missed writes; or its
  *                               store is stuck, refuses writes or may have lost some, for as
@@ -222,16 +225,24 @@ public final class MemberLifecycle {
     if (ring.nodes().size() > 1 && nowNanos - beganNanos < minNanos) {
       return false;
     }
-    int live = 0;
     for (Member member : view.live()) {
       if (ring.contains(member.id()) && !topology.isGone(member.id())) {
-        live++;
         if (!member.id().equals(view.self().id()) && !delivered.contains(member.id())) {
           return false;
         }
       }
     }
-    return live
-        > (ring.nodes().size() - topology.gone().stream().filter(ring::contains).count()) / 2;
+    List<RingNode> nodes =
+        ring.nodes().stream().filter(node -> !topology.isGone(node.id())).toList();
+    String here =
+        ring.node(view.self().id()).map(RingNode::dataCentre).orElse(view.self().dataCentre());
+    return areMostLive(view, nodes)
+        || (Regions.existIn(ring)
+            && areMostLive(
+                view, nodes.stream().filter(node -> node.dataCentre().equals(here)).toList()));
+  }
+
+  private static boolean areMostLive(MembershipView view, List<RingNode> nodes) {
+    return 2 * nodes.stream().filter(node -> view.isLive(node.id())).count() > nodes.size();
   }
 }

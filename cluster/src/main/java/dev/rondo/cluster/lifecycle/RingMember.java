@@ -9,7 +9,9 @@ import dev.rondo.cluster.hintedhandoff.HintDelivery;
 import dev.rondo.cluster.lease.Leases;
 import dev.rondo.cluster.movement.SlotReceiver;
 import dev.rondo.cluster.recovery.Recovery;
-import dev.rondo.cluster.request.ReplicatedKeyspace;
+import dev.rondo.cluster.region.Regions;
+import dev.rondo.cluster.region.ScopedKeyspace;
+import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ringchange.Bootstrap;
 import dev.rondo.cluster.ringchange.ClusterMerge;
@@ -50,7 +52,8 @@ public final class RingMember {
       SlotReceiver receiver,
       ClusterMerge merge,
       Leases leases,
-      ReplicatedKeyspace keyspace,
+      Leases regionLeases,
+      ScopedKeyspace keyspace,
       HintDelivery hintDelivery,
       Recovery recovery,
       Store store,
@@ -144,7 +147,7 @@ public final class RingMember {
                 topology != null && node.receiver().isComplete(topology),
                 node.leases().isStoreStuck(),
                 !node.store().isWritable(),
-                node.recovery().isMerging()),
+                node.recovery().isMergingRegion()),
             now()));
   }
 
@@ -163,6 +166,7 @@ public final class RingMember {
         && node.hints().targets().stream()
             .map(NodeId::new)
             .noneMatch(target -> awaitsHints(topology, target))
+        && !node.hintDelivery().keepsAnyForRegionOf(rings.survivors())
         && !node.merge().isInProgress()) {
       node.receiver().hintsAreDelivered(topology);
     }
@@ -190,6 +194,10 @@ public final class RingMember {
                         .ring()
                         .preferenceList(slot)
                         .equals(after.ring().preferenceList(slot)));
+    String here = after.ring().node(self).map(RingNode::dataCentre).orElse("");
+    Regions old = Regions.of(before == null ? null : before.ring(), here);
+    Regions present = Regions.of(after.ring(), here);
+    node.regionLeases().ringChanged(slot -> !old.replicas(slot).equals(present.replicas(slot)));
     if (!rings.isDeclaredLost()) {
       if (before != null && !after.follows(before)) {
         changedWithoutPlan(before, after);

@@ -3,7 +3,7 @@
  * changes them. {@code RingMember} applies them, and follows the ring.
  *
  * <p>In this module it may use {@code antientropy}, {@code forward}, {@code gossip}, {@code
- * hintedhandoff}, {@code lease}, {@code movement}, {@code recovery}, {@code request}, {@code ring},
+ * hintedhandoff}, {@code lease}, {@code movement}, {@code recovery}, {@code region}, {@code ring},
  * {@code ringchange} and {@code transport}.
  */
 @NullMarked

@@ -10,30 +10,24 @@ import dev.rondo.cluster.forward.ForwardReceiver;
 import dev.rondo.cluster.forward.PeerForwarder;
 import dev.rondo.cluster.hintedhandoff.HintDelivery;
 import dev.rondo.cluster.keyspace.Fence;
-import dev.rondo.cluster.lease.CleanSlots;
-import dev.rondo.cluster.lease.CopyComparison;
-import dev.rondo.cluster.lease.Leases;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.quorum.RequestSettings;
+import dev.rondo.cluster.region.RegionStreams;
+import dev.rondo.cluster.region.ScopedKeyspace;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.cluster.replication.Hints;
 import dev.rondo.cluster.replication.PeerCopies;
 import dev.rondo.cluster.replication.RangeService;
-import dev.rondo.cluster.replication.ReadService;
-import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.cluster.replication.WriteService;
-import dev.rondo.cluster.request.ReplicatedKeyspace;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.transaction.Transactions;
 import dev.rondo.cluster.transport.ForwardMessages;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.transport.ReadMessages;
+import dev.rondo.cluster.transport.RegionMessages;
 import dev.rondo.cluster.undo.ClusterUndo;
 import dev.rondo.cluster.undo.FlushRings;
 import dev.rondo.storage.Completion;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -43,18 +37,17 @@ final class DataPath {
 
   final PeerForwarder forwarder;
   final ForwardReceiver forwarded;
-  final Leases leases;
-  final ReplicatedKeyspace keyspace;
+  final Scope cluster;
+  final Scope region;
+  final ScopedKeyspace keyspace;
+  final RegionStreams streams;
   final HintDelivery hintDelivery;
   final FlushMember flushes;
   final ClusterUndo undo;
-  private final UnconfirmedKeys unconfirmed;
+  private final NodeState state;
 
   private final Fences fences;
-  private final CopyComparison copies;
-  private final CleanSlots clean;
-  private final ReadService reads;
-  private final WriteService writes;
+  private final WriteService imports;
   private final RangeService ranges;
 
   /**
@@ -63,59 +56,43 @@ final class DataPath {
    */
   DataPath(Node.Core node, ForwardHandler forwards, BooleanSupplier isMoving) {
     Node.World world = node.world();
-    NodeState state = node.state();
+    this.state = node.state();
     Replica local = node.local();
     Requests requests = node.requests();
     Timers timers = node.timers();
     RequestSettings settings = node.settings().requests();
     long timeoutMillis = settings.requestTimeoutMillis();
-    Hints hints = (target, key, row) -> world.hints().add(target.actor(), key, row);
     this.forwarder = new PeerForwarder(state, requests, timers, world.iterations(), timeoutMillis);
     this.fences = new Fences(state, requests, timers, world.clock()::machineOffsetNanos);
     this.forwarded = new ForwardReceiver(timers, world.iterations(), withTransactions(forwards));
 
-    this.leases =
-        new Leases(
-            state,
-            requests,
-            timers,
-            local,
-            world.store(),
-            world.clock(),
-            node.hybridTime(),
-            world.nanoClock(),
-            () -> node.membership().view().self().incarnation(),
-            this::slotsInUse);
-    this.unconfirmed = new UnconfirmedKeys(leases);
-    state.leases(leases);
-    this.copies = new CopyComparison(state, leases, requests, timers, world.store());
-    this.clean =
-        new CleanSlots(
-            state,
-            leases,
-            copies,
-            requests,
-            timers,
-            new CleanSlots.Sources(
-                node.rings()::members,
-                () -> !world.hints().targets().isEmpty() || isMoving.getAsBoolean(),
-                this::slotsInUse));
-    this.keyspace =
-        new ReplicatedKeyspace(
-            state,
+    this.ranges = new RangeService(local, world.nanoClock());
+    Scope.Shared shared =
+        new Scope.Shared(node, forwarder, ranges, new Transactions.Shared(), isMoving);
+    this.cluster = new Scope(shared, state, requests, node.rings()::members);
+    this.region =
+        new Scope(
+            shared,
+            state.ofRegion(),
+            requests.in(RegionMessages.InRegion::new),
+            () -> state.regions().nodes());
+    this.keyspace = new ScopedKeyspace(state, cluster.keyspace, region.keyspace);
+    this.imports = region.writes.importingWith(region.keyspace::importRecord);
+    this.streams =
+        new RegionStreams(
+            state.ofRegion(),
             local,
             requests,
             timers,
             world.iterations(),
-            forwarder,
-            hints,
-            settings,
-            node.settings().replicas(),
-            leases,
-            unconfirmed);
+            region.keyspace::importRecord,
+            world.hints());
+    cluster.keyspace.exportTo(streams.ofCluster());
+    region.keyspace.exportTo(streams.ofRegion());
+    local.generations().applyWhile(() -> state.regions().exist());
     local.others(new PeerCopies(state, local, requests, timers, timeoutMillis));
     this.hintDelivery =
-        new HintDelivery(state, local, world.hints(), requests, timers, timeoutMillis);
+        new HintDelivery(state, local, world.hints(), requests, timers, streams, timeoutMillis);
     this.flushes =
         new FlushMember(
             state,
@@ -125,7 +102,7 @@ final class DataPath {
             node.rings()::members,
             world.flushFile(),
             new FlushDrain(
-                keyspace.transactions().openCommits(),
+                shared.transactions().commits(),
                 () -> keyspace.isDoneBefore(Long.MAX_VALUE),
                 timers),
             node.settings().databases());
@@ -141,15 +118,10 @@ final class DataPath {
             requests,
             timers,
             world.iterations(),
-            keyspace,
+            cluster.keyspace,
             flushRings,
             node.settings().databases());
     local.undoWindow().follow(ClusterUndo.viewOf(state));
-    this.reads = new ReadService(state, local, leases, timers, timeoutMillis);
-    this.writes =
-        new WriteService(
-            state, local, requests, timers, hints, node.receiver()::writtenEarly, leases);
-    this.ranges = new RangeService(local, world.nanoClock());
   }
 
   private ForwardHandler withTransactions(ForwardHandler commands) {
@@ -161,8 +133,10 @@ final class DataPath {
           long lateMillis,
           Fence fence,
           Completion<byte[]> done) {
-        if (Transactions.isRequest(request)) {
-          keyspace.transactions().answer(request, fence, done);
+        if (cluster.keyspace.transactions().isRequest(request)) {
+          cluster.keyspace.transactions().answer(request, fence, done);
+        } else if (region.keyspace.transactions().isRequest(request)) {
+          region.keyspace.transactions().answer(request, fence, done);
         } else {
           commands.run(request, timeoutMillis, lateMillis, fence, done);
         }
@@ -175,49 +149,48 @@ final class DataPath {
     };
   }
 
-  /** The slots with open writes, whose leases this node must not return. */
-  private BitSet slotsInUse() {
-    return unconfirmed.slotsBeingWritten();
-  }
-
   void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
-    reads.addHandlers(table);
-    writes.addHandlers(table);
-    leases.addHandlers(table);
-    clean.addHandlers(table);
+    Handlers<Message, NodeId, ReplyTo> inRegion = new Handlers<>(Message.class);
+    Handlers<Message, NodeId, ReplyTo> imported = new Handlers<>(Message.class);
+    region.addHandlers(inRegion);
+    imports.addHandlers(imported);
+    cluster.addHandlers(table);
     flushes.addHandlers(table);
     undo.addHandlers(table);
     table
         .on(
-            ReadMessages.ReadConfirmed.class,
-            (from, read, replyTo) -> keyspace.readConfirmed(read, reads.replying(read, replyTo)))
-        .on(ReadMessages.ReadRanges.class, this::readRanges)
+            RegionMessages.InRegion.class,
+            (from, outer, replyTo) ->
+                (inRegion.has(outer.request()) ? inRegion : table)
+                    .handle(from, outer.request(), replyTo))
+        .on(
+            RegionMessages.Import.class,
+            (from, outer, replyTo) -> imported.handle(from, outer.request(), replyTo))
         .on(ForwardMessages.ForwardBatch.class, this::runForwarded)
         .on(ForwardMessages.ForwardRenewal.class, forwarder::renew);
   }
 
   private void runForwarded(NodeId from, ForwardMessages.ForwardBatch batch, ReplyTo replyTo) {
     Fence fence = fences.of(from, batch, replyTo.isRelayed());
-    ReplyTo replies = keyspace.streams().whileAnswering(from, batch.parts(), replyTo);
-    fences.watch(fence, forwarded.run(batch, fence, replies));
-  }
-
-  private void readRanges(NodeId from, ReadMessages.ReadRanges read, ReplyTo replyTo) {
-    if (!keyspace.cloneDelivery().answer(read, replyTo)) {
-      ranges.answer(from, read, replyTo);
+    ReplyTo replies = cluster.keyspace.streams().whileAnswering(from, batch.parts(), replyTo);
+    if (state.regions().exist()) {
+      replies = region.keyspace.streams().whileAnswering(from, batch.parts(), replies);
     }
+    fences.watch(fence, forwarded.run(batch, fence, replies));
   }
 
   /** Renews leases and claims, and ends waits; called every 10 to 50 ms. */
   void tick(long nowNanos) {
-    leases.tick();
-    copies.tick();
-    clean.tick();
+    cluster.renew();
+    if (state.regions().exist()) {
+      region.renew();
+    }
     fences.tick();
     flushes.tick();
-    unconfirmed.tick(nowNanos);
-    writes.tick(nowNanos);
-    keyspace.tick(nowNanos);
+    cluster.tick(nowNanos);
+    region.tick(nowNanos);
+    imports.tick(nowNanos);
+    streams.tick(nowNanos);
   }
 
   /**
@@ -226,6 +199,7 @@ final class DataPath {
    */
   void expire() {
     ranges.tick();
-    keyspace.transactions().sweep();
+    cluster.keyspace.transactions().sweep();
+    region.keyspace.transactions().sweep();
   }
 }

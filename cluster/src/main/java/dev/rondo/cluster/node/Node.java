@@ -6,6 +6,7 @@ import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.StateFile;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.antientropy.AntiEntropy;
+import dev.rondo.cluster.antientropy.Bandwidth;
 import dev.rondo.cluster.antientropy.SlotSync;
 import dev.rondo.cluster.flush.FlushMember;
 import dev.rondo.cluster.forward.ForwardHandler;
@@ -16,6 +17,7 @@ import dev.rondo.cluster.gossip.Membership;
 import dev.rondo.cluster.gossip.MembershipView;
 import dev.rondo.cluster.gossip.StatusLog;
 import dev.rondo.cluster.gossip.UnreachableNodes;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.lease.Leases;
 import dev.rondo.cluster.lifecycle.PlannedStop;
 import dev.rondo.cluster.movement.MoveProgress;
@@ -25,11 +27,14 @@ import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.recovery.Gate;
 import dev.rondo.cluster.recovery.Recovery;
 import dev.rondo.cluster.recovery.TwinCheck;
+import dev.rondo.cluster.region.Region;
+import dev.rondo.cluster.region.RegionProgress;
+import dev.rondo.cluster.region.Regions;
+import dev.rondo.cluster.region.ScopedKeyspace;
 import dev.rondo.cluster.relay.Detours;
 import dev.rondo.cluster.relay.RelayService;
 import dev.rondo.cluster.relay.RelayingTransport;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.cluster.request.ReplicatedKeyspace;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ringchange.ClusterAdmission;
@@ -101,6 +106,7 @@ public final class Node implements Inbox {
   private final RingPart ringPart;
   private final AntiEntropy repair;
   private final Recovery recovery;
+  private final RegionProgress progress;
   private final CompletableFuture<NodeAddress> twin = new CompletableFuture<>();
   private final Handlers<Message, NodeId, ReplyTo> handlers;
   private volatile boolean stopped;
@@ -287,6 +293,25 @@ public final class Node implements Inbox {
                 settings.databases(),
                 settings.requests().requestTimeoutMillis()));
     state.isRecovering(recovery::isRecovering);
+    rings.beforeSubstituting(recovery::beginAsSubstitute);
+    state.ofRegion().isRecovering(recovery::isRecoveringInRegion);
+    this.progress =
+        new RegionProgress(
+            new RegionProgress.Dependencies(
+                state.ofRegion(),
+                requests,
+                timers,
+                data.streams,
+                sync,
+                new Bandwidth(
+                    settings::moveBytesPerSecond,
+                    TICK_MILLIS,
+                    world.nanoClock(),
+                    world.scheduler()),
+                recovery::isMerging,
+                member.incarnation()));
+    state.ofRegion().isServing(progress::isServing);
+    state.recoversGlobally(progress::recoversGlobally);
 
     this.repair =
         new AntiEntropy(
@@ -302,8 +327,8 @@ public final class Node implements Inbox {
             settings.databases(),
             rings::members,
             this::isMoving,
-            data.keyspace.cloneDelivery()::offersUpTo,
-            data.keyspace.transactions()::resolve);
+            data.keyspace::offersClone,
+            data.keyspace::resolve);
     this.ringPart = new RingPart(core, data, recovery, clocks, repair, seeds);
     rings.addListener((before, after) -> clocks.ringChanged());
     this.handlers = handlers();
@@ -437,7 +462,8 @@ public final class Node implements Inbox {
 
   /** Returns leases, and stops timers and gossip. Open requests end at their deadline or never. */
   public void stop() {
-    data.leases.stop();
+    data.cluster.leases.stop();
+    data.region.leases.stop();
     stopped = true;
     membership.stop();
   }
@@ -476,6 +502,7 @@ public final class Node implements Inbox {
     admission.tick();
     clocks.tick();
     recovery.tick();
+    progress.tick();
     ringPart.member.tick();
     local.recoverLostRows();
     repair.tick();
@@ -483,9 +510,12 @@ public final class Node implements Inbox {
   }
 
   private void viewChanged(MembershipView before, MembershipView after) {
-    data.leases.membersChanged();
+    data.cluster.leases.membersChanged();
+    data.region.leases.membersChanged();
     quickTimer.keepRunning(); // for the next round of leases
-    if (after.self().incarnation() != before.self().incarnation()) {
+    // after a partition of the WAN, a region's leases stay where they are
+    if (after.self().incarnation() != before.self().incarnation()
+        && !(regions().exist() && membership.wasSuspectedFromAfar())) {
       ringPart.member.wasSuspected();
     }
     for (Member member : before.live()) {
@@ -518,7 +548,7 @@ public final class Node implements Inbox {
     } else if (!admission.accepts(from, message)) {
       LOG.debug("dropped a message of node {}, which is not admitted", from);
     } else if (message instanceof Message.Request request
-        && ((recovery.isRecovering() && Gate.stops(request)) || rings.isFenced(from, request))) {
+        && (Gate.stops(recovery, request) || rings.isFenced(from, request))) {
       replyTo.send(new WriteMessages.WriteReply(request.id(), Message.Status.NOT_READY));
     } else {
       handlers.handle(from, message, replyTo);
@@ -534,6 +564,7 @@ public final class Node implements Inbox {
     membership.addHandlers(table);
     clocks.addHandlers(table);
     recovery.addHandlers(table);
+    progress.addHandlers(table);
     relays.addHandlers(table);
     return table.on(Message.Reply.class, (from, reply, replyTo) -> replied(from, reply)).complete();
   }
@@ -599,7 +630,22 @@ public final class Node implements Inbox {
 
   /** The leases that this node holds and grants. */
   public Leases leases() {
-    return data.leases;
+    return data.cluster.leases;
+  }
+
+  /** The same in the scope of a level. */
+  public Leases leases(Level level) {
+    return state.scopeOf(level).region() == 0 ? data.cluster.leases : data.region.leases;
+  }
+
+  /** The regions of the ring. */
+  public Regions regions() {
+    return state.regions();
+  }
+
+  /** How far this region is behind the others. */
+  public RegionProgress regionProgress() {
+    return progress;
   }
 
   /** The share of its leases that this node accepts. */
@@ -638,7 +684,7 @@ public final class Node implements Inbox {
   }
 
   /** All keys of the cluster. */
-  public ReplicatedKeyspace keyspace() {
+  public ScopedKeyspace keyspace() {
     return data.keyspace;
   }
 
@@ -657,8 +703,10 @@ public final class Node implements Inbox {
     return rings.ring();
   }
 
-  /** The number of hints for a node. */
+  /** The number of hints for a node, with those for its whole region. */
   public long hintsFor(NodeId node) {
-    return world.hints().count(node.actor());
+    Region region = regions().find(each -> each.nodes().contains(node));
+    return world.hints().count(node.actor())
+        + (region == null ? 0 : world.hints().count(region.hintTarget().actor()));
   }
 }

@@ -8,8 +8,10 @@ import dev.rondo.cluster.gossip.Membership;
 import dev.rondo.cluster.gossip.UnreachableNodes;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.LeasedState;
 import dev.rondo.cluster.peer.Placement;
-import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.region.RegionState;
+import dev.rondo.cluster.region.Regions;
 import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.Plan.Phase;
 import dev.rondo.cluster.ring.Ring;
@@ -26,10 +28,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Combines membership and ring for the coordinator. */
-final class NodeState implements ClusterState {
+final class NodeState extends LeasedState {
   private final NodeId self;
   private final RingHolder rings;
   private final Membership membership;
@@ -37,9 +40,10 @@ final class NodeState implements ClusterState {
   private final UnreachableNodes absences;
   private final DelayProbe delays;
   private volatile IntPredicate beingCleared = slot -> false;
+  private final RegionState region = new RegionState(this, this::regions, this::isUp);
+  private volatile Regions regions = Regions.NONE;
+  private volatile Predicate<NodeId> recoversGlobally = node -> false;
   private volatile BooleanSupplier ready = () -> true;
-  private volatile BooleanSupplier recovering = () -> false;
-  private volatile SlotLeases leases = SlotLeases.NONE;
 
   NodeState(
       NodeId self,
@@ -56,6 +60,37 @@ final class NodeState implements ClusterState {
     this.absences = absences;
   }
 
+  RegionState ofRegion() {
+    return region;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // a ring is replaced only when it changes
+  Regions regions() {
+    Regions known = regions;
+    Ring ring = rings.ring();
+    if (known.ring() != ring) {
+      known = Regions.of(ring, dataCentreOf(self));
+      regions = known;
+    }
+    return known;
+  }
+
+  @Override
+  public ClusterState scopeOf(Level level) {
+    return level.isLocal() && regions().exist() ? region : this;
+  }
+
+  /** That includes the transactions of a region that has no leases any more. */
+  @Override
+  public boolean decides(int number) {
+    return number == 0 || regions().find(each -> each.number() == number) == null;
+  }
+
+  /** Sets the test for members that are up, but whose copies count only in their regions. */
+  void recoversGlobally(Predicate<NodeId> condition) {
+    recoversGlobally = condition;
+  }
+
   NewSlots newSlots() {
     return newSlots;
   }
@@ -68,37 +103,6 @@ final class NodeState implements ClusterState {
   /** Sets the test for whether commands may use this node's time. */
   void isReady(BooleanSupplier isReady) {
     this.ready = isReady;
-  }
-
-  /** Sets the test for whether this node's copy does not count. */
-  void isRecovering(BooleanSupplier isRecovering) {
-    this.recovering = isRecovering;
-  }
-
-  @Override
-  public boolean isRecovering() {
-    return recovering.getAsBoolean();
-  }
-
-  /** Sets the leases, which use this object themselves. */
-  void leases(SlotLeases slotLeases) {
-    leases = slotLeases;
-  }
-
-  /** The holder of the slot's lease, if this node knows it, and otherwise the usual one. */
-  @Override
-  public @Nullable NodeId writeCoordinator(int slot, Level level) {
-    NodeId holder = leases.holder(slot);
-    boolean isOfLevel = holder != null && isLive(holder) && (!level.isLocal() || isNear(holder));
-    return isOfLevel ? holder : ClusterState.super.writeCoordinator(slot, level);
-  }
-
-  /** An up-to-date slot needs no clock here, because the read checks the lease itself. */
-  @Override
-  public @Nullable NodeId readCoordinator(int slot, Level level) {
-    return leases.isUpToDate(slot) && isAnsweredByHolder(level, replicas(slot))
-        ? self
-        : ClusterState.super.readCoordinator(slot, level);
   }
 
   @Override
@@ -114,7 +118,7 @@ final class NodeState implements ClusterState {
   @Override
   public int leaseName() {
     Ring ring = rings.ring();
-    return ring == null ? ClusterState.super.leaseName() : ring.identity().leaseName();
+    return ring == null ? super.leaseName() : ring.identity().leaseName();
   }
 
   @Override
@@ -232,6 +236,10 @@ final class NodeState implements ClusterState {
 
   @Override
   public boolean isCaughtUp(NodeId node) {
+    return isUp(node) && !recoversGlobally.test(node);
+  }
+
+  private boolean isUp(NodeId node) {
     Member member = membership.view().member(node);
     return member != null && member.state() == MemberState.UP;
   }

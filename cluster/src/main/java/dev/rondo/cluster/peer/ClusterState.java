@@ -5,7 +5,9 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.storage.version.Mark;
 import dev.rondo.storage.version.ReservedActors;
+import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -14,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replicas of each slot and the state of all nodes, as this node sees them now. Thread-safe;
  * two calls may see different moments.
+ *
+ * <p>It describes one <i>scope</i>: the whole cluster, or this node's region as if it had no other
+ * nodes.
  */
 public interface ClusterState {
   /** This node. */
@@ -50,7 +55,44 @@ public interface ClusterState {
 
   /** The actor of all leased writes in vector clocks. */
   default long leasedActor() {
-    return ReservedActors.lease(leaseName());
+    return region() == 0
+        ? ReservedActors.lease(leaseName())
+        : ReservedActors.leaseOfRegion(region());
+  }
+
+  /** The number of the region that this scope is; 0 for the whole cluster. */
+  default int region() {
+    return 0;
+  }
+
+  /** The scope whose leases a level uses. */
+  default ClusterState scopeOf(Level level) {
+    return this;
+  }
+
+  /** Whether the LOCAL levels have another scope than this one. */
+  default boolean hasRegions() {
+    return scopeOf(Level.Named.LOCAL_QUORUM).region() != region();
+  }
+
+  /** The level of a majority of this scope. */
+  default Level majority() {
+    return region() == 0 ? Level.Named.QUORUM : Level.Named.LOCAL_QUORUM;
+  }
+
+  /** Whether this scope waits for the transactions of a {@link #region}, and ends them. */
+  default boolean decides(int region) {
+    return true;
+  }
+
+  /** The write intent of a row that this scope {@link #decides}; null for none. */
+  default @Nullable Mark intentOf(VectorClock version) {
+    return version.size() < 2 ? null : version.version().intent(this::decides);
+  }
+
+  /** Whether this region has restarted, and serves no client until it has the others' writes. */
+  default boolean awaitsOtherRegions() {
+    return false;
   }
 
   /**
@@ -245,10 +287,16 @@ public interface ClusterState {
         && replicasOfLevel(level, replicas).size() == replicas.size();
   }
 
+  /** Whether a level needs the leases of its scope. All slots have equally many replicas. */
+  default boolean isLeased(Level level) {
+    ClusterState scope = scopeOf(level);
+    return scope.isLeased(level, scope.replicas(0));
+  }
+
   /**
    * Whether the copy of a lease's holder is as good as the answers that a read needs: a majority,
    * but not a single replica, which needs no lease. With several data centres, writes at LOCAL
-   * levels have no lease, so levels that take the data centres into account ask the replicas.
+   * levels have other leases, so levels that take the data centres into account ask the replicas.
    */
   default boolean isAnsweredByHolder(Level level, List<NodeId> replicas) {
     int required = level.required(replicas.size());
@@ -297,9 +345,9 @@ public interface ClusterState {
         && readers == replicasOfLevel(consistency.write(), all).size();
   }
 
-  /** The coordinator of a slot's writes, except for those at LOCAL levels. */
+  /** The coordinator of a slot's writes in this scope. */
   default @Nullable NodeId writeCoordinator(int slot) {
-    return writeCoordinator(slot, Level.Named.QUORUM);
+    return writeCoordinator(slot, majority());
   }
 
   /**

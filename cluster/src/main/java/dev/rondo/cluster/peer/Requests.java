@@ -7,6 +7,7 @@ import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.OpenParts;
 import dev.rondo.cluster.transport.ReadMessages;
+import dev.rondo.cluster.transport.RegionMessages;
 import dev.rondo.cluster.transport.RelayMessages;
 import dev.rondo.cluster.transport.RepairMessages;
 import dev.rondo.cluster.transport.Transport;
@@ -20,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -126,9 +128,10 @@ public final class Requests {
     }
 
     boolean isWrite() {
-      return message instanceof WriteMessages.Write
-          || message instanceof WriteMessages.Batch
-          || message instanceof RepairMessages.RepairRow;
+      Message inner = message instanceof RegionMessages.Envelope outer ? outer.request() : message;
+      return inner instanceof WriteMessages.Write
+          || inner instanceof WriteMessages.Batch
+          || inner instanceof RepairMessages.RepairRow;
     }
   }
 
@@ -151,9 +154,10 @@ public final class Requests {
   private final InFlightLimits limits;
   private final Runnable needsTicks;
   private final InFlight all;
-  private final AtomicLong ids = new AtomicLong();
-  private final ConcurrentHashMap<NodeId, Peer> peers = new ConcurrentHashMap<>();
-  private final ConcurrentHashMap<Long, Pending> pending = new ConcurrentHashMap<>();
+  private final AtomicLong ids;
+  private final ConcurrentHashMap<NodeId, Peer> peers;
+  private final ConcurrentHashMap<Long, Pending> pending;
+  private final UnaryOperator<Message.Request> envelope;
 
   /**
    * @param needsTicks runs while something waits for a {@link #tick} in a few milliseconds. Gossip
@@ -166,6 +170,27 @@ public final class Requests {
     this.limits = limits;
     this.needsTicks = needsTicks;
     this.all = new InFlight(limits.requests(), limits.bytes());
+    this.ids = new AtomicLong();
+    this.peers = new ConcurrentHashMap<>();
+    this.pending = new ConcurrentHashMap<>();
+    this.envelope = UnaryOperator.identity();
+  }
+
+  private Requests(Requests shared, UnaryOperator<Message.Request> envelope) {
+    this.transport = shared.transport;
+    this.nanoClock = shared.nanoClock;
+    this.limits = shared.limits;
+    this.needsTicks = shared.needsTicks;
+    this.all = shared.all;
+    this.ids = shared.ids;
+    this.peers = shared.peers;
+    this.pending = shared.pending;
+    this.envelope = envelope;
+  }
+
+  /** The same open requests and limits, for a sender whose messages travel in an envelope. */
+  public Requests in(UnaryOperator<Message.Request> otherEnvelope) {
+    return new Requests(this, otherEnvelope);
   }
 
   /**
@@ -202,7 +227,15 @@ public final class Requests {
         isRead ? now + Math.min(limitNanos, SLOW_FACTOR * peer.readTimes.slowNanos()) : NEVER;
     Pending entry =
         new Pending(
-            node, address, connectionClass, bytes, now, slowNanos, deadlineNanos, request, outcome);
+            node,
+            address,
+            connectionClass,
+            bytes,
+            now,
+            slowNanos,
+            deadlineNanos,
+            envelope.apply(request),
+            outcome);
     pending.put(id, entry);
     askForTicks(entry);
     send(entry);
@@ -268,6 +301,9 @@ public final class Requests {
   private static long bytesOf(Message request) {
     if (request instanceof WriteMessages.Batch batch) {
       return OVERHEAD_BYTES * batch.count() + batch.records().length;
+    }
+    if (request instanceof RegionMessages.Envelope outer) {
+      return bytesOf(outer.request());
     }
     if (request instanceof RelayMessages.Relay relay) {
       return bytesOf(relay.message());

@@ -31,6 +31,7 @@ public final class Availability {
    */
   public static boolean servesAllKeys(ClusterState state) {
     return state.isReady()
+        && !state.awaitsOtherRegions()
         && IntStream.range(0, Slots.COUNT)
             .mapToObj(state::replicas)
             .allMatch(replicas -> hasMajority(state, replicas));

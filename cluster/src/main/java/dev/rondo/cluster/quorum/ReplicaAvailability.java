@@ -94,7 +94,8 @@ public final class ReplicaAvailability {
   /** The usual case, in which nothing has to be counted. */
   private boolean areAllReady(Level level, List<NodeId> replicas) {
     boolean areReady =
-        !level.isLocal()
+        (!level.isLocal() || state.region() != 0)
+            && !state.awaitsOtherRegions()
             && level.required(replicas.size()) <= replicas.size()
             && state.isReady()
             && refusal(level) == null;
@@ -125,7 +126,10 @@ public final class ReplicaAvailability {
   private @Nullable ClusterException enough(
       Level level, Requirement requirement, String verb, List<NodeId> all, List<NodeId> live) {
     if (!state.isReady()) {
-      return new UnknownTimeException();
+      return new StartingException("this node does not know the time yet");
+    }
+    if (state.awaitsOtherRegions()) {
+      return new StartingException("this region has restarted, and is catching up with the others");
     }
     ClusterException refusal = refusal(level);
     if (refusal != null) {

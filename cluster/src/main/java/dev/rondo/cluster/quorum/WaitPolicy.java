@@ -52,7 +52,7 @@ public final class WaitPolicy {
 
     return obstacle.kind() == ClusterException.Kind.UNAVAILABLE
         && timers.deadlineIn(leftMillis()) - deadlineNanos < 0
-        && (obstacle instanceof UnknownTimeException
+        && (obstacle instanceof StartingException
             || state.isRecovering()
             || replicas.stream()
                 .anyMatch(node -> !state.isLive(node) && state.wasLiveRecently(node)));

@@ -78,6 +78,9 @@ public final class HolderReads {
     private long term;
     private int repetitions;
 
+    /** The term in which the key has passed {@link #writeBack}; 0 for none. */
+    private long checkedTerm;
+
     /** The first mark that it met on a version of {@link #term}; null for none. */
     private @Nullable Mark firstMark;
 
@@ -112,7 +115,9 @@ public final class HolderReads {
       // checked after the read: this process may have paused before it
       if (leases.held(request.slot()) == null) {
         done.failure(new LeaseEndedException());
-      } else if (stored != null && stored.isMarked() && !isMarkedSinceStart(stored)) {
+      } else if (stored != null
+          && state.intentOf(stored.clock()) != null
+          && !isMarkedSinceStart(stored)) {
         atMark(stored);
       } else if (stored == null ? !isAbsenceCertain() : !isFinal(stored)) {
         writeBack();
@@ -134,10 +139,11 @@ public final class HolderReads {
         done.success(stored);
         return;
       }
-      firstMark = firstMark == null && isOfTerm(stored) ? stored.version().intent() : firstMark;
+      firstMark =
+          firstMark == null && isOfTerm(stored) ? state.intentOf(stored.clock()) : firstMark;
       repetitions--; // the deadline ends this
       marks.await(
-          MarkedException.at(request.key(), stored.clock()),
+          MarkedException.at(request.key(), stored.clock(), state::decides),
           request.deadlineNanos(),
           Completions.then(done, ended -> start()));
     }
@@ -148,7 +154,7 @@ public final class HolderReads {
      */
     private boolean isMarkedSinceStart(Entry stored) {
       return firstMark != null
-          && !firstMark.equals(stored.version().intent())
+          && !firstMark.equals(state.intentOf(stored.clock()))
           && stored.firstEndMillis() >= local.nowMillis();
     }
 
@@ -157,6 +163,9 @@ public final class HolderReads {
     }
 
     private boolean isFinal(Entry stored) {
+      if (stored.version().isForeignTo(state.leasedActor())) {
+        return isAbsenceCertain() || term == checkedTerm; // like a missing row, it has no ballot
+      }
       return isOfTerm(stored)
           || stored
               .version()
@@ -204,12 +213,13 @@ public final class HolderReads {
       }
       writeBack.run(
           request.key(),
-          request.isFinal() && !state.isProvisional() ? Level.Named.SERIAL : Level.Named.QUORUM,
+          request.isFinal() && !state.isProvisional() ? Level.Named.SERIAL : state.majority(),
           request.deadlineNanos(),
           Completions.then(
               done,
               hasRow -> {
                 if (hasRow) {
+                  checkedTerm = term;
                   start();
                 } else {
                   done.success(null);

@@ -150,11 +150,10 @@ public final class Reads {
     }
   }
 
-  private static void behind(
-      RequestBarrier barrier, Request request, Completion<?> done, Runnable read) {
+  private void behind(RequestBarrier barrier, Request request, Completion<?> done, Runnable read) {
     barrier.pass(
         List.of(request.key()),
-        request.level(),
+        state.region() == 0 ? request.level() : state.majority(),
         request.deadlineNanos(),
         Completions.then(done, passed -> read.run()));
   }
@@ -248,6 +247,7 @@ public final class Reads {
 
     private void begin() {
       if (usesLeases
+          && !state.awaitsOtherRegions()
           && leases.term(request.slot()) != SlotLeases.NO_TERM
           && state.isAnsweredByHolder(request.level(), state.replicas(request.slot()))) {
         // the lease may have ended, or another node may be able to read what this one cannot
@@ -348,7 +348,7 @@ public final class Reads {
       return Completions.<@Nullable Entry>then(
           done,
           stored -> {
-            if (stored != null && stored.isMarked()) {
+            if (stored != null && state.intentOf(stored.clock()) != null) {
               askHolder();
             } else {
               success(stored);

@@ -114,7 +114,7 @@ final class TermCheck {
 
   /** Whether a version with which all replicas that were asked have answered may be the result. */
   synchronized boolean allows(@Nullable Entry version) {
-    return (scope == Scope.UNANIMOUS && version != null && isLive(version) && !version.isMarked())
+    return (scope == Scope.UNANIMOUS && version != null && isLive(version) && !isMarked(version))
         || isCertain(version);
   }
 
@@ -122,17 +122,22 @@ final class TermCheck {
     if (version == null || scope == Scope.NONE || Objects.equals(version.clock(), confirmed)) {
       return true;
     }
-    if (version.isMarked() || scope == Scope.MARKED) {
-      return !version.isMarked();
+    if (isMarked(version) || scope == Scope.MARKED) {
+      return !isMarked(version);
     }
 
     isDisputed = client.local().expiryDoubt().concerns(version, client.local().nowMillis());
     long ballot = version.version().ballot(state.leasedActor());
     if (ballot == 0) {
-      return scope == Scope.LEASED;
+      return scope == Scope.LEASED
+          || (version.version().isForeignTo(state.leasedActor()) && isLive(version));
     }
 
     return ballot >= lastTerm && isLive(version);
+  }
+
+  private boolean isMarked(Entry version) {
+    return state.intentOf(version.clock()) != null;
   }
 
   private boolean isLive(Entry version) {

@@ -6,6 +6,7 @@ import dev.rondo.cluster.transport.ForwardMessages;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.cluster.transport.RecoveryMessages;
+import dev.rondo.cluster.transport.RegionMessages;
 import dev.rondo.cluster.transport.RelayMessages;
 import dev.rondo.cluster.transport.RingMessages;
 import dev.rondo.cluster.transport.UndoMessages;
@@ -18,7 +19,13 @@ public final class Gate {
    * Whether a request is refused. That includes hints and repairs: merged with a row that the other
    * replicas have purged, they would keep it alive.
    */
-  public static boolean stops(Message.Request request) {
+  public static boolean stops(Recovery recovery, Message.Request request) {
+    return request instanceof RegionMessages.Envelope outer
+        ? recovery.isRecoveringInRegion() && counts(outer.request())
+        : recovery.isRecovering() && counts(request);
+  }
+
+  private static boolean counts(Message.Request request) {
     return !(request instanceof RecoveryMessages.RollbackCounter
         || request instanceof RecoveryMessages.Recover
         || request instanceof ReadMessages.ReadRanges // follows a read or a write that was allowed
@@ -26,6 +33,7 @@ public final class Gate {
         || request instanceof ForwardMessages.ForwardRenewal
         || request instanceof RelayMessages.Relay // its message meets the gate of its last node
         || request instanceof ClockMessages.Clock
+        || request instanceof RegionMessages.AskProgress
         || request instanceof FlushMessages.DrainForFlush
         || request instanceof FlushMessages.HoldForFlush
         || request instanceof FlushMessages.ApplyFlush

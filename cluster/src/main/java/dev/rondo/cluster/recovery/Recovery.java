@@ -75,6 +75,10 @@ public final class Recovery {
   private final RollbackCounterExchange exchange;
 
   private volatile boolean isMerging;
+
+  /** Whether only replicas of other regions that cannot be reached are missing. */
+  private volatile boolean hasMergedRegion;
+
   private volatile boolean isChecking = true;
   private volatile long savedMillis;
 
@@ -114,6 +118,15 @@ public final class Recovery {
     this.isMerging = store.mayHaveLostWrites() || counters.wentBack() || counters.hasUnmerged();
   }
 
+  /**
+   * This node is about to take a lost node's place, so it is like that node with an empty disk.
+   * Waits for the disk.
+   */
+  public synchronized void beginAsSubstitute() {
+    counters.saveWentBack();
+    begin();
+  }
+
   /** Where this node's directory was last used; null if that is unknown. */
   public @Nullable NodeAddress formerAddress() {
     return counters.address();
@@ -135,6 +148,16 @@ public final class Recovery {
   /** Whether this node's copy does not count, because it is behind or that is not known yet. */
   public boolean isRecovering() {
     return isChecking || isMerging;
+  }
+
+  /** As {@link #isRecovering}, for the LOCAL levels of a cluster with several regions. */
+  public boolean isRecoveringInRegion() {
+    return isChecking || isMergingRegion();
+  }
+
+  /** As {@link #isMerging}, unless it waits only for other regions. */
+  public boolean isMergingRegion() {
+    return isMerging && !(hasMergedRegion && state.hasRegions());
   }
 
   /** Whether this node has just started, and waits for the answers to its rollback counters. */
@@ -242,6 +265,7 @@ public final class Recovery {
   @GuardedBy("this")
   private void begin() {
     LOG.warn("this node may have lost writes: it counts when it has merged the other replicas");
+    hasMergedRegion = false;
     isMerging = true;
     beganMillis = now();
     merges.clear();
@@ -267,10 +291,13 @@ public final class Recovery {
     merges.keySet().retainAll(others);
     boolean mayMerge = !awaitsHints(others);
     boolean isAwaited = uses.members().get().isEmpty();
+    // gossip needs a moment to name the members that can be reached
+    boolean isRegionAwaited = isAwaited || now() - beganMillis < uses.drainMillis();
     for (NodeId member : others) {
       PeerMerge merge = merges.computeIfAbsent(member, id -> new PeerMerge());
       BitSet missing = missing(member);
       isAwaited |= !missing.isEmpty();
+      isRegionAwaited |= !missing.isEmpty() && (state.isNear(member) || state.isLive(member));
       if (!missing.isEmpty() && exchange.hasAnswered(member)) {
         merge.answered(now() + uses.drainMillis());
         if (mayMerge && merge.tryBegin(now())) {
@@ -285,6 +312,9 @@ public final class Recovery {
     if (!isAwaited) {
       isEnding = true;
       steps.add(this::end);
+    } else if (!isRegionAwaited && !hasMergedRegion) {
+      LOG.info("this node has merged its region; the other levels wait for the other regions");
+      hasMergedRegion = true;
     }
     return steps;
   }

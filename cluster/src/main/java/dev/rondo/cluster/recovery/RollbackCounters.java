@@ -117,8 +117,7 @@ final class RollbackCounters {
 
   /** Begins to save the changes, unless there are none or a save is in progress. */
   boolean save(Collection<NodeId> members) {
-    byte[] bytes;
-    Map<NodeId, Long> saved;
+
     synchronized (this) {
       if (!isChanged || isSaving) {
         return false;
@@ -126,16 +125,29 @@ final class RollbackCounters {
       isChanged = false;
       isSaving = true;
       ledger.limitTo(members);
-      bytes = ledger.encode();
-      saved = told();
     }
-    store.execute(
-        () -> {
-          file.save(bytes);
-          return saved;
-        },
-        Completions.of(this::saved, this::failed));
+    store.execute(this::write, Completions.of(this::saved, this::failed));
     return true;
+  }
+
+  /** Notes that the disk lacks writes, and waits until that is saved. */
+  void saveWentBack() {
+    wentBack(true);
+    var unused = write();
+  }
+
+  /** Returns the counters that were written. */
+  private Map<NodeId, Long> write() {
+    synchronized (file) { // an older state must not overtake a newer one
+      byte[] bytes;
+      Map<NodeId, Long> saved;
+      synchronized (this) {
+        bytes = ledger.encode();
+        saved = told();
+      }
+      file.save(bytes);
+      return saved;
+    }
   }
 
   private synchronized void saved(Map<NodeId, Long> told) {

@@ -25,10 +25,10 @@ final class DeltaMerge extends RowWrite<Boolean> {
     this.database = database;
   }
 
-  /** A touch needs no contents. */
+  /** A touch needs no contents, unless another region has written the key meanwhile. */
   @Override
   public boolean needsElements() {
-    return !delta.changed().isEmpty();
+    return !delta.changed().isEmpty() || delta.clock().isRegional();
   }
 
   @Override
@@ -43,11 +43,14 @@ final class DeltaMerge extends RowWrite<Boolean> {
 
   @Override
   boolean mayUseHead() {
-    return delta.changesFields();
+    return delta.changesFields() || (delta.changed().isEmpty() && needsElements());
   }
 
   @Override
   @Nullable Outcome<Boolean> computeOutcomeFromHead(Entry head) {
+    if (delta.changed().isEmpty()) {
+      return head.clock().equals(delta.seen()) ? computeOutcome(head) : null;
+    }
     Entry merged =
         isNothingNew(head) || !delta.fits(head) ? null : HeadFields.afterMerge(head, delta);
     return merged == null ? null : Outcome.put(true, merged);

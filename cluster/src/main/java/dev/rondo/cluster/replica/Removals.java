@@ -1,6 +1,7 @@
 package dev.rondo.cluster.replica;
 
 import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.vectorclock.GenerationRules;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HashFields;
@@ -10,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Derives the {@link UndoNotes} of a write from its effect. Pure. */
+/** Tells from an effect what its write removes, for the notes in the vector clock. Pure. */
 final class Removals {
   private Removals() {}
 
@@ -71,5 +72,23 @@ final class Removals {
       notes = notes.removed(removed.get(i));
     }
     return notes;
+  }
+
+  /**
+   * What an effect does to the generation of its key.
+   *
+   * @param leavesNothing whether the key is absent afterwards
+   */
+  static GenerationRules.Write kindOf(Change.Effect effect, boolean leavesNothing) {
+    if (effect instanceof Change.Delete delete && delete.isEviction()) {
+      return GenerationRules.Write.EVICTION;
+    }
+    if (leavesNothing && !(effect instanceof Change.Edit)) {
+      return GenerationRules.Write.DELETION;
+    }
+    return effect instanceof Change.Expire
+            || (effect instanceof Change.PutString put && put.ifExists())
+        ? GenerationRules.Write.CONDITIONAL_UPDATE
+        : GenerationRules.Write.UPDATE;
   }
 }

@@ -7,6 +7,7 @@ import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.LeaseEndedException;
 import dev.rondo.cluster.vectorclock.ClockPruning;
 import dev.rondo.cluster.vectorclock.Deletions;
+import dev.rondo.cluster.vectorclock.GenerationRules;
 import dev.rondo.cluster.vectorclock.Versioning;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
@@ -46,6 +47,7 @@ public final class Replica {
   private final RecentDeltas recent = new RecentDeltas(RECENT_BYTES);
 
   private final Claims claims;
+  private final GenerationRules generations = new GenerationRules();
   private final UndoWindow undoWindow;
   private final Merges merges;
   private final VersionWriter writes;
@@ -91,7 +93,8 @@ public final class Replica {
             deletions,
             pruning,
             this::notesDeletions,
-            undoWindow::isOpen);
+            undoWindow::isOpen,
+            generations);
     this.claims = new Claims(() -> new Claims.Age(hybridClock.next(), store.actor()));
     this.lost = new RowRecovery(this, store, hybridClock);
     this.merges = new Merges(this, store, clock, recent);
@@ -344,5 +347,10 @@ public final class Replica {
 
   static @Nullable Entry live(@Nullable Entry stored, long nowMillis) {
     return stored != null && stored.isLive(nowMillis) ? stored : null;
+  }
+
+  /** Which writes yield to a deletion in another region. */
+  public GenerationRules generations() {
+    return generations;
   }
 }

@@ -167,7 +167,7 @@ final class TransactionView implements Transaction.View {
 
   private void checkMark(Key key, VectorClock version) {
     if (obstacle == null && waitsForMarks) {
-      obstacle = MarkedException.at(key, version);
+      obstacle = MarkedException.at(key, version, permit::decides);
     }
   }
 

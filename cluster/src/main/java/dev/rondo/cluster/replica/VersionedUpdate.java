@@ -168,7 +168,8 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   }
 
   private void requireUnmarked(@Nullable Entry stored) {
-    MarkedException marked = stopsAtMark ? MarkedException.at(key, Entry.clockOf(stored)) : null;
+    MarkedException marked =
+        stopsAtMark ? MarkedException.at(key, Entry.clockOf(stored), permit::decides) : null;
     if (marked != null) {
       throw marked;
     }
@@ -230,6 +231,9 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     Entry written =
         withContents(
             head, isUndoable() ? Removals.noted(next, edit, head, nowMillis) : next, edited);
+    if (versioning.generations().applyTo(head)) {
+      written = withGenerations(head, edit, written);
+    }
     checkBallot(head, written);
     return Outcome.put(change.result(), written);
   }
@@ -254,6 +258,9 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
       return marked(stored, set, change.result());
     }
     if (effect instanceof Change.Concurrent late) {
+      if (stored != null && yieldsToDeletion(stored, late.effect())) {
+        return outcome(stored, null, Change.keep(change.result()));
+      }
       Outcome<T> alone = outcome(stored, current, new Change<>(change.result(), late.effect()));
       Entry written = alone.entry();
       return stored == null || written == null || writesBack
@@ -279,10 +286,39 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
       Entry deleted = tombstone(stored == null ? StoredRow.ABSENT.entry() : stored);
       return Outcome.put(change.result(), deleted.with(deleted.clock().version().notingDeletion()));
     }
-    if (written == null) {
-      return delete(stored, change.result());
-    }
-    return Outcome.put(change.result(), written);
+    Outcome<T> outcome =
+        written == null
+            ? delete(stored, effect, change.result())
+            : Outcome.put(change.result(), written);
+    Entry made = outcome.entry();
+    return made == null || writesBack || !versioning.generations().applyTo(stored)
+        ? outcome
+        : Outcome.put(change.result(), withGenerations(stored, effect, made));
+  }
+
+  private Entry withGenerations(@Nullable Entry stored, Change.Effect effect, Entry written) {
+    return versioning
+        .generations()
+        .noted(
+            key,
+            stored,
+            Removals.kindOf(effect, written.isTombstone()),
+            written,
+            versioning.actor(),
+            nowMillis);
+  }
+
+  /** Whether another region has deleted a key since a transaction decided to update it. */
+  private boolean yieldsToDeletion(Entry stored, Change.Effect effect) {
+    boolean needsKey =
+        effect instanceof Change.PutString put
+            ? put.ifExists()
+            : effect instanceof Change.Edit && !isUndoable();
+    return needsKey
+        && stored.isTombstone()
+        && !stored.hasLapsed()
+        && stored.generations().deleted() != 0
+        && versioning.generations().yields(key, Removals.kindOf(effect, false));
   }
 
   private void checkOtherAttempt(
@@ -366,7 +402,9 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
    * entry becomes a tombstone.
    */
   private Outcome<T> keep(@Nullable Entry stored, T result) {
-    boolean needsWriteBack = permit.needsWriteBack(key, Entry.clockOf(stored));
+    boolean needsWriteBack =
+        permit.needsWriteBack(key, Entry.clockOf(stored))
+            || (isRepetition && Entry.versionOf(stored).isForeignTo(versioning.actor()));
     if (stored == null && isRepetition && permit.isLeased()) {
       // the first attempt may be a failed write, which must not take effect after this reply
       writesBack = true;
@@ -400,18 +438,23 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
       seen = seen.advance(versioning.actor(), set.flushedUpTo() + 1);
     }
     VectorClock next =
-        seen.version().withIntent(versioning.actor(), timeAfter(row.with(seen)), set.mark());
+        seen.version()
+            .withIntent(versioning.actor(), timeAfter(row.with(seen)), set.mark(), permit::decides);
     return (row.isExpired(nowMillis) ? row.asTombstone() : row).with(next);
   }
 
-  private Outcome<T> delete(@Nullable Entry stored, T result) {
+  private Outcome<T> delete(@Nullable Entry stored, Change.Effect effect, T result) {
     if (stored == null) {
       return keep(null, result);
     }
     if (versioning.deletions() == Deletions.PURGE && !isUndoable()) {
       return Outcome.purge(result);
     }
-    return stored.isTombstone() ? keep(stored, result) : Outcome.put(result, tombstone(stored));
+    // another region may have renewed a key that has expired here
+    boolean endsRenewals = stored.hasLapsed() && effect instanceof Change.Delete;
+    return stored.isTombstone() && !endsRenewals
+        ? keep(stored, result)
+        : Outcome.put(result, tombstone(stored));
   }
 
   private Entry tombstone(Entry stored) {

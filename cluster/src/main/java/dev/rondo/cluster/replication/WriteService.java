@@ -12,10 +12,12 @@ import dev.rondo.cluster.replica.Merges;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
+import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;
@@ -49,6 +51,11 @@ public final class WriteService {
     void add(int slot, long epoch);
   }
 
+  /** Passes a merged record of another scope on to the other replicas. */
+  public interface Importer {
+    void importRecord(WriteRecord record, Completion<Done> done);
+  }
+
   private final ClusterState state;
   private final Replica local;
   private final Requests requests;
@@ -58,6 +65,7 @@ public final class WriteService {
   private final SlotLeases leases;
 
   private final EarlyRecords early;
+  private final @Nullable Importer importer;
 
   public WriteService(
       ClusterState state,
@@ -67,6 +75,19 @@ public final class WriteService {
       Hints hints,
       EarlyWrites earlyWrites,
       SlotLeases leases) {
+    this(state, local, requests, timers, hints, earlyWrites, leases, null);
+  }
+
+  private WriteService(
+      ClusterState state,
+      Replica local,
+      Requests requests,
+      Timers timers,
+      Hints hints,
+      EarlyWrites earlyWrites,
+      SlotLeases leases,
+      @Nullable Importer importer) {
+    this.importer = importer;
     this.state = state;
     this.local = local;
     this.requests = requests;
@@ -78,6 +99,27 @@ public final class WriteService {
     this.early = new EarlyRecords(local);
   }
 
+  /** A service that confirms a record only after an importer has passed it on. */
+  public WriteService importingWith(Importer leaseholder) {
+    return new WriteService(
+        state, local, requests, timers, hints, earlyWrites, SlotLeases.NONE, leaseholder);
+  }
+
+  private Consumer<Status> afterImport(WriteRecord record, Consumer<Status> answer) {
+    return importer == null || record.rows().isEmpty()
+        ? answer
+        : merged -> {
+          if (merged == Status.OK) {
+            importer.importRecord(
+                record,
+                Completions.of(
+                    done -> answer.accept(Status.OK), cause -> answer.accept(Status.NOT_READY)));
+          } else {
+            answer.accept(merged);
+          }
+        };
+  }
+
   /** Continues the records that wait for an earlier one; called every 10 to 50 ms. */
   public void tick(long nowNanos) {
     early.tick(nowNanos);
@@ -86,8 +128,10 @@ public final class WriteService {
   /** Merges the records of a batch, in their order. */
   public void write(NodeId from, WriteMessages.Batch batch, ReplyTo replyTo) {
     List<IncomingRecord> records = new ArrayList<>();
+    List<BatchCodec.Item> items;
     try {
-      BatchCodec.decode(batch).forEach(item -> records.add(IncomingRecord.decode(item)));
+      items = BatchCodec.decode(batch);
+      items.forEach(item -> records.add(IncomingRecord.decode(item)));
     } catch (StoreException | IllegalArgumentException corrupt) {
       LOG.warn("node {} sent a batch that cannot be decoded", from, corrupt);
       replyTo.send(new WriteMessages.WriteReply(batch.id(), Status.FAILED));
@@ -99,10 +143,17 @@ public final class WriteService {
         prefetch(records.subList(i, Math.min(records.size(), i + Store.PREFETCHED_KEYS)));
       }
       int index = i;
-      new Merge(from, batch.epoch(), records.get(i), status -> confirmation.ended(index, status))
+      new Merge(
+              from,
+              batch.epoch(),
+              records.get(i),
+              afterImport(items.get(i).record(), status -> confirmation.ended(index, status)))
           .start(null);
     }
-    confirmation.started(timers, state.isCongested(state.self()));
+    // a slow record is sent again, which must not happen across a WAN
+    if (importer == null) {
+      confirmation.started(timers, state.isCongested(state.self()));
+    }
   }
 
   private void prefetch(List<IncomingRecord> records) {
@@ -146,7 +197,12 @@ public final class WriteService {
     }
     if (write.hintFor() == null || write.hintFor().equals(state.self())) {
       IncomingRecord record = new IncomingRecord(write.lease(), Map.of(), List.of(row));
-      new Merge(from, write.epoch(), record, answer).start(clone);
+      new Merge(
+              from,
+              write.epoch(),
+              record,
+              afterImport(WriteRecord.of(new KeyedRow(write.key(), write.row())), answer))
+          .start(clone);
     } else if (state.refusesWrites(write.epoch(), write.key().slot())) {
       answer.accept(Status.NOT_READY);
     } else {

@@ -7,6 +7,7 @@ import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.clone.CloneDelivery;
 import dev.rondo.cluster.coordinator.CoordinatedWrites;
 import dev.rondo.cluster.coordinator.CoordinatorTakeover;
+import dev.rondo.cluster.coordinator.Exports;
 import dev.rondo.cluster.coordinator.Replication;
 import dev.rondo.cluster.coordinator.Restatement;
 import dev.rondo.cluster.coordinator.WriteAdmission;
@@ -38,6 +39,7 @@ import dev.rondo.cluster.replication.Hints;
 import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.cluster.replication.ReplicaQueues;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
+import dev.rondo.cluster.replication.WriteRecord;
 import dev.rondo.cluster.transaction.Transactions;
 import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.cluster.transport.Message;
@@ -56,7 +58,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keyspace of a cluster. It chooses the way of each request:
+ * The keyspace of a cluster, or of one of its regions. It chooses the way of each request:
  *
  * <ul>
  *   <li>Any node reads any key ({@link Reads}).
@@ -99,7 +101,8 @@ public final class ReplicatedKeyspace implements Keyspace {
       RequestSettings settings,
       int replicas,
       SlotLeases leases,
-      UnconfirmedKeys unconfirmed) {
+      UnconfirmedKeys unconfirmed,
+      Transactions.Shared shared) {
     this.state = state;
     this.local = local;
     this.timers = timers;
@@ -158,7 +161,8 @@ public final class ReplicatedKeyspace implements Keyspace {
             reads,
             writes,
             coordinated,
-            cloneDelivery);
+            cloneDelivery,
+            shared);
   }
 
   @Override
@@ -236,7 +240,7 @@ public final class ReplicatedKeyspace implements Keyspace {
         new WriteAdmission.Request(
             List.of(key),
             null,
-            Level.Named.QUORUM,
+            state.majority(),
             WriteAdmission.Mode.LEASED,
             waitPolicy.deadline()),
         update,
@@ -347,6 +351,16 @@ public final class ReplicatedKeyspace implements Keyspace {
   /** Runs work over any keys, and answers that of other nodes. */
   public Transactions transactions() {
     return transactions;
+  }
+
+  /** See {@link CoordinatedWrites#importRecord}. */
+  public void importRecord(WriteRecord record, Completion<Done> done) {
+    coordinated.importRecord(record, waitPolicy.deadline(), done);
+  }
+
+  /** Sets where writes go besides their replicas. */
+  public void exportTo(Exports exports) {
+    replication.exportTo(exports);
   }
 
   /** The records on their way to the other replicas. */

@@ -331,16 +331,41 @@ public final class Ring {
     return new Ring(this, newEpoch, newProposer, identity);
   }
 
-  /** The same ring with another identity. */
+  /** The same ring with another identity, and with the substitutions that it lacks. */
   public Ring with(ClusterIdentity newIdentity) {
-    return new Ring(this, epoch, proposer, newIdentity);
+    Ring changed = new Ring(this, epoch, proposer, newIdentity);
+    for (Substitution each : newIdentity.substitutions()) {
+      if (!identity.substitutions().contains(each)
+          && changed.contains(each.lost())
+          && !changed.contains(each.fresh())) {
+        changed = changed.with(each);
+      }
+    }
+    return changed;
+  }
+
+  private Ring with(Substitution substitution) {
+    List<RingNode> renamed =
+        nodes.stream()
+            .map(
+                node ->
+                    node.id().equals(substitution.lost())
+                        ? new RingNode(
+                            substitution.fresh(), node.weight(), node.rack(), node.dataCentre())
+                        : node)
+            .toList();
+    return withSameOwners(keepsTogether, renamed);
   }
 
   /** The same ring with one coordinator for all slots, or with one for each. */
   public Ring withTogether(boolean together) {
+    return withSameOwners(together, nodes);
+  }
+
+  private Ring withSameOwners(boolean together, List<RingNode> inSameOrder) {
     int[] owned = new int[owners.length];
     Arrays.setAll(owned, slot -> owners[slot]);
-    return new Ring(epoch, proposer, identity, replicas, together, nodes, owned);
+    return new Ring(epoch, proposer, identity, replicas, together, inSameOrder, owned);
   }
 
   /** Whether nodes and slots are equal, whatever the epochs are. */

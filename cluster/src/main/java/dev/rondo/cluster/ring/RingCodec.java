@@ -38,6 +38,7 @@ public final class RingCodec {
   // The flags of format 7.
   private static final int TOGETHER = 1;
   private static final int PROVISIONAL = 2;
+  private static final int SUBSTITUTED = 4;
 
   private RingCodec() {}
 
@@ -55,7 +56,10 @@ public final class RingCodec {
         out.writeByte(identity.version());
         out.writeLong(identity.bootstrapMillis());
         out.writeByte(
-            (ring.keepsTogether() ? TOGETHER : 0) | (identity.isProvisional() ? PROVISIONAL : 0));
+            (ring.keepsTogether() ? TOGETHER : 0)
+                | (identity.isProvisional() ? PROVISIONAL : 0)
+                | (identity.substitutions().isEmpty() ? 0 : SUBSTITUTED));
+        write(identity.substitutions(), out);
       } else if (format >= NAMED) {
         out.writeInt(identity.leaseName());
       }
@@ -79,6 +83,26 @@ public final class RingCodec {
       throw new UncheckedIOException(e); // writing to memory does not fail
     }
     return bytes.toByteArray();
+  }
+
+  private static void write(List<Substitution> substitutions, DataOutputStream out)
+      throws IOException {
+    if (!substitutions.isEmpty()) {
+      out.writeByte(substitutions.size());
+    }
+    for (Substitution each : substitutions) {
+      out.writeLong(each.epoch());
+      out.writeLong(each.lost().actor());
+      out.writeLong(each.fresh().actor());
+    }
+  }
+
+  private static List<Substitution> substitutions(ByteBuffer in) {
+    List<Substitution> all = new ArrayList<>();
+    for (int left = Byte.toUnsignedInt(in.get()); left > 0; left--) {
+      all.add(new Substitution(in.getLong(), new NodeId(in.getLong()), new NodeId(in.getLong())));
+    }
+    return all;
   }
 
   private static byte format(Ring ring) {
@@ -151,8 +175,14 @@ public final class RingCodec {
       long bootstrapMillis = in.getLong();
       int flags = Byte.toUnsignedInt(in.get());
       require(version >= ClusterIdentity.COMPLETE_SINCE, "ring's cluster version is too low");
-      require(flags <= (TOGETHER | PROVISIONAL), "ring has unknown flags");
-      identity = new ClusterIdentity(founder, version, bootstrapMillis, (flags & PROVISIONAL) != 0);
+      require(flags <= (TOGETHER | PROVISIONAL | SUBSTITUTED), "ring has unknown flags");
+      identity =
+          new ClusterIdentity(
+              founder,
+              version,
+              bootstrapMillis,
+              (flags & PROVISIONAL) != 0,
+              (flags & SUBSTITUTED) == 0 ? List.of() : substitutions(in));
       keepsTogether = (flags & TOGETHER) != 0;
     } else if (format >= NAMED) {
       require(in.getInt() == identity.leaseName(), "ring's lease name is not its founder's");

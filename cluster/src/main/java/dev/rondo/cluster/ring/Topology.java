@@ -260,10 +260,14 @@ public record Topology(Ring ring, @Nullable Plan plan) {
   public Topology with(ClusterIdentity identity, NodeId proposer) {
     Ring changed = ring.with(identity);
     if (plan != null) {
-      return new Topology(
-          changed, new Plan(plan.kind(), plan.phase(), plan.other().with(identity), plan.gone()));
+      Topology same =
+          new Topology(
+              changed,
+              new Plan(plan.kind(), plan.phase(), plan.other().with(identity), plan.gone()));
+      // the leader would wait for a substituted node forever
+      return changed.hasSameSlotsAs(ring) ? same : same.withGone(plan.gone(), proposer);
     }
-    return of(ring.contains(proposer) ? changed.at(epoch() + 1, proposer) : changed);
+    return of(changed.contains(proposer) ? changed.at(epoch() + 1, proposer) : changed);
   }
 
   // The steps of a plan; each returns the topology of the next epoch.

@@ -5,9 +5,12 @@ import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.gossip.Membership;
 import dev.rondo.cluster.gossip.MembershipView;
+import dev.rondo.cluster.hintedhandoff.HintDelivery;
 import dev.rondo.cluster.ring.RingNode;
+import dev.rondo.cluster.ring.Substitution;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.storage.store.HintStore;
+import java.util.List;
 
 /**
  * Forgets nodes that are permanently lost, with the data that only they had. A plan gives their
@@ -43,6 +46,9 @@ public final class NodeRemoval {
     boolean hasSlots =
         topology != null && (topology.ring().contains(node) || topology.origin().contains(node));
     boolean isMember = view.member(node) != null && !view.hasLeft(node);
+    if (topology != null && topology.identity().hasReplaced(node)) {
+      return isMember ? ForgetResult.DONE : ForgetResult.UNKNOWN; // see tick
+    }
     if (topology == null || !hasSlots) {
       membership.declareLeft(node);
       return isMember ? ForgetResult.DONE : ForgetResult.UNKNOWN;
@@ -71,10 +77,19 @@ public final class NodeRemoval {
           .map(RingNode::id)
           .filter(view::hasLeft)
           .forEach(node -> plans.forget(view, node));
+      // a keeper without the substitution would forget the node, so all regions must be back
+      if (plans.obstacle(view, topology, List.of()).isEmpty()) {
+        topology.identity().substitutions().stream()
+            .map(Substitution::lost)
+            .filter(node -> view.member(node) != null && !view.hasLeft(node))
+            .forEach(membership::declareLeft);
+      }
     }
     for (long actor : hints.targets()) {
       NodeId target = new NodeId(actor);
-      if (!topology.contains(target) && isGone(view, target)) {
+      if (!HintDelivery.isRegion(target)
+          && !topology.contains(target)
+          && (isGone(view, target) || topology.identity().hasReplaced(target))) {
         hints.removeAll(actor);
       }
     }

@@ -4,11 +4,13 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.gossip.MembershipView;
+import dev.rondo.cluster.region.Regions;
 import dev.rondo.cluster.ring.ClusterIdentity;
 import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.Plan.Kind;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
+import dev.rondo.cluster.ring.Substitution;
 import dev.rondo.cluster.ring.TokenAllocator;
 import dev.rondo.cluster.ring.Topology;
 import java.util.List;
@@ -136,6 +138,33 @@ public final class Plans {
     Ring made = target.apply(topology.ring());
     requireNone(obstacle(view, topology.withoutPlan(), gone));
     begin(topology.withoutPlan(), Kind.REPLACE, without(made, gone), gone);
+  }
+
+  /** Whether a plan would wait for a whole region. */
+  static boolean lacksRegion(MembershipView view, Ring ring) {
+    return Regions.of(ring, "").all().stream()
+        .anyMatch(region -> region.nodes().stream().noneMatch(view::isLive));
+  }
+
+  /** Replaces a lost node of this region at once: see {@link Substitution}. */
+  synchronized void substitute(MembershipView view, RingNode lost, RingNode fresh) {
+    Topology topology = topology();
+    require(
+        topology.plan() == null,
+        "another change of the ring waits for an unreachable region: cancel it first");
+    require(
+        lost.dataCentre().equals(view.self().dataCentre()),
+        "while a region is unreachable, a node replaces only nodes of its own region");
+    require(
+        fresh.dataCentre().equals(lost.dataCentre()) && fresh.rack().equals(lost.rack()),
+        "while a region is unreachable, the new node needs the data centre and rack of the lost one");
+    require(topology.contains(self) || fresh.id().equals(self), "this node is not in the ring");
+    LOG.warn(
+        "node {} takes the place of node {} without the unreachable regions",
+        fresh.id(),
+        lost.id());
+    Substitution substitution = new Substitution(topology.epoch() + 1, lost.id(), fresh.id());
+    rings.propose(topology.with(topology.identity().with(List.of(substitution)), self));
   }
 
   /**

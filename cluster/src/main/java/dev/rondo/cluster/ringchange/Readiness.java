@@ -4,7 +4,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.hintedhandoff.HintDelivery;
 import dev.rondo.cluster.movement.SlotReceiver;
 import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.request.ReplicatedKeyspace;
+import dev.rondo.cluster.region.ScopedKeyspace;
 import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.Topology;
@@ -16,15 +16,12 @@ import dev.rondo.cluster.ring.Topology;
 public final class Readiness {
 
   private final ClusterState state;
-  private final ReplicatedKeyspace coordinator;
+  private final ScopedKeyspace coordinator;
   private final HintDelivery replay;
   private final SlotReceiver receiver;
 
   public Readiness(
-      ClusterState state,
-      ReplicatedKeyspace coordinator,
-      HintDelivery replay,
-      SlotReceiver receiver) {
+      ClusterState state, ScopedKeyspace coordinator, HintDelivery replay, SlotReceiver receiver) {
 
     this.state = state;
     this.coordinator = coordinator;
@@ -54,7 +51,8 @@ public final class Readiness {
    */
   private boolean isDelivered(Topology topology) {
     return coordinator.isDeliveredBefore(topology.epoch())
-        && topology.participants().stream().noneMatch(replay::keepsAnyFor);
+        && topology.participants().stream().noneMatch(replay::keepsAnyFor)
+        && !replay.keepsAnyForRegionOf(topology.participants());
   }
 
   /** Whether all nodes that will be read are up. */

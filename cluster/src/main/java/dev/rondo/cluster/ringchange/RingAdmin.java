@@ -82,24 +82,29 @@ public final class RingAdmin {
   public void replace(NodeId lost, NodeId fresh) {
     MembershipView view = membership.view();
 
-    plans.replace(
-        view,
-        lost,
-        ring -> {
-          require(ring.contains(lost), "node " + lost + " is not in the ring");
-          require(!view.isLive(lost), "node " + lost + " is live: use leave");
-          Member member = view.member(fresh);
-          if (member == null
-              || !view.isLive(fresh)
-              || member.state() != MemberState.JOINING
-              || ring.contains(fresh)) {
-            throw new PlanRefusedException("node " + fresh + " does not wait to join");
-          }
-          // with the old weight: otherwise all slots would be distributed anew
-          int weight = ring.node(lost).orElseThrow().weight();
-          return allocator.replace(
-              ring, lost, new RingNode(fresh, weight, member.rack(), member.dataCentre()));
-        });
+    Ring present = rings.ring();
+    if (present != null && Plans.lacksRegion(view, present)) {
+      RingNode successor = successor(view, present, lost, fresh);
+      plans.substitute(view, present.node(lost).orElseThrow(), successor);
+    } else {
+      plans.replace(
+          view, lost, ring -> allocator.replace(ring, lost, successor(view, ring, lost, fresh)));
+    }
+  }
+
+  private static RingNode successor(MembershipView view, Ring ring, NodeId lost, NodeId fresh) {
+    require(ring.contains(lost), "node " + lost + " is not in the ring");
+    require(!view.isLive(lost), "node " + lost + " is live: use leave");
+    Member member = view.member(fresh);
+    if (member == null
+        || !view.isLive(fresh)
+        || member.state() != MemberState.JOINING
+        || ring.contains(fresh)) {
+      throw new PlanRefusedException("node " + fresh + " does not wait to join");
+    }
+    // with the old weight: otherwise all slots would be distributed anew
+    int weight = ring.node(lost).orElseThrow().weight();
+    return new RingNode(fresh, weight, member.rack(), member.dataCentre());
   }
 
   /** Starts to give a node another weight. */

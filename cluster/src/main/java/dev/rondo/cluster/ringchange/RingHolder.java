@@ -12,6 +12,8 @@ import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ring.TopologyCodec;
 import dev.rondo.cluster.transport.LeaseMessages;
 import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.RecoveryMessages;
+import dev.rondo.cluster.transport.RegionMessages;
 import dev.rondo.cluster.transport.WriteMessages;
 import java.util.Arrays;
 import java.util.List;
@@ -39,6 +41,7 @@ public final class RingHolder implements SharedState {
   private final StateFile store;
   private final List<BiConsumer<@Nullable Topology, Topology>> listeners =
       new CopyOnWriteArrayList<>();
+  private volatile Runnable beforeSubstituting = () -> {};
   private Runnable upgradeFormat = () -> {};
   private final List<BiConsumer<@Nullable Topology, Topology>> entering =
       new CopyOnWriteArrayList<>();
@@ -107,6 +110,11 @@ public final class RingHolder implements SharedState {
    */
   public void beforeAnotherCluster(BiConsumer<@Nullable Topology, Topology> listener) {
     entering.add(listener);
+  }
+
+  /** Sets what runs before this node takes the place of a lost one, whose rows it lacks. */
+  public void beforeSubstituting(Runnable task) {
+    beforeSubstituting = task;
   }
 
   /** Sets the condition for the first ring, and for that of another cluster. */
@@ -201,6 +209,10 @@ public final class RingHolder implements SharedState {
               + " --data-dir'; then start it with an empty data directory",
           newer.epoch());
     }
+    if (newer.identity().isSubstitute(self)
+        && (before == null || !before.identity().isSubstitute(self))) {
+      beforeSubstituting.run();
+    }
     if (!declaredLost && !newer.isGone(self)) {
       store.save(bytes);
       upgradeFormatFor(newer.identity().version());
@@ -250,10 +262,16 @@ public final class RingHolder implements SharedState {
     if (current == null) {
       return false;
     }
+    if (request instanceof RegionMessages.Envelope outer) {
+      return isFenced(from, outer.request());
+    }
     if (request instanceof LeaseMessages.LeaseRequest) {
       return current.isGone(from) || !current.contains(from);
     }
-    return current.isGone(from)
+    if (request instanceof RecoveryMessages.Recover) {
+      return !current.contains(from); // this node may still count the one that it replaces
+    }
+    return (current.isGone(from) || current.identity().hasReplaced(from))
         && (request instanceof WriteMessages.Batch || request instanceof WriteMessages.Write);
   }
 }

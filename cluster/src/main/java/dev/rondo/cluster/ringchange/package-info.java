@@ -8,7 +8,7 @@
  * <p>The package {@code ring} computes the new ring, and {@code movement} moves the rows.
  *
  * <p>In this module it may use {@code gossip}, {@code hintedhandoff}, {@code keyspace}, {@code
- * movement}, {@code peer}, {@code replica}, {@code replication}, {@code request}, {@code ring} and
+ * movement}, {@code peer}, {@code replica}, {@code replication}, {@code region}, {@code ring} and
  * {@code transport}.
  */
 @NullMarked

@@ -197,7 +197,10 @@ final class ScratchKey {
             || (current == null && mayMergeWithFlushed() && continues(contents, edit)))) {
       contents = joined(contents, edit);
     } else {
-      contents = replacement(effect);
+      contents =
+          effect instanceof Change.PutString put && put.ifExists() && !onlyUpdates(entry)
+              ? new Change.PutString(put.value(), put.expireAtMillis())
+              : replacement(effect);
       expiry = null;
     }
   }
@@ -268,8 +271,18 @@ final class ScratchKey {
     return new ElementEdits().and(edits);
   }
 
+  /**
+   * Whether the changes so far depend on the key's existence. That matters only between regions.
+   */
+  private boolean onlyUpdates(Entry after) {
+    return after.clock().isRegional()
+        && removal == null
+        && (contents == null || (contents instanceof Change.PutString put && put.ifExists()));
+  }
+
   private boolean deletes() {
-    return removal != null && (existed() || notesDeletion);
+    return removal != null
+        && (existed() || (tombstone != null && tombstone.hasLapsed()) || notesDeletion);
   }
 
   /** Whether there is anything to apply. */

@@ -55,7 +55,8 @@ final class Commit {
     this.entry =
         new LedgerEntry(result.view().nowMillis(), used.stream().filter(getsMark).toList());
     this.onlyRead = used.stream().filter(getsMark.negate()).toList();
-    this.mark = Mark.of(local.nextHybridTime(), state.self().actor(), ledgerSlot());
+    this.mark =
+        Mark.of(local.nextHybridTime(), state.self().actor(), ledgerSlot()).in(state.region());
   }
 
   /**

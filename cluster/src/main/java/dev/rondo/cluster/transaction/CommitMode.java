@@ -42,7 +42,10 @@ enum CommitMode {
     CLONE,
     /** MULTI or a script. It is rejected where other clients could see a part of it. */
     ISOLATED,
-    /** As ISOLATED, at a LOCAL level, which accepts non-atomic writes. */
+    /**
+     * As ISOLATED, at a LOCAL level without the leases of a region, which accepts non-atomic
+     * writes.
+     */
     ISOLATED_LOCALLY
   }
 

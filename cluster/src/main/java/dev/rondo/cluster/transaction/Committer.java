@@ -51,7 +51,7 @@ final class Committer {
   private final CloneDelivery clones;
   private final TransactionCounts counts;
   private final PendingEffects effects;
-  private final OpenCommits open = new OpenCommits();
+  private final OpenCommits open;
 
   Committer(
       ClusterState state,
@@ -61,7 +61,9 @@ final class Committer {
       Resolver resolver,
       CloneDelivery clones,
       TransactionCounts counts,
-      PendingEffects effects) {
+      PendingEffects effects,
+      OpenCommits open) {
+    this.open = open;
     this.state = state;
     this.local = local;
     this.deadlines = deadlines;
@@ -93,7 +95,7 @@ final class Committer {
       result.inputs().validate(used, true, done);
     } else if (spreadOf(used) != CommitMode.Spread.SEVERAL_COORDINATORS) {
       directWrites(result, plan.level()).together(used, false, Fence.NONE, done);
-    } else if (plan.needs() == CommitMode.Work.ISOLATED) {
+    } else if (plan.needs(state) == CommitMode.Work.ISOLATED) {
       done.failure(noMajority());
     } else if (result.inputs().areClaimed()) {
       done.success(Done.DONE);
@@ -119,7 +121,7 @@ final class Committer {
         && !state.self().equals(holders.holderOf(used.get(0).key().slot(), level))) {
       spread = CommitMode.Spread.ONE_KEY_BEYOND_FENCE;
     }
-    CommitMode mode = CommitMode.choose(result.plan().needs(), spread, leases, fitsLedger);
+    CommitMode mode = CommitMode.choose(result.plan().needs(state), spread, leases, fitsLedger);
     Fence ofSingleKey = spread == CommitMode.Spread.ONE_KEY ? fence : Fence.NONE;
 
     switch (mode) {

@@ -27,6 +27,9 @@ final class HolderCodec {
    */
   private static final int VERSION = 0x41;
 
+  /** In place of the version, for a request under the leases of a region. */
+  private static final int IN_REGION = 0x42;
+
   private static final Declarations<HolderRequest, HolderRequest.Reader> REQUESTS =
       new Declarations<>(HolderRequest.class);
 
@@ -40,6 +43,7 @@ final class HolderCodec {
   private static final int EDIT = 3;
   private static final int PUT_COLLECTION = 4;
   private static final int EXPIRE = 5;
+  private static final int UPDATE_STRING = 6;
 
   // An index is a wire code, so new values must be appended.
   private static final List<Claims.Kind> KINDS =
@@ -50,6 +54,16 @@ final class HolderCodec {
   /** Whether the bytes of a forwarded request are those of a holder's request. */
   static boolean isRequest(byte[] bytes) {
     return bytes.length > 0 && bytes[0] == VERSION;
+  }
+
+  static boolean isRequestInRegion(byte[] bytes) {
+    return bytes.length > 0 && bytes[0] == IN_REGION;
+  }
+
+  static byte[] encode(HolderRequest request, boolean isInRegion) {
+    byte[] bytes = encode(request);
+    bytes[0] = (byte) (isInRegion ? IN_REGION : VERSION);
+    return bytes;
   }
 
   static byte[] encode(HolderRequest request) {
@@ -76,17 +90,27 @@ final class HolderCodec {
 
   /** Reads the version and the claimant, with which a request begins. */
   static Claimant claimant(FieldReader in) {
-    in.expectVersion(VERSION);
+    int version = in.u8();
+    if (version != VERSION && version != IN_REGION) {
+      throw new MalformedMessageException("unknown version " + version);
+    }
     return new Claimant(
         in.oneOf(KINDS), new Claims.Age(in.i64(), in.i64()), in.i64(), Level.parse(text(in)));
   }
 
   static FieldWriter write(Mark mark, FieldWriter out) {
-    return out.i64(mark.time()).i64(mark.origin());
+    out.i64(mark.time());
+    return mark.region() == 0
+        ? out.i64(mark.origin())
+        : out.i64(-mark.origin()).varint(mark.region());
   }
 
   static Mark mark(FieldReader in) {
-    return new Mark(in.i64(), in.i64());
+    long time = in.i64();
+    long origin = in.i64();
+    return origin < 0
+        ? new Mark(time, -origin, in.varint(Integer.MAX_VALUE))
+        : new Mark(time, origin);
   }
 
   static FieldWriter write(List<UsedKey> keys, FieldWriter out) {
@@ -111,7 +135,9 @@ final class HolderCodec {
     if (effect instanceof Change.Delete) {
       out.u8(DELETE);
     } else if (effect instanceof Change.PutString put) {
-      out.u8(PUT_STRING).bytes(put.value()).i64(put.expireAtMillis());
+      out.u8(put.ifExists() ? UPDATE_STRING : PUT_STRING)
+          .bytes(put.value())
+          .i64(put.expireAtMillis());
     } else if (effect instanceof Change.Edit edit) {
       write(edit.edits(), out.u8(EDIT).u8(edit.type().code()));
     } else if (effect instanceof Change.PutCollection put) {
@@ -127,7 +153,8 @@ final class HolderCodec {
     int kind = in.u8();
     return switch (kind) {
       case DELETE -> new Change.Delete();
-      case PUT_STRING -> new Change.PutString(bytes(in), in.i64());
+      case PUT_STRING, UPDATE_STRING ->
+          new Change.PutString(bytes(in), in.i64(), kind == UPDATE_STRING);
       case EDIT -> new Change.Edit(DataType.ofCode(in.u8()), edits(in));
       case PUT_COLLECTION ->
           new Change.PutCollection(DataType.ofCode(in.u8()), edits(in), in.i64());

@@ -137,7 +137,7 @@ final class Holders {
       own().run(request, client, done);
       return;
     }
-    byte[] bytes = HolderCodec.encode(request);
+    byte[] bytes = HolderCodec.encode(request, state.region() != 0);
     Completion<byte[]> decoding = Completions.attempt(done, HolderCodec::decodeReply);
     // an attempt without keys waits for a whole queue, and a script for as long as another runs
     boolean mayWait =
@@ -160,7 +160,7 @@ final class Holders {
   void askToRead(NodeId other, HolderRequest request, Runnable slow, Completion<HolderReply> done) {
     forwarder.forwardRead(
         other,
-        HolderCodec.encode(request),
+        HolderCodec.encode(request, state.region() != 0),
         slow,
         Completions.attempt(done, HolderCodec::decodeReply));
   }

@@ -246,7 +246,7 @@ final class KeyService {
                     HolderReply.required(valid),
                     stored ->
                         HolderReply.of(
-                            Entry.versionOf(stored).intent() == null
+                            state.intentOf(Entry.clockOf(stored)) == null
                                 && used.isCurrent(stored, local.nowMillis())))),
         Completions.orElseOn(
             ConflictException.class,

@@ -9,10 +9,13 @@ import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.version.Mark;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +30,8 @@ final class Ledger {
   /** With many small fields, a write of one transaction is a delta that leaves out the others. */
   private static final int PART_BYTES = 64 << 10;
 
-  /** For each slot, the lowest name of two bytes that has it. */
-  private static final char[] NAMES = names();
+  /** For each region and slot, the lowest last two bytes of a name that has the slot. */
+  private static final Map<Integer, char[]> NAMES = new ConcurrentHashMap<>(Map.of(0, names(0)));
 
   private final @Nullable MapElements fields;
 
@@ -39,20 +42,31 @@ final class Ledger {
     this.fields = current == null ? null : (MapElements) current.shownElements();
   }
 
-  private static char[] names() {
+  private static char[] names(int region) {
     char[] names = new char[Slots.COUNT];
     for (int name = Character.MAX_VALUE; name >= 0; name--) {
-      names[Slots.of(bytesOf(name))] = (char) name;
+      names[Slots.of(bytesOf(region, name))] = (char) name;
     }
     return names;
   }
 
-  private static byte[] bytesOf(int name) {
-    return new byte[] {(byte) (name >> 8), (byte) name};
+  /** The name of a region's ledger begins with its number, in digits that form no hash tag. */
+  private static byte[] bytesOf(int region, int name) {
+    byte[] prefix =
+        (region == 0 ? "" : Integer.toHexString(region)).getBytes(StandardCharsets.US_ASCII);
+    return ByteBuffer.allocate(prefix.length + Character.BYTES)
+        .put(prefix)
+        .putChar((char) name)
+        .array();
   }
 
-  static Key keyOf(int slot) {
-    return new Key(Key.HIDDEN_DATABASE, bytesOf(NAMES[slot]));
+  static Key keyOf(Mark mark) {
+    return keyOf(mark.ledgerSlot(), mark.region());
+  }
+
+  static Key keyOf(int slot, int region) {
+    return new Key(
+        Key.HIDDEN_DATABASE, bytesOf(region, NAMES.computeIfAbsent(region, Ledger::names)[slot]));
   }
 
   /** The time up to which the marks of a mark's executor can no longer commit; 0 for none. */
@@ -90,12 +104,12 @@ final class Ledger {
   }
 
   /** The marks of all entries. */
-  Set<Mark> marks() {
+  Set<Mark> marks(int region) {
     Set<Mark> marks = new LinkedHashSet<>();
     for (int i = 0; fields != null && i < fields.size(); i++) {
       ByteBuffer name = ByteBuffer.wrap(fields.key(i));
       if (name.get() == PART) {
-        marks.add(new Mark(name.getLong(), name.getLong()));
+        marks.add(new Mark(name.getLong(), name.getLong(), region));
       }
     }
     return marks;

@@ -11,6 +11,7 @@ import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Mark;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -38,7 +39,7 @@ final class LedgerService {
   private final CoordinatedWrites coordinated;
 
   @GuardedBy("this")
-  private final Map<Integer, List<Mark>> finished = new LinkedHashMap<>();
+  private final Map<Key, List<Mark>> finished = new LinkedHashMap<>();
 
   @GuardedBy("this")
   private long dueNanos;
@@ -51,9 +52,9 @@ final class LedgerService {
 
   void enter(HolderRequest.Enter asked, Completion<HolderReply> done) {
     Mark mark = asked.mark();
-    List<Mark> leaving = takeFinished(mark.ledgerSlot());
+    List<Mark> leaving = takeFinished(Ledger.keyOf(mark));
     update(
-        mark.ledgerSlot(),
+        Ledger.keyOf(mark),
         asked.claimant().level(),
         asked.changes().length,
         (ledger, edits) -> {
@@ -72,7 +73,7 @@ final class LedgerService {
   void decide(HolderRequest.Decide asked, Completion<HolderReply> done) {
     Mark mark = asked.mark();
     update(
-        mark.ledgerSlot(),
+        Ledger.keyOf(mark),
         Level.Named.QUORUM,
         0,
         (ledger, edits) -> {
@@ -92,25 +93,25 @@ final class LedgerService {
     if (finished.isEmpty()) {
       dueNanos = timers.deadlineIn(FORGET_MILLIS);
     }
-    finished.computeIfAbsent(mark.ledgerSlot(), slot -> new ArrayList<>(1)).add(mark);
+    finished.computeIfAbsent(Ledger.keyOf(mark), key -> new ArrayList<>(1)).add(mark);
   }
 
-  private synchronized List<Mark> takeFinished(int slot) {
-    List<Mark> taken = finished.remove(slot);
+  private synchronized List<Mark> takeFinished(Key key) {
+    List<Mark> taken = finished.remove(key);
     return taken == null ? List.of() : taken;
   }
 
   /** Removes the finished transactions that are due. After a failure the {@link Resolver} does. */
   void tick(long nowNanos) {
-    List<Integer> due;
+    List<Key> due;
     synchronized (this) {
       boolean isDue = nowNanos - dueNanos >= 0 || finished.size() >= ENOUGH_LEDGERS;
       due = isDue ? List.copyOf(finished.keySet()) : List.of();
     }
-    for (int slot : due) {
-      List<Mark> leaving = takeFinished(slot);
+    for (Key key : due) {
+      List<Mark> leaving = takeFinished(key);
       update(
-          slot,
+          key,
           Level.Named.QUORUM,
           0,
           (ledger, edits) -> {
@@ -123,7 +124,7 @@ final class LedgerService {
   }
 
   private void update(
-      int slot,
+      Key key,
       Level level,
       long bytes,
       BiFunction<Ledger, ElementEdits, HolderReply> work,
@@ -131,11 +132,7 @@ final class LedgerService {
 
     coordinated.update(
         new WriteAdmission.Request(
-            List.of(Ledger.keyOf(slot)),
-            null,
-            level,
-            WriteAdmission.Mode.LEASED,
-            deadlines.of(0, bytes)),
+            List.of(key), null, level, WriteAdmission.Mode.LEASED, deadlines.of(0, bytes)),
         (current, nowMillis) -> {
           ElementEdits edits = new ElementEdits();
           return Change.edit(work.apply(new Ledger(current), edits), DataType.HASH, edits);

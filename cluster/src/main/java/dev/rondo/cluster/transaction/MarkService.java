@@ -105,7 +105,7 @@ final class MarkService {
    */
   private boolean mayMark(UsedKey used, Mark mark, Transaction.View view) {
     Entry stored = view.stored(used.key());
-    Mark present = Entry.versionOf(stored).intent();
+    Mark present = state.intentOf(Entry.clockOf(stored));
     return (present == null || present.equals(mark))
         && mark.time() > local.store().flushedUpTo(used.key().database())
         && used.isCurrent(stored, local.nowMillis());
@@ -158,11 +158,11 @@ final class MarkService {
 
   private void end(UsedKey used, Mark mark, Transaction.View view) {
     VectorClock clock = Entry.clockOf(view.stored(used.key()));
-    if (!mark.equals(clock.version().intent())) {
+    if (!mark.equals(state.intentOf(clock))) {
       return; // it has ended before, or was never set, or its database was flushed
     }
     used.rebasedOn(clock).applyTo(view);
-    if (Entry.versionOf(view.stored(used.key())).intent() != null) {
+    if (state.intentOf(Entry.clockOf(view.stored(used.key()))) != null) {
       setMark(used.key(), null, view);
     }
   }

@@ -3,6 +3,7 @@ package dev.rondo.cluster.transaction;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.storage.key.Key;
 import java.util.List;
 
@@ -25,12 +26,14 @@ record Plan(
     return kind == Claims.Kind.OPTIMISTIC;
   }
 
-  CommitMode.Work needs() {
+  CommitMode.Work needs(ClusterState scope) {
     if (kind == Claims.Kind.CLONE) {
       return CommitMode.Work.CLONE;
     }
     if (isScript() || work.kind() == Transaction.Kind.ISOLATED) {
-      return level.isLocal() ? CommitMode.Work.ISOLATED_LOCALLY : CommitMode.Work.ISOLATED;
+      return level.isLocal() && scope.region() == 0
+          ? CommitMode.Work.ISOLATED_LOCALLY
+          : CommitMode.Work.ISOLATED;
     }
     return work.kind() == Transaction.Kind.MOVES ? CommitMode.Work.MOVE : CommitMode.Work.COMMAND;
   }

@@ -96,7 +96,7 @@ final class Resolver {
         Completions.<@Nullable Entry>then(
             done,
             own -> {
-              if (mark.equals(Entry.versionOf(own).intent())) {
+              if (mark.equals(state.intentOf(Entry.clockOf(own)))) {
                 decide(mark, Completions.then(done, found -> end(key, mark, found, done)));
               } else {
                 done.success(Done.DONE);
@@ -226,7 +226,7 @@ final class Resolver {
       nextSlot = (slot + 1) % Slots.COUNT;
       if (leases.held(slot) != null) {
         local.stored(
-            Ledger.keyOf(slot),
+            Ledger.keyOf(slot, state.region()),
             true,
             Completions.<@Nullable Entry>of(
                 this::finishOld,
@@ -237,7 +237,7 @@ final class Resolver {
 
   private void finishOld(@Nullable Entry own) {
     HybridInstant now = local.hybridClock().now();
-    for (Mark mark : new Ledger(local.visible(own)).marks()) {
+    for (Mark mark : new Ledger(local.visible(own)).marks(state.region())) {
       if (Math.abs(now.millisSince(mark.time())) > OLD_MILLIS) {
         decide(
             mark,

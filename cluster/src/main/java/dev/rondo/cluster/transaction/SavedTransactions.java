@@ -7,8 +7,10 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Mark;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -39,10 +41,18 @@ public final class SavedTransactions {
    * committed. To be called once for each key.
    */
   public Entry finished(Key key, Entry row) {
-    Mark mark = row.version().intent();
-    if (mark == null) {
-      return row;
+    Entry result = row;
+    Set<Integer> ended = new HashSet<>(); // each scope may have a mark
+    for (Mark mark = row.version().intent();
+        mark != null;
+        mark = row.version().intent(region -> !ended.contains(region))) {
+      ended.add(mark.region());
+      result = finished(key, result, mark);
     }
+    return result;
+  }
+
+  private Entry finished(Key key, Entry row, Mark mark) {
     Committed committed = known.computeIfAbsent(mark, this::read);
     UsedKey used = committed.remaining().remove(key);
     if (used == null) {
@@ -58,7 +68,7 @@ public final class SavedTransactions {
   /** A transaction that was not committed changes no key. */
   private Committed read(Mark mark) {
     @Nullable Entry ledger =
-        rows.apply(Ledger.keyOf(mark.ledgerSlot())).filter(row -> !row.isTombstone()).orElse(null);
+        rows.apply(Ledger.keyOf(mark)).filter(row -> !row.isTombstone()).orElse(null);
     byte[] encoded = new Ledger(ledger).entryOf(mark);
     Map<Key, UsedKey> keys = new HashMap<>();
     if (encoded.length == 0) {

@@ -42,6 +42,13 @@ public final class Transactions implements OpenTransaction.Factory {
   /** About a tenth of a second of work for a small cluster. */
   private static final int MAX_CLAIMED_KEYS = 512;
 
+  /** What the scopes of a node have in common. */
+  public record Shared(TransactionCounts counts, OpenCommits commits) {
+    public Shared() {
+      this(new TransactionCounts(), new OpenCommits());
+    }
+  }
+
   private final ClusterState state;
   private final Replica local;
   private final Timers timers;
@@ -54,7 +61,7 @@ public final class Transactions implements OpenTransaction.Factory {
   private final Resolver resolver;
   private final OpenAttempts attempts;
   private final Committer committer;
-  private final TransactionCounts counts = new TransactionCounts();
+  private final TransactionCounts counts;
 
   private final OpenMarks marks;
   private final Holdings holdings;
@@ -73,7 +80,9 @@ public final class Transactions implements OpenTransaction.Factory {
       Reads reads,
       WriteAdmission writes,
       CoordinatedWrites coordinated,
-      CloneDelivery clones) {
+      CloneDelivery clones,
+      Shared shared) {
+    this.counts = shared.counts();
     this.state = state;
     this.local = local;
     this.timers = timers;
@@ -87,7 +96,8 @@ public final class Transactions implements OpenTransaction.Factory {
     this.resolver = new Resolver(state, local, timers, deadlines, leases, holders, counts);
     this.attempts = new OpenAttempts(state, local, timers, leases, holders);
     this.committer =
-        new Committer(state, local, deadlines, holders, resolver, clones, counts, effects);
+        new Committer(
+            state, local, deadlines, holders, resolver, clones, counts, effects, shared.commits());
     this.marks = new OpenMarks(timers, deadlines, resolver::resolve);
     this.holdings = new Holdings(state, local, timers, marks::abandoned);
     this.ledgers = new LedgerService(timers, deadlines, coordinated);
@@ -210,8 +220,10 @@ public final class Transactions implements OpenTransaction.Factory {
   // As holder.
 
   /** Whether a forwarded request is for {@link #answer}. */
-  public static boolean isRequest(byte[] forwarded) {
-    return HolderCodec.isRequest(forwarded);
+  public boolean isRequest(byte[] forwarded) {
+    return state.region() != 0
+        ? HolderCodec.isRequestInRegion(forwarded)
+        : HolderCodec.isRequest(forwarded);
   }
 
   /** Runs the request of another node, as a {@link ForwardHandler} does. */
@@ -228,7 +240,7 @@ public final class Transactions implements OpenTransaction.Factory {
   public void resolve(Key key) {
     if (leases.held(key.slot()) != null) {
       reads.readAsHolder(
-          new Reads.Request(key, false, Level.Named.QUORUM, deadlines.of(0, 0)),
+          new Reads.Request(key, false, state.majority(), deadlines.of(0, 0)),
           Completions.<@Nullable Entry>of(
               unmarked -> {}, cause -> LOG.debug("a mark stays", cause)));
     }

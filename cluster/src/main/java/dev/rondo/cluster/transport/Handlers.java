@@ -54,6 +54,11 @@ public final class Handlers<M, C, R> {
     return this;
   }
 
+  /** Whether a message has a handler. */
+  public boolean has(M message) {
+    return byRecord.containsKey(message.getClass());
+  }
+
   /** Passes a message to its handler. */
   public void handle(C context, M message, R replyTo) {
     Objects.requireNonNull(byRecord.get(message.getClass())).handle(context, message, replyTo);

@@ -42,7 +42,9 @@ public sealed interface Message
           RepairMessages.RepairRow,
           RepairMessages.PurgeRow,
           RecoveryMessages.RollbackCounter,
-          RecoveryMessages.Recover {
+          RecoveryMessages.Recover,
+          RegionMessages.Envelope,
+          RegionMessages.AskProgress {
     long id();
 
     /** How many commands or records it carries; at least one. */
@@ -86,7 +88,8 @@ public sealed interface Message
           RingMessages.FetchBodiesReply,
           RepairMessages.HashesReply,
           RepairMessages.VersionsReply,
-          RecoveryMessages.RollbackCounterReply {
+          RecoveryMessages.RollbackCounterReply,
+          RegionMessages.Progress {
     /** The {@link #parts} of a reply that ends its request. */
     int ALL_PARTS = Integer.MAX_VALUE;
 

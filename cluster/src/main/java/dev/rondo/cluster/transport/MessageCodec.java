@@ -1,6 +1,7 @@
 package dev.rondo.cluster.transport;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * Converts messages to bytes and back, each with its {@link Kind}. A message is sent as a head and
@@ -65,5 +66,30 @@ public final class MessageCodec {
       throw new IllegalArgumentException("a message is relayed in the wrong direction");
     }
     return message;
+  }
+
+  static void writeEnveloped(RegionMessages.Envelope envelope, FieldWriter out) {
+    write(envelope.request(), out.varint(envelope.id()));
+  }
+
+  /** Decodes an id, and the request with that id inside another request. */
+  static Message.Request readEnveloped(
+      MessageReader in, List<Kind<? extends Message.Request, MessageReader>> allowed) {
+    long id = in.varint();
+    int number = in.integer();
+    Message.Request request =
+        allowed.stream()
+            .filter(kind -> kind.number() == number)
+            .findAny()
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        "request " + number + " cannot be inside this one"))
+            .reader()
+            .apply(in);
+    if (request.id() != id) {
+      throw new IllegalArgumentException("a request with two ids");
+    }
+    return request;
   }
 }

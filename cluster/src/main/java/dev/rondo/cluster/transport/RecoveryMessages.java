@@ -6,7 +6,6 @@ import dev.rondo.cluster.transport.ReadMessages.Read;
 import dev.rondo.cluster.transport.RepairMessages.Hashes;
 import dev.rondo.cluster.transport.RepairMessages.Versions;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The messages that detect and recover a node that has lost writes. */
 public interface RecoveryMessages {
@@ -71,20 +70,8 @@ public interface RecoveryMessages {
     }
 
     private static Recover read(MessageReader in) {
-      long id = in.varint();
-      int number = in.integer();
-      Request request =
-          Stream.<Kind<? extends Request, MessageReader>>of(Hashes.KIND, Versions.KIND, Read.KIND)
-              .filter(type -> type.number() == number)
-              .findAny()
-              .orElseThrow(
-                  () -> new IllegalArgumentException("no request of a recovery: " + number))
-              .reader()
-              .apply(in);
-      if (request.id() != id) {
-        throw new IllegalArgumentException("a request with two ids");
-      }
-      return new Recover(request);
+      return new Recover(
+          MessageCodec.readEnveloped(in, List.of(Hashes.KIND, Versions.KIND, Read.KIND)));
     }
   }
 }

@@ -16,7 +16,8 @@ public final class ConcurrentEffect {
    * @param actor of the write
    */
   public static Entry merged(Entry stored, Entry written, VectorClock seen, long actor) {
-    VectorClock alone = seen.advance(actor, written.clock().counterOf(actor));
+    VectorClock alone =
+        written.generations().addedTo(seen.advance(actor, written.clock().counterOf(actor)));
     EntryDelta delta = EntryDelta.between(stored, written);
     Entry merged =
         delta == null

@@ -24,10 +24,18 @@ public record Versioning(
     Deletions deletions,
     ClockPruning pruning,
     BooleanSupplier notesDeletions,
-    IntPredicate isUndoable) {
+    IntPredicate isUndoable,
+    GenerationRules generations) {
 
   public Versioning(long actor, HybridClock clock, Deletions deletions) {
-    this(actor, clock, deletions, ClockPruning.DEFAULT, () -> false, database -> false);
+    this(
+        actor,
+        clock,
+        deletions,
+        ClockPruning.DEFAULT,
+        () -> false,
+        database -> false,
+        new GenerationRules());
   }
 
   /**
@@ -55,6 +63,7 @@ public record Versioning(
   public Versioning as(long otherActor) {
     return otherActor == actor
         ? this
-        : new Versioning(otherActor, clock, deletions, pruning, notesDeletions, isUndoable);
+        : new Versioning(
+            otherActor, clock, deletions, pruning, notesDeletions, isUndoable, generations);
   }
 }

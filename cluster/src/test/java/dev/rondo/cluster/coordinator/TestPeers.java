@@ -14,6 +14,7 @@ import dev.rondo.cluster.replication.WriteService;
 import dev.rondo.cluster.request.ReplicatedKeyspace;
 import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.cluster.simulation.ImmediateIterations;
+import dev.rondo.cluster.transaction.Transactions;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.cluster.transport.Message;
@@ -290,6 +291,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
             2000, !fallbacks.isEmpty(), hedgePercent, 0, limits, RequestSettings.BUSY_WRITES),
         replicaCount,
         leases,
-        new UnconfirmedKeys(leases));
+        new UnconfirmedKeys(leases),
+        new Transactions.Shared());
   }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 final class TermLogTest {
   private final Simulation simulation = new Simulation(1);
-  private final TermLog log = new TermLog(new NodeId(1));
+  private final TermLog log = new TermLog(new NodeId(1).toString());
 
   private void hold(long term, int first, int end) {
     BitSet slots = new BitSet();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.vectorclock.ClockPruning;
 import dev.rondo.cluster.vectorclock.Deletions;
+import dev.rondo.cluster.vectorclock.GenerationRules;
 import dev.rondo.cluster.vectorclock.Versioning;
 import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.DataType;
@@ -57,7 +58,8 @@ class ClockPruningTest {
               Deletions.KEEP_TOMBSTONE,
               pruning,
               () -> false,
-              database -> false);
+              database -> false,
+              new GenerationRules());
     }
 
     void change(Change<Boolean> change, long now) {

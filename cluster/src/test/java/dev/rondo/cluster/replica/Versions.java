@@ -4,6 +4,7 @@ import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.WritePermit;
 import dev.rondo.cluster.vectorclock.ClockPruning;
 import dev.rondo.cluster.vectorclock.Deletions;
+import dev.rondo.cluster.vectorclock.GenerationRules;
 import dev.rondo.cluster.vectorclock.Versioning;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -48,10 +49,27 @@ public final class Versions {
       long actor,
       ClockPruning pruning,
       long nowMillis) {
+    return after(row, change, actor, pruning, new GenerationRules(), nowMillis);
+  }
+
+  /** The same with rules for generations. */
+  public static @Nullable Entry after(
+      @Nullable Entry row,
+      Change<Boolean> change,
+      long actor,
+      ClockPruning pruning,
+      GenerationRules generations,
+      long nowMillis) {
     HybridClock clock = new HybridClock(InstantSource.fixed(Instant.ofEpochMilli(nowMillis)));
     return new VersionedUpdate<Boolean>(
             new Versioning(
-                actor, clock, Deletions.KEEP_TOMBSTONE, pruning, () -> false, database -> false),
+                actor,
+                clock,
+                Deletions.KEEP_TOMBSTONE,
+                pruning,
+                () -> false,
+                database -> false,
+                generations),
             Updates.KEY,
             (current, now) -> change,
             nowMillis,

@@ -34,8 +34,11 @@ class LedgerTest {
 
   @Test
   void eachSlotHasItsLedger() {
-    assertThat(IntStream.range(0, Slots.COUNT)).allMatch(slot -> Ledger.keyOf(slot).slot() == slot);
-    assertThat(Ledger.keyOf(0x1021)).isEqualTo(new Key(255, new byte[] {0, 1}));
+    assertThat(IntStream.range(0, Slots.COUNT))
+        .allMatch(slot -> Ledger.keyOf(slot, 0).slot() == slot)
+        .allMatch(slot -> Ledger.keyOf(slot, 0x7b7d).slot() == slot);
+    assertThat(Ledger.keyOf(0x1021, 0xab).bytes()).hasSize(4).startsWith('a', 'b');
+    assertThat(Ledger.keyOf(0x1021, 0)).isEqualTo(new Key(255, new byte[] {0, 1}));
   }
 
   @Test
@@ -76,7 +79,7 @@ class LedgerTest {
     ElementEdits removal = new ElementEdits();
     ledger.remove(MARK, removal);
 
-    assertThat(ledger.marks()).containsExactly(MARK);
+    assertThat(ledger.marks(0)).containsExactly(MARK);
     assertThat(ledger.entryOf(MARK)).isEqualTo(entry);
     assertThat(ledger.entryOf(new Mark(6, 8))).isEmpty();
     assertThat(removal.keys()).hasSize(3).allMatch(edits::puts);

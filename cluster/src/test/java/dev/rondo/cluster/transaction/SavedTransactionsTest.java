@@ -55,7 +55,7 @@ class SavedTransactionsTest {
             0,
             MapElements.of(fields, new Dot(LEASE, 10, 10)));
     return new SavedTransactions(
-        key -> key.equals(Ledger.keyOf(7)) ? Optional.of(ledger) : Optional.empty());
+        key -> key.equals(Ledger.keyOf(7, 0)) ? Optional.of(ledger) : Optional.empty());
   }
 
   @Test

@@ -119,6 +119,17 @@ final class MessageCodecTest {
             new RecoveryMessages.Recover(new Read(1, 9, key, ReadKind.FULL_OR_OFFER)),
             "013e01" + "02010902026b31/"),
         new Golden(
+            new RegionMessages.InRegion(new Read(1, 9, key, ReadKind.FULL_OR_OFFER)),
+            "015a01" + "02010902026b31/"),
+        new Golden(
+            new RegionMessages.Import(new WriteMessages.Batch(1, 9, 1, new byte[] {7})),
+            "015b01" + "10010901/07"),
+        new Golden(new RegionMessages.AskProgress(1), "015c01/"),
+        new Golden(
+            new RegionMessages.Progress(
+                1, 2, 3, false, true, List.of(new RegionMessages.Lag(4, 5))),
+            "015d0102030001010405/"),
+        new Golden(
             new RelayMessages.Relay(
                 1,
                 new NodeId(2),

@@ -12,33 +12,50 @@ final class ConsistencyRules extends SubjectRules<ConsistencyRule> {
   private static final String READ = "read=";
   private static final String WRITE = "write=";
 
+  private static final String DELETION = "deletion=";
+  private static final String FINAL = DELETION + "final";
+  private static final String MERGE = DELETION + "merge";
+
   private final String subject;
+  private final boolean isAboutKeys;
 
   /**
    * @param subject what a rule is about, for messages
    */
-  ConsistencyRules(String subject) {
+  ConsistencyRules(String subject, boolean isAboutKeys) {
     super(subject);
     this.subject = subject;
+    this.isAboutKeys = isAboutKeys;
   }
 
   @Override
   boolean isChoice(String word) {
     String lower = word.toLowerCase(Locale.ROOT);
-    return lower.startsWith(READ) || lower.startsWith(WRITE);
+    return lower.startsWith(READ)
+        || lower.startsWith(WRITE)
+        || (isAboutKeys && lower.startsWith(DELETION));
   }
 
   @Override
   ConsistencyRule rule(String about, List<String> choices) throws InvalidSettingException {
     ConsistencyChoice choice = ConsistencyChoice.NONE;
+    Boolean isFinal = null;
     for (String word : choices) {
-      choice = with(choice, word);
+      String lower = word.toLowerCase(Locale.ROOT);
+      if (!lower.startsWith(DELETION)) {
+        choice = with(choice, word);
+      } else if (isFinal == null && (lower.equals(FINAL) || lower.equals(MERGE))) {
+        isFinal = lower.equals(FINAL);
+      } else {
+        throw new InvalidSettingException(
+            "'%s' takes either %s or %s".formatted(about, FINAL, MERGE));
+      }
     }
-    if (choice.equals(ConsistencyChoice.NONE)) {
+    if (choice.equals(ConsistencyChoice.NONE) && isFinal == null) {
       throw new InvalidSettingException(
           "'%s' needs read=<level>, write=<level> or both".formatted(about));
     }
-    return new ConsistencyRule(about, choice);
+    return new ConsistencyRule(about, choice, isFinal);
   }
 
   private static ConsistencyChoice with(ConsistencyChoice choice, String word)
@@ -67,11 +84,15 @@ final class ConsistencyRules extends SubjectRules<ConsistencyRule> {
     if (write != null) {
       words.add(WRITE + write.toString().toLowerCase(Locale.ROOT));
     }
+    if (rule.hasFinalDeletion() != null) {
+      words.add(rule.hasFinalDeletion() ? FINAL : MERGE);
+    }
     return words;
   }
 
   @Override
   public String allowed() {
-    return "\"\" | <%s> read=<level> write=<level> ..., at most %d".formatted(subject, MAX_RULES);
+    return "\"\" | <%s> read=<level> write=<level>%s ..., at most %d"
+        .formatted(subject, isAboutKeys ? " deletion=final|merge" : "", MAX_RULES);
   }
 }

@@ -188,15 +188,16 @@ public final class StorageSettings {
   public static final Setting<List<ConsistencyRule>> CONSISTENCY_PATTERN =
       changeable(
           "consistency-pattern",
-          new ConsistencyRules("pattern"),
+          new ConsistencyRules("pattern", true),
           List.of(),
           "Consistency levels for keys that match a glob pattern; the first matching"
-              + " pattern applies.");
+              + " pattern applies. With deletion=final, a deletion of such a key beats concurrent"
+              + " updates in other regions.");
 
   public static final Setting<List<ConsistencyRule>> CONSISTENCY_USER =
       changeable(
           "consistency-user",
-          new ConsistencyRules("user"),
+          new ConsistencyRules("user", false),
           List.of(),
           "Consistency levels for the requests of a user.");
 

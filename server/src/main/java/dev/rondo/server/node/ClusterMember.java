@@ -157,8 +157,7 @@ final class ClusterMember implements OtherNodes {
     Forwarder forwarder = node.forwarder();
     this.peers = new Peers(state, forwarder, scheduler, System::nanoTime, routing);
     this.commands =
-        new ClusterRouting(
-            peers, replica, this::needsOneSlot, node.keyspace().transactions()::awaitEffects);
+        new ClusterRouting(peers, replica, this::needsOneSlot, node.keyspace()::awaitEffects);
     this.forwardedShare = new ForwardedShare(commands::localCommands, commands::forwardedCommands);
     this.masters = config.get(ClusterSettings.DIRECT_PORT) == 0 ? null : new SlotMasters(state);
     if (masters != null) {
@@ -293,7 +292,13 @@ final class ClusterMember implements OtherNodes {
 
   @Override
   public boolean coordinates(int slot) {
-    return node.state().leads(slot);
+    ClusterState state = node.state();
+    return (state.hasMajority(state.replicas(slot)) ? state : defaultScope()).leads(slot);
+  }
+
+  /** The scope in which clients write unless they choose a level. */
+  private ClusterState defaultScope() {
+    return node.state().scopeOf(config.get(StorageSettings.CONSISTENCY_WRITE));
   }
 
   @Override
@@ -308,7 +313,7 @@ final class ClusterMember implements OtherNodes {
 
   @Override
   public OpenTransaction.Factory transactions() {
-    return node.keyspace().transactions();
+    return node.keyspace();
   }
 
   @Override
@@ -435,10 +440,7 @@ final class ClusterMember implements OtherNodes {
     forwardedShare.bind(registry);
     RepairMeters.bind(registry, node.repair()::status);
     ClusterMeters.bind(
-        registry,
-        node.clocks()::offsetMillis,
-        node.leases()::count,
-        node.keyspace().transactions().counts());
+        registry, node.clocks()::offsetMillis, node.leases()::count, node.keyspace().counts());
   }
 
   @Override
@@ -503,7 +505,7 @@ final class ClusterMember implements OtherNodes {
   }
 
   private void admitCommands(long leftMillis) {
-    if (leftMillis <= 0 || Availability.servesAllKeys(node.state())) {
+    if (leftMillis <= 0 || Availability.servesAllKeys(defaultScope())) {
       clients.pause().awaitStart(false);
     } else {
       var unused =

@@ -176,6 +176,7 @@ record NodeParts(
   Dispatcher dispatcher(CommandTable table) {
     InstantSource clock = base.clock();
     ConsistencyConfig policy = new ConsistencyConfig(base.config(), others.keyspace().replicas());
+    base.replica().generations().finalDeletionOf(key -> policy.now().hasFinalDeletion(key.bytes()));
     CommandChecks checks =
         new CommandChecks(
             new AccessControl(

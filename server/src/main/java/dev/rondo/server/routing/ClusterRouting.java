@@ -113,7 +113,7 @@ public final class ClusterRouting implements CommandRouting {
     int slot = first.keys().get(0).slot();
     return slot == next.keys().get(0).slot()
         || state.keepsTogether()
-        || state.isLeased(first.consistency.write(), state.replicas(slot));
+        || state.isLeased(first.consistency.write());
   }
 
   private void start(RoutedCall call, ReplyTarget target) {

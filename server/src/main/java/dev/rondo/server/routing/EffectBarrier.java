@@ -115,9 +115,9 @@ final class EffectBarrier {
         && waitsAtMarks(call.consistency);
   }
 
-  /** All slots have as many replicas in each data centre. */
   private boolean waitsAtMarks(Consistency levels) {
-    List<NodeId> replicas = state.replicas(0);
-    return state.isLeased(levels.read(), replicas) && state.isLeased(levels.write(), replicas);
+    return state.isLeased(levels.read())
+        && state.isLeased(levels.write())
+        && state.scopeOf(levels.read()).equals(state.scopeOf(levels.write()));
   }
 }

@@ -121,11 +121,11 @@ final class Router {
   private boolean isCheaperElsewhere(RoutedCall call, List<Key> keys, Level level) {
     return call.isRepeatable()
         && !staysHere(call)
-        && state.isLeased(level, state.replicas(keys.get(0).slot()))
+        && state.isLeased(level)
         && keys.stream()
             .allMatch(
                 key ->
-                    state.hasMajority(state.replicas(key.slot()))
+                    state.hasMajority(state.scopeOf(level).replicas(key.slot()))
                         && !state.self().equals(state.writeCoordinator(key.slot(), level)));
   }
 
@@ -140,7 +140,7 @@ final class Router {
     NodeId reader = spec.waiting() == null ? state.readCoordinator(slot, level) : null;
     if (reader == null) {
       uses.bypassed(call);
-      reader = readsUses(spec) ? state.writeCoordinator(slot) : null;
+      reader = readsUses(spec) ? state.scopeOf(level).writeCoordinator(slot) : null;
     }
     if (reader == null && readsCollection(spec) && !isReplica(slot)) {
       reader = state.nearest(slot, level);

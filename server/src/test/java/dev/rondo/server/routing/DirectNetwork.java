@@ -5,7 +5,6 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.peer.Requests;
-import dev.rondo.cluster.transaction.Transactions;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
@@ -73,7 +72,7 @@ final class DirectNetwork {
 
     @Override
     public void forward(NodeId to, byte[] command, Completion<byte[]> done) {
-      if (Transactions.isRequest(command)) {
+      if (nodes.apply(to).coordinator.transactions().isRequest(command)) {
         nodes.apply(to).coordinator.transactions().answer(command, Fence.NONE, done);
         return;
       }

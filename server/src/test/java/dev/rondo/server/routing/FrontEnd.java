@@ -16,6 +16,7 @@ import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.cluster.replication.WriteService;
 import dev.rondo.cluster.request.ReplicatedKeyspace;
 import dev.rondo.cluster.simulation.HeapStores;
+import dev.rondo.cluster.transaction.Transactions;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.acl.Account;
@@ -106,7 +107,8 @@ final class FrontEnd implements AutoCloseable {
             RequestSettings.DEFAULT,
             replicas,
             SlotLeases.NONE,
-            new UnconfirmedKeys(SlotLeases.NONE));
+            new UnconfirmedKeys(SlotLeases.NONE),
+            new Transactions.Shared());
     reads =
         new ReadService(
             state,

@@ -259,7 +259,8 @@ final class BatchSimulationTest {
         Seeds.count(2, 2),
         simulation -> {
           SimCluster cluster = formed(simulation, 3);
-          ReplicaQueues streams = cluster.member(1).node().keyspace().streams();
+          ReplicaQueues streams =
+              cluster.member(1).node().keyspace().of(Level.Named.QUORUM).streams();
           List<String> acknowledged = new ArrayList<>();
           for (int step = 0; acknowledged.size() < KEYS || !streams.defersAny(); step++) {
             assertThat(step).as("steps until records are deferred").isLessThan(1000);

@@ -376,7 +376,7 @@ final class CommitSimulationTest {
           CompletableFuture<Answer> renamed = s.begin(s.a, "RENAME %s %s".formatted(x, y));
           s.untilMarked(x);
           // the flush overtakes the commit, as it does once it has waited too long
-          s.a.node().keyspace().transactions().openCommits().end();
+          s.a.node().keyspace().of(Level.Named.QUORUM).transactions().openCommits().end();
 
           assertThat(s.reply(s.c, "FLUSHDB")).isEqualTo("OK");
 

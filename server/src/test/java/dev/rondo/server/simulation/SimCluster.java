@@ -164,7 +164,16 @@ final class SimCluster {
     return add(lost.machine.address());
   }
 
+  /** Adds a node of a data centre that is yet to be started. */
+  SimMember addIn(String centre) {
+    return add(address(members.size() + 1), centre);
+  }
+
   private SimMember add(NodeAddress address) {
+    return add(address, centres.get(members.size() % centres.size()));
+  }
+
+  private SimMember add(NodeAddress address, String centre) {
     int number = members.size() + 1;
     List<NodeAddress> seedAddresses =
         IntStream.rangeClosed(1, seeds).mapToObj(SimCluster::address).toList();
@@ -177,7 +186,7 @@ final class SimCluster {
             () -> settings(seedAddresses.contains(address)),
             seedAddresses,
             slowPercent,
-            centres.get(members.size() % centres.size()));
+            centre);
     member.sharesMetadata = sharesMetadata;
     members.add(member);
     return member;
@@ -327,6 +336,7 @@ final class SimCluster {
         && ring != null
         && ring.epoch() == expected.epoch()
         && ring.proposer().equals(expected.proposer())
+        && member.node().regionProgress().isServing()
         && topology.plan() == null
         && ring.nodes().size() == present().size()
         && view.live().stream().filter(each -> ring.contains(each.id())).count() == present().size()

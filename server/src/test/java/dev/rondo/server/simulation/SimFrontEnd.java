@@ -109,8 +109,7 @@ final class SimFrontEnd implements ForwardHandler {
             CommandChecks.withoutLimits(pause, clock),
             CommandReports.none(clock, nanoClock),
             () -> policy,
-            new ClusterRouting(
-                peers, replica, () -> false, node.keyspace().transactions()::awaitEffects),
+            new ClusterRouting(peers, replica, () -> false, node.keyspace()::awaitEffects),
             blocked);
     this.metadata = new Metadata(disk, replica::nextHybridTime, state.self().actor());
     this.exchange = new MetadataExchange(peers, Runnable::run, metadata);
@@ -140,7 +139,7 @@ final class SimFrontEnd implements ForwardHandler {
             new StreamCommands(clock).rows(),
             new TransactionCommands().rows(),
             new ConsistencyCommands().rows(),
-            Payments.rows(node.keyspace().transactions(), hasMemory),
+            Payments.rows(node.keyspace(), hasMemory),
             new KeyCommands(DATABASES, clock, random, key -> -1, scheduler::schedule, log).rows())
         .flatMap(List::stream)
         .toList();

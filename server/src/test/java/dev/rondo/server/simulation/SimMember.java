@@ -46,6 +46,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +56,9 @@ import org.jspecify.annotations.Nullable;
  * burst.
  */
 final class SimMember implements Inbox {
+  /** The prefix of the keys that have the rule {@code deletion=final}. */
+  static final String FINAL_DELETION = "final:";
+
   /** One in so many answers waits for a burst to end. */
   private static final int BURST = 3;
 
@@ -283,6 +287,9 @@ final class SimMember implements Inbox {
           Replica replica =
               new Replica(opened, time, new HybridClock(time), Deletions.KEEP_TOMBSTONE);
           replica.encoding().rangeLimits(RANGES);
+          replica
+              .generations()
+              .finalDeletionOf(key -> SimCommand.text(key.bytes()).startsWith(FINAL_DELETION));
           clock = time;
           hybridClock = replica.hybridClock();
           store = opened;
@@ -398,7 +405,9 @@ final class SimMember implements Inbox {
 
   private boolean writesWait() {
     return (iterations != null && iterations.isOpen())
-        || (node != null && node.keyspace().streams().defersAny());
+        || (node != null
+            && Stream.of(Level.Named.QUORUM, Level.Named.LOCAL_QUORUM)
+                .anyMatch(level -> node.keyspace().of(level).streams().defersAny()));
   }
 
   private Member member() {

@@ -10,6 +10,7 @@ import dev.rondo.cluster.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -27,7 +28,19 @@ final class Traffic {
   private final List<Call> unseen = new ArrayList<>();
   private final Linearizability check = new Linearizability(Duration.ZERO);
 
+  private final Level level;
+  private final Predicate<SimMember> isUsed;
+
   Traffic(SimCluster cluster) {
+    this(cluster, Level.Named.QUORUM, member -> true);
+  }
+
+  /**
+   * @param isUsed the nodes to which the clients connect
+   */
+  Traffic(SimCluster cluster, Level level, Predicate<SimMember> isUsed) {
+    this.level = level;
+    this.isUsed = isUsed;
     this.cluster = cluster;
     this.simulation = cluster.simulation;
     this.random = simulation.newRandom();
@@ -62,7 +75,7 @@ final class Traffic {
   }
 
   private void send(String client, String pattern, Runnable next) {
-    List<SimMember> present = cluster.present();
+    List<SimMember> present = cluster.present().stream().filter(isUsed).toList();
     SimMember at = present.get(random.nextInt(present.size()));
     if (at.takesClients()) {
       String line =
@@ -78,7 +91,7 @@ final class Traffic {
   private Exchange send(String client, SimMember at, String line, Runnable next) {
     Exchange exchange = new Exchange(client + " at " + at, line, simulation.nowNanos());
     exchanges.add(exchange);
-    at.connect(Witness.NONE, Level.Named.QUORUM)
+    at.connect(Witness.NONE, level)
         .send(
             List.of(line.split(Model.THEN)),
             answer -> {

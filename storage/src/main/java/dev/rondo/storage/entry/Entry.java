@@ -1,5 +1,6 @@
 package dev.rondo.storage.entry;
 
+import dev.rondo.storage.version.GenerationNotes;
 import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.HybridInstant;
 import dev.rondo.storage.version.RowVersion;
@@ -29,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  *     #NO_EXPIRY}; fields of a hash may expire earlier, see {@link #endMillis}
  * @param expiryHybridTime when the expiry was last set or removed, in hybrid time; 0 for never
  * @param createdMillis when the key was created, in milliseconds since 1970; later writes keep it;
- *     0 for a tombstone. Replicas may differ in it for entries that older versions of Rondo wrote,
- *     so it is not compared
+ *     0 for a tombstone, unless it {@link #hasLapsed}. Replicas may differ in it for entries that
+ *     older versions of Rondo wrote, so it is not compared
  * @param elements the contents
  */
 public record Entry(
@@ -45,7 +46,7 @@ public record Entry(
     if (elements.isEmpty()) {
       elements = Elements.NONE;
       type = DataType.STRING;
-      createdMillis = 0;
+      createdMillis = clock.isRegional() ? createdMillis : 0;
     }
   }
 
@@ -61,7 +62,10 @@ public record Entry(
         clock,
         expireAtMillis,
         expiryHybridTime,
-        HybridInstant.of(Math.max(expiryHybridTime, elements.latestHybridTime())).millisWithLead(),
+        elements.isEmpty()
+            ? 0
+            : HybridInstant.of(Math.max(expiryHybridTime, elements.latestHybridTime()))
+                .millisWithLead(),
         elements);
   }
 
@@ -143,6 +147,19 @@ public record Entry(
   /** Whether the key was deleted. */
   public boolean isTombstone() {
     return elements == Elements.NONE;
+  }
+
+  /**
+   * Whether this is the tombstone of an expired or evicted key. Only {@linkplain
+   * VectorClock#isRegional regional} rows show that.
+   */
+  public boolean hasLapsed() {
+    return isTombstone() && createdMillis != 0;
+  }
+
+  /** How the earlier generations of the key have ended. */
+  public GenerationNotes generations() {
+    return new GenerationNotes(clock);
   }
 
   /**
@@ -290,23 +307,14 @@ public record Entry(
     if (!isLoaded() || !other.isLoaded()) {
       throw new IllegalStateException("elements are not loaded");
     }
+    Conflict conflict = new Conflict(this, other);
     if (hasOneType() && other.hasOneType() && type == other.type) {
-      return mergedVersion(other, type, elements.merge(clock, other.elements, other.clock));
+      return conflict.resolved(
+          type, elements.merge(conflict.removedByOne, other.elements, conflict.removedByOther));
     }
-    ConflictingElements all = byType().merge(clock, other.byType(), other.clock);
-    return mergedVersion(other, all.shownType(), all.simplified());
-  }
-
-  /** The version that has seen this one and a concurrent one, with contents that were merged. */
-  Entry mergedVersion(Entry other, DataType shown, Elements contents) {
-    Entry expiry = laterExpiry(other);
-    return new Entry(
-        shown,
-        clock.merge(other.clock),
-        expiry.expireAtMillis,
-        expiry.expiryHybridTime,
-        earliest(createdMillis, other.createdMillis),
-        contents);
+    ConflictingElements all =
+        byType().merge(conflict.removedByOne, other.byType(), conflict.removedByOther);
+    return conflict.resolved(all.shownType(), all.simplified());
   }
 
   /** The elements of one type, visible or not. */
@@ -315,11 +323,6 @@ public record Entry(
       return several.of(wanted);
     }
     return type == wanted ? elements : Elements.NONE;
-  }
-
-  /** The earlier of two times of creation; a tombstone has none. */
-  private static long earliest(long one, long other) {
-    return one == 0 || other == 0 ? Math.max(one, other) : Math.min(one, other);
   }
 
   /**
@@ -350,7 +353,7 @@ public record Entry(
 
   /** The tombstone that replaces an expired entry. It has the same version. */
   public Entry asTombstone() {
-    return new Entry(DataType.STRING, clock, expireAtMillis, expiryHybridTime, Elements.NONE);
+    return with(Elements.NONE);
   }
 
   /** The same version with its elements stored in another form. */
@@ -366,13 +369,6 @@ public record Entry(
     return elements instanceof ConflictingElements several
         ? several
         : ConflictingElements.ofOne(type, elements);
-  }
-
-  private Entry laterExpiry(Entry other) {
-    if (expiryHybridTime != other.expiryHybridTime) {
-      return expiryHybridTime > other.expiryHybridTime ? this : other;
-    }
-    return expireAtMillis >= other.expireAtMillis ? this : other;
   }
 
   /** The approximate memory in bytes, without the key. */

@@ -1,5 +1,6 @@
 package dev.rondo.storage.entry;
 
+import dev.rondo.storage.version.GenerationNotes;
 import dev.rondo.storage.version.VectorClock;
 import java.util.Arrays;
 import java.util.Collections;
@@ -37,7 +38,10 @@ public record EntryDelta(
    *     enough to be copied
    */
   public static @Nullable EntryDelta between(Entry before, Entry after) {
-    if (before.type() != after.type() || before.isTombstone() || after.isTombstone()) {
+    if (before.type() != after.type()
+        || before.isTombstone()
+        || after.isTombstone()
+        || (before.createdMillis() < after.createdMillis() && after.clock().isRegional())) {
       return null;
     }
     SortedMap<byte[], SingleElement> changed = changed(before.elements(), after.elements());
@@ -86,11 +90,25 @@ public record EntryDelta(
   public boolean fits(@Nullable Entry stored) {
     return stored != null
         && !stored.isTombstone()
-        && stored.clock().continues(seen)
+        && fitsVersion(stored)
         && stored.type() == type
         && (changed.isEmpty()
             || stored.elements() instanceof MapElements
             || stored.elements() instanceof UnloadedElements);
+  }
+
+  /**
+   * Between regions, a merge needs the contents for its name, and a {@link Conflict} of generations
+   * needs whole entries.
+   */
+  private boolean fitsVersion(Entry stored) {
+    VectorClock version = stored.clock();
+    if (version.equals(seen) || !(version.isRegional() || clock.isRegional())) {
+      return version.continues(seen);
+    }
+    return stored.isLoaded()
+        && version.branchesFrom(seen, clock)
+        && stored.generations().agreeWith(new GenerationNotes(clock));
   }
 
   /**
@@ -105,16 +123,24 @@ public record EntryDelta(
           changed.isEmpty() ? stored.elements() : ((MapElements) stored.elements()).with(changed));
     }
     boolean laterExpiry =
-        expiryHybridTime != stored.expiryHybridTime()
-            ? expiryHybridTime > stored.expiryHybridTime()
-            : expireAtMillis > stored.expireAtMillis();
-    return new Entry(
-        type,
-        stored.clock().merge(clock),
-        laterExpiry ? expireAtMillis : stored.expireAtMillis(),
-        laterExpiry ? expiryHybridTime : stored.expiryHybridTime(),
-        stored.createdMillis(),
-        changed.isEmpty() ? stored.elements() : merged(stored));
+        !isRegionalWriteBack()
+            && (expiryHybridTime != stored.expiryHybridTime()
+                ? expiryHybridTime > stored.expiryHybridTime()
+                : expireAtMillis > stored.expireAtMillis());
+    Elements contents = changed.isEmpty() ? stored.elements() : merged(stored);
+    return Conflict.named(
+        new Entry(
+            type,
+            stored.clock().merge(clock),
+            laterExpiry ? expireAtMillis : stored.expireAtMillis(),
+            laterExpiry ? expiryHybridTime : stored.expiryHybridTime(),
+            contents.isEmpty() ? 0 : stored.createdMillis(),
+            contents));
+  }
+
+  /** It may carry the expiry of another region's failed write. */
+  private boolean isRegionalWriteBack() {
+    return clock.isRegional() && clock.changes().equals(seen.changes());
   }
 
   /** Whether this changes fields of a hash, which may be {@link HeadFields}. */

@@ -36,6 +36,7 @@ public final class RangeDifference {
   private final Entry mine;
   private final Entry theirs;
   private final RangeLimits limits;
+  private final Conflict conflict;
 
   /** Whether the other copy has seen everything, so that its elements are taken as they are. */
   private final boolean replaces;
@@ -64,6 +65,7 @@ public final class RangeDifference {
     this.mine = mine;
     this.theirs = theirs;
     this.limits = limits;
+    this.conflict = new Conflict(mine, theirs);
     this.ranks = new PendingRanks(limits.memoryBytes());
     this.replaces = theirs.clock().covers(mine.clock());
     this.type = theirs.mayBeTree() ? theirs.type() : mine.type();
@@ -89,7 +91,7 @@ public final class RangeDifference {
   private Elements mergeInMemory(DataType other) {
     Elements own = mine.elementsOf(other);
     if (!(own instanceof TreeElements large)) {
-      return own.merge(mine.clock(), theirs.elementsOf(other), theirs.clock());
+      return own.merge(conflict.removedByOne, theirs.elementsOf(other), conflict.removedByOther);
     }
     // the other copy is a tree of another type: only what it has not seen stays
     SortedMap<byte[], SingleElement> unseen = new TreeMap<>(Arrays::compareUnsigned);
@@ -106,7 +108,7 @@ public final class RangeDifference {
   }
 
   private SingleElement merge(SingleElement own, SingleElement other) {
-    return own.mergeOne(mine.clock(), other, theirs.clock());
+    return own.mergeOne(conflict.removedByOne, other, conflict.removedByOther);
   }
 
   /** Whether all ranges were compared. */
@@ -260,7 +262,7 @@ public final class RangeDifference {
       return theirs.with(elements);
     }
     if (otherTypes.isEmpty()) {
-      return mine.mergedVersion(theirs, type, elements);
+      return conflict.resolved(type, elements);
     }
     Map<DataType, Elements> byType = new EnumMap<>(otherTypes);
     if (elements instanceof MapElements map) {
@@ -268,7 +270,7 @@ public final class RangeDifference {
       byType.put(type, map.inMemory());
     }
     ConflictingElements all = ConflictingElements.ofAll(byType);
-    return mine.mergedVersion(theirs, all.shownType(), all.simplified());
+    return conflict.resolved(all.shownType(), all.simplified());
   }
 
   /**
@@ -287,6 +289,8 @@ public final class RangeDifference {
     // An element that arrived meanwhile, and that the other copy has removed, is not in the
     // changes.
     if (!present.clock().covers(mine.clock())
+        || !present.generations().agreeWith(theirs.generations())
+        || theirs.hasLapsed()
         || present.clock().compare(result.clock()) != VectorClock.Order.CONCURRENT
         || !mine.clock().coversCommon(present.clock(), theirs.clock())) {
       return null;

@@ -225,6 +225,15 @@ public final class SingleElement implements Elements {
     }
     // Each clock covers the other's value. A ballot also covers failed writes that it has not seen,
     // so that does not show a deletion, and the value of the higher ballot stays.
+    if (clock.isRegional() || otherClock.isRegional()) {
+      boolean isLater =
+          latestHybridTime() == theirs.latestHybridTime()
+              ? actor > theirs.actor
+              : latestHybridTime() > theirs.latestHybridTime();
+      SingleElement later = isLater ? this : theirs;
+      int order = Long.compare(clock.counterOf(later.actor), otherClock.counterOf(later.actor));
+      return order == 0 ? later : order > 0 ? this : theirs;
+    }
     boolean isBehind = clock.isBehind(otherClock);
     return isBehind == otherClock.isBehind(clock) ? NOTHING : isBehind ? theirs : this;
   }

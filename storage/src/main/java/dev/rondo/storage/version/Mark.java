@@ -8,8 +8,9 @@ import dev.rondo.storage.key.Slots;
  *
  * @param time a hybrid time of the executor
  * @param origin a set bit, the lowest 48 bits of the executor's actor, and the slot of the ledger
+ * @param region whose leases the transaction uses; 0 for those of the whole cluster
  */
-public record Mark(long time, long origin) {
+public record Mark(long time, long origin, int region) {
   private static final int SLOT_BITS = Integer.numberOfTrailingZeros(Slots.COUNT);
   private static final long EXECUTOR = (1L << 48) - 1;
 
@@ -17,9 +18,19 @@ public record Mark(long time, long origin) {
   private static final long SET_BIT = 1L << 62;
 
   public Mark {
-    if (time <= 0 || origin <= 0) {
+    if (time <= 0 || origin <= 0 || region < 0) {
       throw new IllegalArgumentException("the numbers of a mark are positive");
     }
+  }
+
+  /** The mark of a transaction of the whole cluster. */
+  public Mark(long time, long origin) {
+    this(time, origin, 0);
+  }
+
+  /** The same mark for a transaction of a region. */
+  public Mark in(int otherRegion) {
+    return new Mark(time, origin, otherRegion);
   }
 
   /**

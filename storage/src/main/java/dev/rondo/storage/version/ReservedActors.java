@@ -7,6 +7,10 @@ package dev.rondo.storage.version;
 public final class ReservedActors {
   private static final int PREFIX_SHIFT = 34;
   private static final long PREFIX = 0x1FFF_FFFFL;
+
+  /** The prefix of the actors that only clusters with several regions have. */
+  private static final long REGIONAL_PREFIX = PREFIX - 1;
+
   private static final int KIND_BITS = 3;
   private static final long KIND = (1 << KIND_BITS) - 1;
 
@@ -30,12 +34,39 @@ public final class ReservedActors {
   private ReservedActors() {}
 
   private static long of(int name, long kind) {
-    return PREFIX << PREFIX_SHIFT | (name & 0x7FFF_FFFFL) << KIND_BITS | kind;
+    return of(PREFIX, name, kind);
+  }
+
+  private static long of(long prefix, int name, long kind) {
+    return prefix << PREFIX_SHIFT | (name & 0x7FFF_FFFFL) << KIND_BITS | kind;
   }
 
   /** The actor of all leased writes of a cluster. Its counters are ballots. */
   public static long lease(int name) {
     return of(name, LEASE);
+  }
+
+  /** The actor of the writes under the leases of one region, which has a positive number. */
+  public static long leaseOfRegion(int region) {
+    return of(REGIONAL_PREFIX, region, LEASE);
+  }
+
+  /** The region of a lease's actor or of one of its notes; 0 for those of a whole cluster. */
+  public static int regionOf(long actor) {
+    return isRegional(actor) ? (int) (actor >>> KIND_BITS) & Integer.MAX_VALUE : 0;
+  }
+
+  /** A note of {@link GenerationNotes}, which all later versions keep. */
+  static long ofGenerations(int name) {
+    return of(REGIONAL_PREFIX, name, LASTING);
+  }
+
+  static boolean isRegional(long actor) {
+    return actor >>> PREFIX_SHIFT == REGIONAL_PREFIX;
+  }
+
+  private static boolean isReserved(long actor) {
+    return actor >>> PREFIX_SHIFT == PREFIX || isRegional(actor);
   }
 
   /** A note that all later versions keep. The names above 0 belong to {@link UndoNotes}. */
@@ -84,12 +115,12 @@ public final class ReservedActors {
   }
 
   private static boolean is(long actor, long kind) {
-    return actor >>> PREFIX_SHIFT == PREFIX && (actor & KIND) == kind;
+    return isReserved(actor) && (actor & KIND) == kind;
   }
 
   /** Whether an actor belongs to one node, so that a clock's floor may take its place. */
   public static boolean isOfNode(long actor) {
-    return actor >>> PREFIX_SHIFT != PREFIX || is(actor, TRANSACTION);
+    return !isReserved(actor) || is(actor, TRANSACTION);
   }
 
   /** Whether an actor's counter numbers writes, as all do except notes and the variant. */

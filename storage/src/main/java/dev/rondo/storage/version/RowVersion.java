@@ -1,5 +1,6 @@
 package dev.rondo.storage.version;
 
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,17 +13,40 @@ import org.jspecify.annotations.Nullable;
  */
 public record RowVersion(VectorClock clock) {
   /**
-   * The ballot of the leased write that made this version; 0 if a weak write or a merge made it.
+   * The ballot of the leased write that made this version; 0 if a weak write or a merge made it. A
+   * region's ballot also stands after writes of other scopes, because its leaseholder does not
+   * order these.
    *
-   * @param lease the actor of the cluster's leased writes
+   * @param lease the actor of a scope's leased writes
    */
   public long ballot(long lease) {
-    return clock.madeBy(lease);
+    if (clock.size() < 2 || !ReservedActors.isRegional(lease)) {
+      return clock.madeBy(lease);
+    }
+    long ballot = clock.counterOf(lease);
+    return ballot > lastWeakWrite() ? ballot : 0;
+  }
+
+  /**
+   * Whether a region has received this version from other scopes, and has never written the row.
+   */
+  public boolean isForeignTo(long lease) {
+    return ReservedActors.isRegional(lease)
+        && clock.indexOf(lease) < 0
+        && clock.latest() > lastWeakWrite();
+  }
+
+  private long lastWeakWrite() {
+    long last = 0;
+    for (int i = 0; i < clock.size(); i++) {
+      last = ReservedActors.isOfNode(clock.actor(i)) ? Math.max(last, clock.counter(i)) : last;
+    }
+    return last;
   }
 
   /** Whether a leaseholder made this version in a term, or in a later one. */
   public boolean isOfTerm(long lease, long term) {
-    return clock.madeBy(lease) >= term;
+    return ballot(lease) >= term;
   }
 
   /** The hybrid time of the last write that changed something; 0 for none. */
@@ -53,15 +77,21 @@ public record RowVersion(VectorClock clock) {
     return clock.with(ReservedActors.DELETION, clock.latest());
   }
 
-  /** The write intent of the transaction that may change this version; null for none. */
+  /** The write intent of any transaction that may change this version; null for none. */
   public @Nullable Mark intent() {
-    return intentIn(clock);
+    return intentIn(clock, region -> true);
   }
 
-  private static @Nullable Mark intentIn(VectorClock clock) {
+  /** The same for the transactions of some {@linkplain Mark#region regions}. */
+  public @Nullable Mark intent(IntPredicate regions) {
+    return intentIn(clock, regions);
+  }
+
+  private static @Nullable Mark intentIn(VectorClock clock, IntPredicate regions) {
     for (int i = 1; i + 1 < clock.size(); i++) {
-      if (ReservedActors.isMarkTime(clock.actor(i))) {
-        return new Mark(clock.counter(i), clock.counter(i + 1));
+      long actor = clock.actor(i);
+      if (ReservedActors.isMarkTime(actor) && regions.test(ReservedActors.regionOf(actor))) {
+        return new Mark(clock.counter(i), clock.counter(i + 1), ReservedActors.regionOf(actor));
       }
     }
     return null;
@@ -85,7 +115,16 @@ public record RowVersion(VectorClock clock) {
 
   /** The clock after a write-back that sets the write intent, or removes it for null. */
   public VectorClock withIntent(long lease, long ballot, @Nullable Mark intent) {
-    VectorClock without = writtenBack(lease, ballot).without(ReservedActors::isMark);
+    return withIntent(lease, ballot, intent, region -> region == ReservedActors.regionOf(lease));
+  }
+
+  /** The same for a writer that also ends the write intents of other regions. */
+  public VectorClock withIntent(
+      long lease, long ballot, @Nullable Mark intent, IntPredicate regions) {
+    VectorClock without =
+        writtenBack(lease, ballot)
+            .without(
+                note -> ReservedActors.isMark(note) && regions.test(ReservedActors.regionOf(note)));
     return intent == null
         ? without
         : without

@@ -54,7 +54,12 @@ public record UndoNotes(VectorClock clock) {
     int count = 0;
     for (int i = 0; i < clock.size(); i++) {
       long actor = clock.actor(i);
-      count += ReservedActors.isLasting(actor) && actor != ReservedActors.DELETION ? 1 : 0;
+      count +=
+          ReservedActors.isLasting(actor)
+                  && !ReservedActors.isRegional(actor)
+                  && actor != ReservedActors.DELETION
+              ? 1
+              : 0;
     }
     return count;
   }

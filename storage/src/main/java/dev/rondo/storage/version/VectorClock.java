@@ -203,14 +203,18 @@ public final class VectorClock {
   }
 
   /**
-   * This clock with a later write of an actor. That of a lease's actor ends all notes.
+   * This clock with a later write of an actor. That of a lease's actor ends the notes of its scope.
    *
    * @param counter the write's number, higher than all earlier numbers of the actor for this key
    */
   public VectorClock advance(long actor, long counter) {
     VectorClock next = withEvent(actor, counter);
     return next.size() > 1 && ReservedActors.isLease(actor)
-        ? next.without(note -> ReservedActors.isNoteOf(actor, note) || ReservedActors.isMark(note))
+        ? next.without(
+            note ->
+                ReservedActors.isNoteOf(actor, note)
+                    || (ReservedActors.isMark(note)
+                        && ReservedActors.regionOf(note) == ReservedActors.regionOf(actor)))
         : next;
   }
 
@@ -266,10 +270,65 @@ public final class VectorClock {
     if (covers(other) || other.covers(this)) {
       return covers(other) ? this : other;
     }
-    long variant = SplitMix.mix(fingerprint() + other.fingerprint()) >>> 2 | 1;
+    long variant =
+        isRegional() || other.isRegional()
+            ? 1 // see asVariant
+            : variantOf(fingerprint() + other.fingerprint());
     return withoutNotesBehind(other)
         .join(other.withoutNotesBehind(this))
         .with(ReservedActors.VARIANT, variant);
+  }
+
+  /**
+   * This clock as the variant that has certain contents. Regions merge all the time and in any
+   * order, so their variants are named by the result: equal rows then have equal clocks.
+   */
+  public VectorClock asVariant(long digest) {
+    return with(ReservedActors.VARIANT, variantOf(digest));
+  }
+
+  private static long variantOf(long hash) {
+    return SplitMix.mix(hash) >>> 2 | 1;
+  }
+
+  /** Whether a cluster with several regions has written this version. */
+  public boolean isRegional() {
+    for (int i = 0; i < size(); i++) {
+      if (ReservedActors.isRegional(actor(i))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Whether this version is concurrent with a write only because of other scopes or weak writes.
+   *
+   * @param seen the version from which the write was made
+   */
+  public boolean branchesFrom(VectorClock seen, VectorClock written) {
+    return coversWrites(seen)
+        && !written.coversWrites(this)
+        && IntStream.range(0, written.size())
+            .mapToLong(written::actor)
+            .filter(
+                actor ->
+                    ReservedActors.isLease(actor)
+                        && written.counterOf(actor) > seen.counterOf(actor))
+            .allMatch(lease -> counterOf(lease) == seen.counterOf(lease));
+  }
+
+  /** Whether this version lacks nothing of another except write-backs of the same changes. */
+  public boolean coversChanges(VectorClock other) {
+    VectorClock own = changes();
+    VectorClock theirs = other.changes();
+    return IntStream.range(0, other.size())
+        .mapToLong(other::actor)
+        .filter(ReservedActors::countsWrites)
+        .allMatch(
+            actor ->
+                counterOf(actor) >= other.counterOf(actor)
+                    || own.counterOf(actor) == theirs.counterOf(actor));
   }
 
   /**
@@ -320,7 +379,7 @@ public final class VectorClock {
   }
 
   /** The higher counter of each actor. */
-  private VectorClock join(VectorClock other) {
+  VectorClock join(VectorClock other) {
     long mergedFloor = Math.max(floor(), other.floor());
     long[] merged = new long[2 * (size() + other.size())];
     int size = 0;

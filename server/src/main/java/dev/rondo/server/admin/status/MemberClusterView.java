@@ -262,7 +262,7 @@ public final class MemberClusterView implements ClusterView {
 
   @Override
   public Facts.@Nullable OpenTransaction openTransaction() {
-    StuckTransaction stuck = node.keyspace().transactions().stuck();
+    StuckTransaction stuck = node.keyspace().stuck();
     if (stuck == null) {
       return null;
     }

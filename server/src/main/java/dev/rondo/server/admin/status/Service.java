@@ -32,6 +32,8 @@ public record Service(boolean reads, boolean writes, String text) {
       return none("too few replicas are reachable");
     } else if (!node.state().isReady()) {
       return none("this node waits for the time of the others");
+    } else if (node.state().scopeOf(read).awaitsOtherRegions()) {
+      return none("this region has restarted, and is catching up with the others");
     } else if (writable == 0) {
       return new Service(true, false, "too few replicas are reachable for writes");
     }
@@ -44,7 +46,8 @@ public record Service(boolean reads, boolean writes, String text) {
 
   private static int availableSlots(Node node, Ring ring, Level level) {
     return ring.ranges().stream()
-        .filter(range -> Availability.suffices(node.state(), level, range.replicas()))
+        .filter(
+            range -> Availability.suffices(node.state().scopeOf(level), level, range.replicas()))
         .mapToInt(range -> range.last() - range.first() + 1)
         .sum();
   }

@@ -70,7 +70,7 @@ final class SetCommand {
     return readingNoMoreThanNeeded(
         options,
         (current, nowMillis) ->
-            Change.putString(true, value, options.expireAtMillis(current, nowMillis, command))
+            put(true, value, options.expireAtMillis(current, nowMillis, command), options)
                 .as(
                     options.expiry() == null
                         ? Events.SET.alone()
@@ -89,11 +89,17 @@ final class SetCommand {
         (current, nowMillis) -> {
           long expireAtMillis = options.expireAtMillis(current, nowMillis, command);
           return options.condition().holds(current)
-              ? Change.putString(true, value, expireAtMillis)
+              ? put(true, value, expireAtMillis, options)
                   .as(namesOf(current, options.expiry() != null, false))
               : Change.keep(false);
         };
     call.update(call.key(1), readingNoMoreThanNeeded(options, update), reply);
+  }
+
+  private static <T> Change<T> put(
+      T result, byte[] value, long expireAtMillis, SetOptions options) {
+    return new Change<>(
+        result, new Change.PutString(value, expireAtMillis, !options.condition().holds(null)));
   }
 
   private static <T> Update<T> readingNoMoreThanNeeded(SetOptions options, Update<T> update) {
@@ -112,7 +118,7 @@ final class SetCommand {
           long expireAtMillis = options.expireAtMillis(current, nowMillis, command);
           Optional<byte[]> old = Strings.value(current);
           return options.condition().holds(current)
-              ? Change.putString(old, value, expireAtMillis)
+              ? put(old, value, expireAtMillis, options)
                   .as(namesOf(current, options.expiry() != null, true))
               : keepUnchanged(current, old);
         },

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,7 @@ public final class ConsistencyPolicy {
   private final Consistency server;
   private final List<ConsistencyRule> users;
   private final List<Pattern> patterns;
+  private final List<Pattern> deletions;
   private final Comparator<Level> strictness;
   private final boolean hasSerialKeys;
   private final ConsistencyChoice ofReadOnly;
@@ -57,18 +59,24 @@ public final class ConsistencyPolicy {
     this.ofReadOnly = ofReadOnly;
     this.server = server;
     this.users = List.copyOf(users);
-    this.patterns =
-        patterns.stream()
-            .map(
-                rule ->
-                    new Pattern(
-                        GlobPattern.compile(rule.subject().getBytes(StandardCharsets.UTF_8)), rule))
-            .toList();
+    this.patterns = compiled(patterns, rule -> !rule.choice().equals(ConsistencyChoice.NONE));
+    this.deletions = compiled(patterns, rule -> rule.hasFinalDeletion() != null);
     this.strictness = Level.byStrictness(replicas);
     this.hasSerialKeys =
         patterns.stream()
             .map(ConsistencyRule::choice)
             .anyMatch(choice -> isSerial(choice.read()) || isSerial(choice.write()));
+  }
+
+  private static List<Pattern> compiled(
+      List<ConsistencyRule> rules, Predicate<ConsistencyRule> isWanted) {
+    return rules.stream()
+        .filter(isWanted)
+        .map(
+            rule ->
+                new Pattern(
+                    GlobPattern.compile(rule.subject().getBytes(StandardCharsets.UTF_8)), rule))
+        .toList();
   }
 
   /** A policy with only the server's defaults. */
@@ -146,6 +154,16 @@ public final class ConsistencyPolicy {
   /** As {@link #read}, for writes. */
   public Decision write(List<byte[]> keys) {
     return strictest(keys, ConsistencyChoice::write, server.write());
+  }
+
+  /** Whether the first matching rule about deletions makes those of a key final. */
+  public boolean hasFinalDeletion(byte[] key) {
+    for (Pattern pattern : deletions) {
+      if (pattern.glob().matches(key)) {
+        return Boolean.TRUE.equals(pattern.rule().hasFinalDeletion());
+      }
+    }
+    return false;
   }
 
   private Decision strictest(

@@ -1,8 +1,18 @@
 package dev.rondo.server.config.consistency;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The consistency levels configured for a key pattern or a user.
  *
  * @param subject a glob pattern of keys, or a user's name
+ * @param hasFinalDeletion whether a deletion of the keys beats concurrent updates in other regions;
+ *     null if the rule does not say
  */
-public record ConsistencyRule(String subject, ConsistencyChoice choice) {}
+public record ConsistencyRule(
+    String subject, ConsistencyChoice choice, @Nullable Boolean hasFinalDeletion) {
+  /** A rule that only sets levels. */
+  public ConsistencyRule(String subject, ConsistencyChoice choice) {
+    this(subject, choice, null);
+  }
+}

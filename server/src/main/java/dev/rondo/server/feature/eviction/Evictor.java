@@ -343,7 +343,7 @@ final class Evictor {
     return Update.ofVersion(
         (current, nowMillis) ->
             current != null && candidate.isVersionOf(current)
-                ? Change.delete(true).as(KeyEvent.EVICTED)
+                ? new Change<>(true, new Change.Delete(true)).as(KeyEvent.EVICTED)
                 : Change.keep(false));
   }
 

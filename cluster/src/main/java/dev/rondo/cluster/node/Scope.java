@@ -1,0 +1,150 @@
+package dev.rondo.cluster.node;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.forward.Forwarder;
+import dev.rondo.cluster.lease.CleanSlots;
+import dev.rondo.cluster.lease.CopyComparison;
+import dev.rondo.cluster.lease.Leases;
+import dev.rondo.cluster.peer.LeasedState;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.quorum.RequestSettings;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replication.Hints;
+import dev.rondo.cluster.replication.RangeService;
+import dev.rondo.cluster.replication.ReadService;
+import dev.rondo.cluster.replication.UnconfirmedKeys;
+import dev.rondo.cluster.replication.WriteService;
+import dev.rondo.cluster.request.ReplicatedKeyspace;
+import dev.rondo.cluster.transaction.Transactions;
+import dev.rondo.cluster.transport.Handlers;
+import dev.rondo.cluster.transport.Inbox.ReplyTo;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.ReadMessages;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** The leases of one scope, and the reads, writes and transactions under them. */
+final class Scope {
+  final Leases leases;
+  final ReplicatedKeyspace keyspace;
+  final WriteService writes;
+
+  private final UnconfirmedKeys unconfirmed;
+  private final CopyComparison copies;
+  private final CleanSlots clean;
+  private final ReadService reads;
+  private final RangeService ranges;
+
+  /**
+   * What the scopes of a node share.
+   *
+   * @param isMoving whether slots move
+   */
+  record Shared(
+      Node.Core node,
+      Forwarder forwarder,
+      RangeService ranges,
+      Transactions.Shared transactions,
+      BooleanSupplier isMoving) {}
+
+  /**
+   * @param members the nodes that may coordinate writes in this scope
+   */
+  Scope(Shared shared, LeasedState state, Requests requests, Supplier<List<NodeId>> members) {
+    Node.Core node = shared.node();
+    Node.World world = node.world();
+    Replica local = node.local();
+    Timers timers = node.timers();
+    RequestSettings settings = node.settings().requests();
+    Hints hints = (target, key, row) -> world.hints().add(target.actor(), key, row);
+    BooleanSupplier passesRowsOn =
+        () ->
+            shared.isMoving().getAsBoolean()
+                || world.hints().targets().stream()
+                    .anyMatch(
+                        target ->
+                            state.region() == 0 || members.get().contains(new NodeId(target)));
+    this.ranges = shared.ranges();
+    this.leases =
+        new Leases(
+            state,
+            requests,
+            timers,
+            local,
+            world.store(),
+            world.clock(),
+            node.hybridTime(),
+            world.nanoClock(),
+            () -> node.membership().view().self().incarnation(),
+            this::slotsInUse);
+    this.unconfirmed = new UnconfirmedKeys(leases);
+    state.leases(leases);
+    this.copies = new CopyComparison(state, leases, requests, timers, world.store());
+    this.clean =
+        new CleanSlots(
+            state,
+            leases,
+            copies,
+            requests,
+            timers,
+            new CleanSlots.Sources(members, passesRowsOn, this::slotsInUse));
+    this.keyspace =
+        new ReplicatedKeyspace(
+            state,
+            local,
+            requests,
+            timers,
+            world.iterations(),
+            shared.forwarder(),
+            hints,
+            settings,
+            node.settings().replicas(),
+            leases,
+            unconfirmed,
+            shared.transactions());
+    this.reads = new ReadService(state, local, leases, timers, settings.requestTimeoutMillis());
+    this.writes =
+        new WriteService(
+            state, local, requests, timers, hints, node.receiver()::writtenEarly, leases);
+  }
+
+  /** The slots with open writes, whose leases this node must not return. */
+  private BitSet slotsInUse() {
+    return unconfirmed.slotsBeingWritten();
+  }
+
+  void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
+    reads.addHandlers(table);
+    writes.addHandlers(table);
+    leases.addHandlers(table);
+    clean.addHandlers(table);
+    table
+        .on(
+            ReadMessages.ReadConfirmed.class,
+            (from, read, replyTo) -> keyspace.readConfirmed(read, reads.replying(read, replyTo)))
+        .on(ReadMessages.ReadRanges.class, this::readRanges);
+  }
+
+  private void readRanges(NodeId from, ReadMessages.ReadRanges read, ReplyTo replyTo) {
+    if (!keyspace.cloneDelivery().answer(read, replyTo)) {
+      ranges.answer(from, read, replyTo);
+    }
+  }
+
+  /** Renews leases, and compares copies; called every 10 to 50 ms while the scope exists. */
+  void renew() {
+    leases.tick();
+    copies.tick();
+    clean.tick();
+  }
+
+  /** Renews claims, and ends waits; called as often, in any case. */
+  void tick(long nowNanos) {
+    unconfirmed.tick(nowNanos);
+    writes.tick(nowNanos);
+    keyspace.tick(nowNanos);
+  }
+}

@@ -1,0 +1,53 @@
+package dev.rondo.cluster.peer;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Level;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The state of a scope whose coordinators hold leases. */
+public abstract class LeasedState implements ClusterState {
+  private volatile SlotLeases leases = SlotLeases.NONE;
+  private volatile BooleanSupplier recovering = () -> false;
+
+  protected LeasedState() {}
+
+  /** Sets the leases, which use this object themselves. */
+  public final void leases(SlotLeases slotLeases) {
+    leases = slotLeases;
+  }
+
+  /** Sets the test for whether this node's copy does not count. */
+  public final void isRecovering(BooleanSupplier isRecovering) {
+    this.recovering = isRecovering;
+  }
+
+  @Override
+  public final boolean isRecovering() {
+    return recovering.getAsBoolean();
+  }
+
+  /** The holder of the slot's lease, if this node knows it, and otherwise the usual one. */
+  @Override
+  public final @Nullable NodeId writeCoordinator(int slot, Level level) {
+    ClusterState scope = scopeOf(level);
+    if (scope != this) {
+      return scope.writeCoordinator(slot, level);
+    }
+    NodeId holder = leases.holder(slot);
+    boolean isOfLevel = holder != null && isLive(holder) && (!level.isLocal() || isNear(holder));
+    return isOfLevel ? holder : ClusterState.super.writeCoordinator(slot, level);
+  }
+
+  /** An up-to-date slot needs no clock here, because the read checks the lease itself. */
+  @Override
+  public final @Nullable NodeId readCoordinator(int slot, Level level) {
+    ClusterState scope = scopeOf(level);
+    if (scope != this) {
+      return scope.readCoordinator(slot, level);
+    }
+    return leases.isUpToDate(slot) && isAnsweredByHolder(level, replicas(slot))
+        ? self()
+        : ClusterState.super.readCoordinator(slot, level);
+  }
+}

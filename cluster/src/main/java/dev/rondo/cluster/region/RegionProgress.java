@@ -1,0 +1,270 @@
+package dev.rondo.cluster.region;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.antientropy.Bandwidth;
+import dev.rondo.cluster.antientropy.SlotSync;
+import dev.rondo.cluster.peer.ReplyCallback;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.Handlers;
+import dev.rondo.cluster.transport.Inbox.ReplyTo;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.RegionMessages.AskProgress;
+import dev.rondo.cluster.transport.RegionMessages.Lag;
+import dev.rondo.cluster.transport.RegionMessages.Progress;
+import dev.rondo.storage.bytes.SplitMix;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Knows up to which time this region has the writes of the others, and whether it may serve. It
+ * asks all members twice a second, and closes the gaps that a {@link Watermark} finds. Thread-safe.
+ */
+public final class RegionProgress {
+  private static final Logger LOG = LoggerFactory.getLogger(RegionProgress.class);
+  private static final long ASK_MILLIS = 500;
+  private static final long TIMEOUT_MILLIS = 2000;
+
+  /** After a start, a region that gossip has not named within this time counts as unreachable. */
+  private static final long CONTACT_MILLIS = 3000;
+
+  /**
+   * What it uses.
+   *
+   * @param bandwidth limits the comparisons
+   * @param isRecovering whether this node's copy does not count in the whole cluster
+   * @param run differs for each start of this node
+   */
+  public record Dependencies(
+      RegionState state,
+      Requests requests,
+      Timers timers,
+      RegionStreams streams,
+      SlotSync sync,
+      Bandwidth bandwidth,
+      BooleanSupplier isRecovering,
+      long run) {}
+
+  private record Report(Progress progress, long askedMillis) {}
+
+  private final Dependencies uses;
+  private final RegionState state;
+  private final Set<NodeId> recovering = ConcurrentHashMap.newKeySet();
+  private volatile boolean isServing;
+
+  @GuardedBy("this")
+  private final Map<Integer, Watermark> watermarks = new HashMap<>();
+
+  /** The regions with which a comparison is in progress. */
+  @GuardedBy("this")
+  private final Set<Integer> comparing = new HashSet<>();
+
+  /** The last answers of this region's other nodes. */
+  @GuardedBy("this")
+  private final Map<NodeId, Report> peers = new HashMap<>();
+
+  // Written by the thread that ticks.
+  private volatile long beganMillis;
+  private boolean hasBegun;
+  private long askedMillis;
+
+  public RegionProgress(Dependencies uses) {
+    this.uses = uses;
+    this.state = uses.state();
+    this.beganMillis = uses.timers().monotonicMillis();
+    // a node without regions on its disk is filled by a plan, or has been serving all along
+    this.isServing = state.regions().own() == null;
+  }
+
+  /** False after a restart of the whole region, until it has what the reachable regions had. */
+  public boolean isServing() {
+    return isServing;
+  }
+
+  /** Whether a member counts only in its region, because it has yet to merge the others. */
+  public boolean recoversGlobally(NodeId node) {
+    return !recovering.isEmpty() && recovering.contains(node);
+  }
+
+  /** One for each other region; none in a cluster without regions. */
+  public List<RegionLag> lags() {
+    return state.regions().others().stream().map(this::lagOf).toList();
+  }
+
+  /**
+   * A node that has just started does not count, because its region's other replicas serve its
+   * slots.
+   */
+  private synchronized RegionLag lagOf(Region region) {
+    OptionalLong upTo =
+        watermarksOf(region).stream()
+            .mapToLong(Long::longValue)
+            .filter(each -> each != Watermark.UNKNOWN)
+            .min();
+    return new RegionLag(
+        region,
+        now() - upTo.orElse(beganMillis),
+        upTo.isPresent(),
+        watermarkOf(region).isReachable(now()));
+  }
+
+  /** Those of this region's live nodes. */
+  @GuardedBy("this")
+  private List<Long> watermarksOf(Region region) {
+    List<Long> all = new ArrayList<>();
+    for (NodeId node : state.live(state.regions().nodes())) {
+      Report report = peers.get(node);
+      if (node.equals(state.self())) {
+        all.add(watermarkOf(region).upToMillis());
+      } else if (report == null) {
+        all.add(Watermark.UNKNOWN);
+      } else {
+        all.add(
+            report.progress().lags().stream()
+                .filter(lag -> lag.region() == region.number())
+                .map(lag -> report.askedMillis() - lag.millis())
+                .findAny()
+                .orElse(Watermark.UNKNOWN));
+      }
+    }
+    return all;
+  }
+
+  @GuardedBy("this")
+  private Watermark watermarkOf(Region region) {
+    return watermarks.computeIfAbsent(region.number(), first -> new Watermark());
+  }
+
+  private long now() {
+    return uses.timers().monotonicMillis();
+  }
+
+  /** Called several times a second, by one thread. */
+  public void tick() {
+    Regions regions = state.regions();
+    if (!hasBegun) {
+      beganMillis = now();
+      askedMillis = beganMillis - ASK_MILLIS;
+    }
+    hasBegun = regions.exist();
+    noteRecovering(state.self(), hasBegun && uses.isRecovering().getAsBoolean());
+    recovering.removeIf(node -> !hasBegun || !state.isLive(node));
+    if (!isServing || now() - askedMillis >= ASK_MILLIS) {
+      askedMillis = now();
+      regions
+          .all()
+          .forEach(region -> state.live(region.nodes()).forEach(node -> ask(region, node)));
+    }
+    decide(regions).forEach(Runnable::run);
+  }
+
+  private void noteRecovering(NodeId node, boolean isRecovering) {
+    if (isRecovering) {
+      recovering.add(node);
+    } else {
+      recovering.remove(node);
+    }
+  }
+
+  private void ask(Region region, NodeId node) {
+    long millis = now();
+    if (!node.equals(state.self())) {
+      uses.requests()
+          .send(
+              node,
+              state.addressOf(node),
+              ConnectionClass.GOSSIP,
+              uses.timers().deadlineIn(TIMEOUT_MILLIS),
+              AskProgress::new,
+              new ReplyCallback<>(
+                  Progress.class, reply -> answered(region, node, reply, millis), () -> {}));
+    }
+  }
+
+  private synchronized void answered(Region region, NodeId node, Progress reply, long millis) {
+    noteRecovering(node, reply.isRecovering());
+    if (state.isNear(node)) {
+      peers.put(node, new Report(reply, millis));
+      isServing |= reply.isServing();
+    } else {
+      watermarkOf(region).reported(node, reply.stream(), reply.backlogMillis(), millis);
+    }
+  }
+
+  /** Returns what to do outside the lock. */
+  private synchronized List<Runnable> decide(Regions regions) {
+    peers.keySet().retainAll(regions.nodes());
+    watermarks.keySet().retainAll(regions.others().stream().map(Region::number).toList());
+    List<Runnable> steps = new ArrayList<>();
+    boolean hasCaughtUp = true;
+    for (Region region : regions.others()) {
+      Watermark watermark = watermarkOf(region);
+      watermark.follow(region.nodes());
+      // its own region's hints come first, so that they need not cross the WAN
+      Watermark.Comparison due = state.isCaughtUp(state.self()) ? watermark.due(now()) : null;
+      if (due != null && comparing.add(region.number())) {
+        steps.add(
+            () ->
+                new RegionSync(uses, region, due.streams().keySet())
+                    .run(isComplete -> compared(region, due, isComplete)));
+      }
+      hasCaughtUp &=
+          canAnswer(region)
+              ? !watermarksOf(region).contains(Watermark.UNKNOWN)
+              : now() - beganMillis >= CONTACT_MILLIS;
+    }
+    if (!isServing && hasCaughtUp) {
+      LOG.info("this region has the writes of the reachable regions, and serves");
+      isServing = true;
+    }
+    return steps;
+  }
+
+  private boolean canAnswer(Region region) {
+    return !state.live(region.nodes()).isEmpty();
+  }
+
+  private synchronized void compared(
+      Region region, Watermark.Comparison comparison, boolean isComplete) {
+    comparing.remove(region.number());
+    if (isComplete) {
+      watermarkOf(region).compared(comparison);
+    }
+  }
+
+  private synchronized Progress progressFor(NodeId from, long id) {
+    Regions regions = state.regions();
+    List<Lag> lags = new ArrayList<>();
+    for (Region region : regions.others()) {
+      long upTo = watermarkOf(region).upToMillis();
+      if (upTo != Watermark.UNKNOWN) {
+        lags.add(new Lag(region.number(), now() - upTo));
+      }
+    }
+    Region theirs = regions.find(region -> region.name().equals(state.dataCentreOf(from)));
+    return new Progress(
+        id,
+        (SplitMix.mix(uses.run()) >>> 2) + (theirs == null ? 0 : uses.streams().dropped(theirs)),
+        theirs == null ? 0 : uses.streams().backlogMillis(theirs),
+        uses.isRecovering().getAsBoolean(),
+        isServing,
+        lags);
+  }
+
+  /** Registers the messages that this class handles. */
+  public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
+    table.on(
+        AskProgress.class, (from, asked, replyTo) -> replyTo.send(progressFor(from, asked.id())));
+  }
+}

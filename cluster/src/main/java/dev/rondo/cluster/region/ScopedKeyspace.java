@@ -1,0 +1,223 @@
+package dev.rondo.cluster.region;
+
+import dev.rondo.cluster.AllOf;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Copies;
+import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.keyspace.LargeValues;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.keyspace.NewCollection;
+import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.request.ReplicatedKeyspace;
+import dev.rondo.cluster.scratch.OpenTransaction;
+import dev.rondo.cluster.transaction.StuckTransaction;
+import dev.rondo.cluster.transaction.TransactionCounts;
+import dev.rondo.cluster.transaction.Transactions;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.ScanChunk;
+import dev.rondo.storage.version.VectorClock;
+import java.util.List;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keyspace of a node: LOCAL levels use that of its region, and all others that of the whole
+ * cluster.
+ */
+public final class ScopedKeyspace implements Keyspace, OpenTransaction.Factory {
+  private final ClusterState state;
+  private final ReplicatedKeyspace cluster;
+  private final ReplicatedKeyspace region;
+
+  public ScopedKeyspace(ClusterState state, ReplicatedKeyspace cluster, ReplicatedKeyspace region) {
+    this.state = state;
+    this.cluster = cluster;
+    this.region = region;
+  }
+
+  /** The keyspace whose leases a level uses. */
+  public ReplicatedKeyspace of(Level level) {
+    return isRegional(level) ? region : cluster;
+  }
+
+  private boolean isRegional(Level level) {
+    return state.scopeOf(level).region() != 0;
+  }
+
+  /** The levels for work that runs in the scope of one of them. */
+  private Consistency confined(Consistency levels, Level deciding) {
+    return isRegional(deciding) && levels.read().isLocal() != levels.write().isLocal()
+        ? new Consistency(deciding, deciding)
+        : levels;
+  }
+
+  @Override
+  public void read(
+      Key key, boolean needsElements, Consistency consistency, Completion<@Nullable Entry> done) {
+    of(consistency.read()).read(key, needsElements, consistency, done);
+  }
+
+  @Override
+  public void prefetch(List<Key> keys, boolean withContents) {
+    of(Level.Named.LOCAL_QUORUM).prefetch(keys, withContents);
+  }
+
+  @Override
+  public <T extends @Nullable Object> void update(
+      Key key, Consistency consistency, Update<T> update, Completion<T> done) {
+    of(consistency.write()).update(key, consistency, update, done);
+  }
+
+  /** A region that is cut off still has to make room. */
+  @Override
+  public <T extends @Nullable Object> void updateUnderLease(
+      Key key, Update<T> update, Completion<T> done) {
+    boolean isCutOff = state.hasRegions() && !state.hasMajority(state.replicas(key.slot()));
+    (isCutOff ? region : cluster).updateUnderLease(key, update, done);
+  }
+
+  @Override
+  public <T extends @Nullable Object> void transact(
+      Iterable<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
+    Level level =
+        work.kind() == Transaction.Kind.READS
+            ? levelOfRead(keys, consistency)
+            : consistency.write();
+    of(level).transact(keys, confined(consistency, level), work, done);
+  }
+
+  /** Keys with one coordinator are read where they are written, if that is in this region. */
+  private Level levelOfRead(Iterable<Key> keys, Consistency levels) {
+    boolean followsWrites =
+        levels.write().isLocal()
+            && !levels.read().isLocal()
+            && !Key.areCrossSlot(StreamSupport.stream(keys.spliterator(), false).toList());
+    return followsWrites ? levels.write() : levels.read();
+  }
+
+  @Override
+  public OpenTransaction open(
+      Keyspace keyspace,
+      List<Key> keys,
+      Consistency consistency,
+      Transaction<?> work,
+      OpenTransaction.Host host) {
+    Level level = consistency.write();
+    return of(level).transactions().open(keyspace, keys, confined(consistency, level), work, host);
+  }
+
+  @Override
+  public <T extends @Nullable Object> void transactInSteps(
+      List<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
+    of(consistency.write()).transactInSteps(keys, consistency, work, done);
+  }
+
+  // In both scopes.
+
+  /** See {@link Transactions#awaitEffects}. */
+  public void awaitEffects(NodeId executor, Completion<Done> done) {
+    AllOf.each(
+        state.hasRegions() ? List.of(cluster, region) : List.of(cluster),
+        (scope, ended) -> scope.transactions().awaitEffects(executor, ended),
+        done);
+  }
+
+  /** See {@link Transactions#resolve}. */
+  public void resolve(Key key) {
+    cluster.transactions().resolve(key);
+    region.transactions().resolve(key);
+  }
+
+  /** See {@link Transactions#stuck}. */
+  public @Nullable StuckTransaction stuck() {
+    StuckTransaction stuck = region.transactions().stuck();
+    return stuck != null ? stuck : cluster.transactions().stuck();
+  }
+
+  /** The scopes share them. */
+  public TransactionCounts counts() {
+    return cluster.transactions().counts();
+  }
+
+  /** Whether replicas may still fetch a large collection that this node wrote up to an event. */
+  public boolean offersClone(long upTo) {
+    return cluster.cloneDelivery().offersUpTo(upTo) || region.cloneDelivery().offersUpTo(upTo);
+  }
+
+  /** See {@link ReplicatedKeyspace#isDoneBefore}. */
+  public boolean isDoneBefore(long epoch) {
+    return cluster.isDoneBefore(epoch) && region.isDoneBefore(epoch);
+  }
+
+  /** See {@link ReplicatedKeyspace#isDeliveredBefore}. */
+  public boolean isDeliveredBefore(long epoch) {
+    return cluster.isDeliveredBefore(epoch) && region.isDeliveredBefore(epoch);
+  }
+
+  // Independent of the scope.
+
+  @Override
+  public int replicas() {
+    return cluster.replicas();
+  }
+
+  @Override
+  public LargeValues largeValues(Consistency consistency) {
+    return cluster.largeValues(consistency);
+  }
+
+  @Override
+  public NewCollection newCollection(Key key, DataType type) {
+    return cluster.newCollection(key, type);
+  }
+
+  @Override
+  public boolean canLockAll() {
+    return cluster.canLockAll();
+  }
+
+  @Override
+  public <T extends @Nullable Object> void transactExclusively(
+      Transaction<T> work, Completion<T> done) {
+    cluster.transactExclusively(work, done);
+  }
+
+  @Override
+  public void copies(
+      Key key,
+      Level writeCopies,
+      @Nullable VectorClock version,
+      int wanted,
+      long timeoutMillis,
+      Completion<Copies> done) {
+    cluster.copies(key, writeCopies, version, wanted, timeoutMillis, done);
+  }
+
+  @Override
+  public void happened(Key key, KeyEvent event) {
+    cluster.happened(key, event);
+  }
+
+  @Override
+  public void scan(int database, long cursor, int maxKeys, Completion<ScanChunk> done) {
+    cluster.scan(database, cursor, maxKeys, done);
+  }
+
+  @Override
+  public long size(int database) {
+    return cluster.size(database);
+  }
+
+  @Override
+  public long sizeWithExpiry(int database) {
+    return cluster.sizeWithExpiry(database);
+  }
+}

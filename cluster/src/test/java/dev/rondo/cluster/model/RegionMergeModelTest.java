@@ -1,0 +1,219 @@
+package dev.rondo.cluster.model;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.replica.Versions;
+import dev.rondo.cluster.vectorclock.ClockPruning;
+import dev.rondo.cluster.vectorclock.GenerationRules;
+import dev.rondo.storage.Effort;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.entry.HashFields;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.version.ReservedActors;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * All short histories of a session's hash in two regions, with the product's writes, merges and
+ * deltas.
+ */
+final class RegionMergeModelTest {
+  private static final long TTL_MILLIS = 1000;
+
+  /** The field that only the login writes. */
+  private static final String USER = "user";
+
+  private enum Step {
+    RENEW,
+    UPDATE,
+    DELETE,
+    WRITE_BACK,
+    RECEIVE
+  }
+
+  private record Sent(int to, Entry row, @Nullable EntryDelta delta) {}
+
+  private static final class World {
+    final GenerationRules rules;
+    final Entry[] rows = new Entry[2];
+    final List<Sent> inFlight = new ArrayList<>();
+    String history = "";
+    long nowMillis = 1_000_000;
+    long renewedUntilMillis = nowMillis + TTL_MILLIS;
+    boolean wasDeleted;
+    boolean wasCreated;
+    boolean isCreatedSinceDeletion;
+
+    World(boolean isFinal) {
+      rules = new GenerationRules();
+      rules.applyWhile(() -> true);
+      rules.finalDeletionOf(key -> isFinal);
+      write(
+          0,
+          Change.putCollection(
+              true, DataType.HASH, fields(USER, "cart", "seen"), nowMillis + TTL_MILLIS));
+      rows[1] = inFlight.remove(0).row();
+    }
+
+    World(World before, String step) {
+      rules = before.rules;
+      System.arraycopy(before.rows, 0, rows, 0, 2);
+      inFlight.addAll(before.inFlight);
+      history = before.history + step + "; ";
+      nowMillis = before.nowMillis + 1;
+      renewedUntilMillis = before.renewedUntilMillis;
+      wasDeleted = before.wasDeleted;
+      wasCreated = before.wasCreated;
+      isCreatedSinceDeletion = before.isCreatedSinceDeletion;
+    }
+
+    /** Returns whether the step is possible. */
+    boolean take(Step step, int region) {
+      boolean isLive = rows[region].isLive(nowMillis);
+      if (step == Step.RENEW && hasUser(rows[region])) {
+        renewedUntilMillis = nowMillis + TTL_MILLIS;
+      }
+      wasDeleted |= step == Step.DELETE;
+      wasCreated |= step == Step.UPDATE && !isLive;
+      isCreatedSinceDeletion =
+          step != Step.DELETE && (isCreatedSinceDeletion || (step == Step.UPDATE && !isLive));
+      return switch (step) {
+        case RENEW -> isLive && write(region, Change.expire(true, nowMillis + TTL_MILLIS));
+        case UPDATE -> write(region, Change.edit(true, DataType.HASH, fields("seen")));
+        case DELETE -> (isLive || rows[region].hasLapsed()) && write(region, Change.delete(true));
+        case WRITE_BACK -> write(region, Change.keep(true));
+        case RECEIVE -> receive(region);
+      };
+    }
+
+    boolean write(int region, Change<Boolean> change) {
+      Entry before = rows[region];
+      rows[region] =
+          Versions.after(
+              before,
+              change,
+              ReservedActors.leaseOfRegion(region + 1),
+              ClockPruning.DEFAULT,
+              rules,
+              nowMillis);
+      return inFlight.add(
+          new Sent(
+              1 - region,
+              rows[region],
+              before == null ? null : EntryDelta.between(before, rows[region])));
+    }
+
+    boolean receive(int region) {
+      Sent sent = inFlight.stream().filter(each -> each.to() == region).findFirst().orElse(null);
+      if (sent == null) {
+        return false;
+      }
+      Entry stored = rows[region];
+      Entry merged = stored.merge(sent.row());
+      if (sent.delta() != null && sent.delta().fits(stored)) {
+        assertThat(sent.delta().mergeInto(stored).clock())
+            .as(history + "a delta")
+            .isEqualTo(merged.clock());
+      }
+      assertThat(sent.row().merge(stored).clock())
+          .as(history + "the other way")
+          .isEqualTo(merged.clock());
+      store(region, merged);
+      return inFlight.remove(sent);
+    }
+
+    void store(int region, Entry row) {
+      rows[region] = row.isExpired(nowMillis) ? row.asTombstone() : row;
+    }
+
+    World later() {
+      World later = new World(this, "wait");
+      later.nowMillis += TTL_MILLIS * 6 / 10;
+      later.store(0, rows[0]);
+      later.store(1, rows[1]);
+      return later;
+    }
+
+    /** The writes in flight arrive in their order, or only the last rows do, as hints. */
+    void checkHeal(boolean isFinal) {
+      boolean isActive = !wasDeleted && nowMillis < renewedUntilMillis;
+      World streamed = new World(this, "heal");
+      while (!streamed.inFlight.isEmpty()) {
+        streamed.receive(streamed.inFlight.get(0).to());
+      }
+      assertThat(streamed.rows[0].merge(streamed.rows[1]).clock())
+          .as(history)
+          .isEqualTo(streamed.rows[1].merge(streamed.rows[0]).clock());
+      for (Entry row : List.of(streamed.rows[0], streamed.rows[1], rows[0].merge(rows[1]))) {
+        if (isActive || wasDeleted) {
+          assertThat(hasUser(row)).as(history + "the login").isEqualTo(isActive);
+        }
+        if (isFinal && wasDeleted && !wasCreated) {
+          assertThat(row.isLive(nowMillis)).as(history + "a logout").isFalse();
+        }
+        if (isCreatedSinceDeletion && !history.contains("RENEW")) {
+          assertThat(row.isLive(nowMillis)).as(history + "a new key").isTrue();
+        }
+      }
+    }
+
+    boolean hasUser(Entry row) {
+      return row.isLive(nowMillis) && ((MapElements) row.elements()).contains(USER.getBytes(UTF_8));
+    }
+  }
+
+  private static ElementEdits fields(String... names) {
+    ElementEdits edits = new ElementEdits();
+    for (String name : names) {
+      edits.put(name.getBytes(UTF_8), HashFields.encode(new byte[1]));
+    }
+    return edits;
+  }
+
+  private static void search(World world, int steps, boolean isFinal) {
+    world.checkHeal(isFinal);
+    if (steps == 0) {
+      return;
+    }
+    search(world.later(), steps - 1, isFinal);
+    for (int region = 0; region < 2; region++) {
+      for (Step step : Step.values()) {
+        World next = new World(world, step + " in " + region);
+        if (next.take(step, region)) {
+          search(next, steps - 1, isFinal);
+        }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void renewedSessionsStayAndDeletedOnesNeverReturn(boolean isFinal) {
+    search(new World(isFinal).later(), Effort.of(4, 5), isFinal);
+    search(new World(isFinal), Effort.of(4, 6), isFinal);
+  }
+
+  @Test
+  void failedWriteThatAnotherRegionHasReadRemovesNothing() {
+    World world = new World(false);
+    Entry chosen = world.rows[0];
+    world.take(Step.DELETE, 0);
+    world.receive(1);
+    world.take(Step.WRITE_BACK, 1);
+
+    World next = new World(world, "failover");
+    next.rows[0] = chosen;
+    next.take(Step.RENEW, 0);
+
+    assertThat(next.hasUser(next.rows[0].merge(next.rows[1]))).isTrue();
+  }
+}

@@ -1,0 +1,271 @@
+package dev.rondo.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.antientropy.RepairSettings;
+import dev.rondo.cluster.gossip.MemberState;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.share.ShareSettings;
+import dev.rondo.cluster.simulation.LinkQuality;
+import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.storage.Effort;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The promises of {@code cluster/REGIONS.md}. The seed chooses the layout, the settings, and a
+ * sequence of disasters. Each region's own keys must behave as on one server all the time.
+ */
+final class RegionSimulationTest {
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final Duration ROUND = RoamingUsers.TTL.plusSeconds(2);
+  private static final Level LOCAL = Level.Named.LOCAL_QUORUM;
+
+  private enum Disaster {
+    STORM,
+    PARTITION,
+    LOSS,
+    NEW_NODE
+  }
+
+  private static final class World {
+    final Simulation simulation;
+    final RandomGenerator random;
+    final List<String> regions;
+    final Duration oneWay;
+    final SimCluster cluster;
+    final Map<Family, Traffic> traffics = new LinkedHashMap<>();
+    final Map<Family, Traffic> onlookers = new LinkedHashMap<>();
+    final RoamingUsers users;
+
+    /** The keys that were written at a level of the whole cluster. */
+    final Map<String, Level> global = new LinkedHashMap<>();
+
+    World(Simulation simulation) {
+      this.simulation = simulation;
+      random = simulation.newRandom();
+      regions = List.of("east", "west", "north").subList(0, random.nextInt(5) == 0 ? 3 : 2);
+      oneWay = Duration.ofMillis(random.nextInt(5, 60));
+      int nodes = 3 * regions.size() + random.nextInt(2);
+      cluster =
+          new SimCluster(
+              simulation,
+              nodes,
+              nodes,
+              false,
+              random.nextInt(20),
+              RepairSettings.DEFAULT,
+              regions,
+              SimCluster.REPLICAS);
+      if (random.nextBoolean()) {
+        cluster.shares = ShareSettings.DEFAULT;
+      }
+      delayWan();
+      FormedRings.formed(cluster);
+      for (Family kind : Family.ALL) {
+        Family family = kind.named(random);
+        String home = anyOf(regions);
+        traffics.put(family, new Traffic(cluster, LOCAL, node -> node.dataCentre().equals(home)));
+        onlookers.put(family, new Traffic(cluster, LOCAL, node -> !node.dataCentre().equals(home)));
+      }
+      users = new RoamingUsers(cluster, regions, 40);
+    }
+
+    <T> T anyOf(List<T> some) {
+      return some.get(random.nextInt(some.size()));
+    }
+
+    List<SimMember> in(String region) {
+      return cluster.in(region).stream().filter(node -> !cluster.left.contains(node)).toList();
+    }
+
+    void delayWan() {
+      LinkQuality far = new LinkQuality(oneWay, oneWay.plusMillis(1), 0, 0);
+      for (SimMember from : cluster.present()) {
+        cluster.present().stream()
+            .filter(to -> !to.dataCentre().equals(from.dataCentre()))
+            .forEach(to -> cluster.network.setQuality(from.machine, to.machine, far));
+      }
+    }
+
+    void cutOff(String region) {
+      cluster.network.heal(); // a new node begins outside of an earlier partition
+
+      cluster.network.isolate(in(region).stream().map(node -> node.machine).toList());
+    }
+
+    void play(Disaster disaster) {
+      String away = anyOf(regions);
+      String survivor = anyOf(regions.stream().filter(region -> !region.equals(away)).toList());
+      simulation.trace(disaster + " of " + away, 0);
+      traffics.forEach(
+          (family, traffic) -> traffic.start(3, family.writes(), SimClient.thinking(200), ROUND));
+      onlookers.forEach(
+          (family, traffic) -> traffic.start(1, family.reads(), SimClient.thinking(200), ROUND));
+      writeGlobally();
+      switch (disaster) {
+        case STORM -> {
+          Faults.startOneAtATime(
+              cluster,
+              Faults.THAT_KEEP_DISKS.stream()
+                  .filter(fault -> fault != Faults.Fault.CLOCK_RATE)
+                  .toList(),
+              ROUND);
+          long endNanos = simulation.nowNanos() + ROUND.plus(Faults.MAX_LENGTH).toNanos();
+          while (simulation.nowNanos() < endNanos) {
+            writeGlobally();
+            simulation.runFor(Duration.ofMillis(200));
+          }
+        }
+        case PARTITION -> {
+          cutOff(away);
+          operate(survivor, away);
+          operate(away, away);
+          simulation.runFor(ROUND);
+        }
+        case LOSS -> {
+          in(away).forEach(SimMember::vanish);
+          operate(survivor, away);
+          users.restarts(away);
+          cluster.endFaults();
+          simulation.runUntil(
+              away + " serves", LIMIT, () -> in(away).stream().allMatch(this::serves));
+          users.readAll(away);
+        }
+        case NEW_NODE -> {
+          SimMember fresh = cluster.addIn(away);
+          delayWan();
+          fresh.start();
+        }
+      }
+      cluster.heal();
+      simulation.runUntil(
+          "the regions have caught up",
+          LIMIT,
+          Duration.ofMillis(100),
+          () -> cluster.present().stream().allMatch(World::hasCaughtUp));
+      regions.forEach(users::readAll);
+    }
+
+    /** A LOCAL_QUORUM read sees each acknowledged EACH_QUORUM write. */
+    void writeGlobally() {
+      String key = "global:" + simulation.nowNanos();
+      Level level = random.nextInt(4) == 0 ? Level.Named.QUORUM : Level.Named.EACH_QUORUM;
+      if (askAny(level, "SET " + key + " v").isDone()) {
+        global.put(key, level);
+        Answer read = askAny(level == Level.Named.QUORUM ? level : LOCAL, "GET " + key);
+        assertThat(read.text()).as("%s after its write at %s", key, level).isNotEqualTo(Answer.NIL);
+      }
+    }
+
+    Answer askAny(Level level, String line) {
+      return cluster.ask(
+          anyOf(cluster.running().stream().filter(SimMember::takesClients).toList()),
+          level,
+          List.of(line));
+    }
+
+    /** A region has failures of its own while it cannot reach another, and must get over each. */
+    void operate(String region, String away) {
+      simulation.runFor(Duration.ofMillis(random.nextInt(3000)));
+      for (int i = 0; i < 2; i++) {
+        SimMember node = anyOf(in(region));
+        switch (random.nextInt(4)) {
+          case 0 -> restart(node, SimMember::crash);
+          case 1 -> {
+            cluster.lose(node);
+            SimMember fresh = cluster.addIn(region);
+            delayWan();
+            cutOff(away);
+            fresh.start();
+            simulation.runFor(Duration.ofSeconds(3));
+            cluster.replace(in(region).get(0), node, fresh);
+          }
+          default -> restart(node, SimMember::losePower);
+        }
+        simulation.runUntil(
+            region + " is up without " + away,
+            LIMIT,
+            Duration.ofMillis(50),
+            () ->
+                in(region).stream()
+                    .allMatch(
+                        each ->
+                            serves(each)
+                                && each.node().members().self().state() == MemberState.UP));
+        simulation.runFor(Duration.ofSeconds(1));
+        for (SimMember each : in(region)) {
+          assertThat(
+                  cluster
+                      .ask(
+                          each,
+                          LOCAL,
+                          List.of("MSET a:%d 1 b:%<d 2".formatted(simulation.nowNanos())))
+                      .text())
+              .isEqualTo("OK");
+        }
+      }
+    }
+
+    void restart(SimMember node, Consumer<SimMember> end) {
+      end.accept(node);
+      simulation.runFor(Duration.ofMillis(random.nextInt(2000)));
+      node.start();
+    }
+
+    boolean serves(SimMember node) {
+      ClusterState region = node.node().state().scopeOf(LOCAL);
+      return node.takesClients()
+          && region.isReady()
+          && !region.isRecovering()
+          && !region.awaitsOtherRegions();
+    }
+
+    static boolean hasCaughtUp(SimMember member) {
+      return !member.node().state().isRecovering()
+          && member.node().regionProgress().lags().stream()
+              .allMatch(lag -> lag.isKnown() && lag.millis() < 1500);
+    }
+
+    void check() {
+      users.stop();
+      cluster.runOut(ROUND);
+      simulation.runFor(Duration.ofSeconds(2));
+
+      traffics.forEach(
+          (family, traffic) -> {
+            for (String read : family.reads()) {
+              String atHome = traffic.ask(read);
+              simulation.runFor(oneWay.multipliedBy(4)); // for its write-back
+              assertThat(onlookers.get(family).ask(read)).as(read).isEqualTo(atHome);
+            }
+            traffic.checkIsAsOnOneServerThatFails();
+          });
+      global.forEach(
+          (key, level) -> assertThat(askAny(level, "GET " + key).text()).as(key).isEqualTo("v"));
+    }
+  }
+
+  @Test
+  void regionsKeepTheirPromisesThroughDisasters() {
+    Seeds.run(
+        Seeds.count(4, 12),
+        simulation -> {
+          World world = new World(simulation);
+          List<Disaster> all = List.of(Disaster.values());
+          simulation.runFor(Duration.ofSeconds(3));
+          world.play(all.get(Math.floorMod(simulation.seed(), all.size())));
+          if (Effort.IS_FULL) {
+            world.play(world.anyOf(all));
+          }
+          world.check();
+        });
+  }
+}
