@@ -66,6 +66,7 @@
     <redis-replicator.version>3.11.0</redis-replicator.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <zstd.version>1.6.0-1</zstd.version>
 
     <!-- test libraries -->
     <archunit.version>1.5.0</archunit.version>
@@ -207,6 +208,11 @@
         <artifactId>lua51-platform</artifactId>
         <version>${luajava.version}</version>
         <classifier>natives-desktop</classifier>
+      </dependency>
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>${zstd.version}</version>
       </dependency>
       <dependency>
         <groupId>org.rocksdb</groupId>

@@ -25,6 +25,10 @@
       <artifactId>hash4j</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.github.luben</groupId>
+      <artifactId>zstd-jni</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
     </dependency>
@@ -50,6 +54,7 @@
                 <include>dev/rondo/storage/Effort.class</include>
                 <include>dev/rondo/storage/Patience.class</include>
                 <include>dev/rondo/storage/Prerequisites.class</include>
+                <include>dev/rondo/storage/SimilarValues.class</include>
               </includes>
             </configuration>
           </execution>

@@ -156,6 +156,14 @@ final class ArchitectureTest {
           .dependOnClassesThat(areIn("software.amazon.."));
 
   @ArchTest
+  static final ArchRule zstdStaysInItsPackage =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("dev.rondo.storage.compression..")
+          .should()
+          .dependOnClassesThat(areIn("com.github.luben.."));
+
+  @ArchTest
   static final ArchRule rocksDbStaysInItsPackage =
       noClasses()
           .that()

@@ -37,7 +37,8 @@ class LentMemoryTest {
   @Test
   void largeValueTakesTheMemoryThatWasLentToSessions() {
     RondoProcess.requirePackaged();
-    try (RedisUnderTest server = RondoProcess.startWithMemory("768mb");
+    // compressed, these sessions would not fill the memory
+    try (RedisUnderTest server = RondoProcess.startWithMemory("768mb", "--compression", "no");
         RawClient client = RawClient.connect(server.address(), Duration.ofMinutes(3))) {
       writeSessions(client);
       String large = "x".repeat(78 << 20);

@@ -48,7 +48,11 @@ public final class HeapStores {
             new DiskGuard(0, () -> Long.MAX_VALUE, new DiskReserve(unused, 0)),
             (key, row) -> {},
             new PlatformThreads(1),
-            new StoreLimits(TableLimits.of(cacheBytes), BODY_FILE_BYTES, TreeElements.MIN_ELEMENTS),
+            new StoreLimits(
+                TableLimits.of(cacheBytes),
+                BODY_FILE_BYTES,
+                TreeElements.MIN_ELEMENTS,
+                StoreLimits.MIN_SAMPLES),
             () -> "the only boot"),
         ExpiryRules.NONE);
   }

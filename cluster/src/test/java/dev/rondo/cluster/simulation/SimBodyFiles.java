@@ -1,11 +1,14 @@
 package dev.rondo.cluster.simulation;
 
 import dev.rondo.storage.bodies.BodyFiles;
+import dev.rondo.storage.compression.DictionaryFiles;
 import dev.rondo.storage.log.LogFile;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** The files of a body log in arrays. A power loss keeps what was forced. */
@@ -39,12 +42,18 @@ public final class SimBodyFiles implements BodyFiles {
   }
 
   private final Map<Long, File> files = new TreeMap<>();
+  private final Map<Integer, byte[]> dictionaries = new ConcurrentHashMap<>();
 
   /** Other files with the same bytes. */
   public synchronized SimBodyFiles copy() {
     SimBodyFiles copy = new SimBodyFiles();
     files.forEach((start, file) -> copy.add(start).bytes = file.bytes);
+    copy.dictionaries.putAll(dictionaries);
     return copy;
+  }
+
+  public Set<Integer> dictionaryIds() {
+    return Set.copyOf(dictionaries.keySet());
   }
 
   public synchronized void losePower() {
@@ -90,6 +99,26 @@ public final class SimBodyFiles implements BodyFiles {
   @Override
   public synchronized void delete(long start) {
     files.remove(start);
+  }
+
+  @Override
+  public DictionaryFiles dictionaries() {
+    return new DictionaryFiles() {
+      @Override
+      public Map<Integer, byte[]> load() {
+        return new TreeMap<>(dictionaries);
+      }
+
+      @Override
+      public void save(int id, byte[] content) {
+        dictionaries.put(id, content);
+      }
+
+      @Override
+      public void delete(int id) {
+        dictionaries.remove(id);
+      }
+    };
   }
 
   @Override

@@ -153,6 +153,22 @@ public final class StorageSettings {
               + " disables undo. The flushed data stays on disk for that time. Use the same"
               + " value on all nodes.");
 
+  public static final Setting<Boolean> COMPRESSION =
+      changeable(
+          "compression",
+          yesNo(),
+          true,
+          "Whether new values are compressed in memory and on disk, with a dictionary that the"
+              + " node learns from them.");
+
+  public static final Setting<Integer> COMPRESSION_DICTIONARY_LIFETIME =
+      changeable(
+          "compression-dictionary-lifetime",
+          integer(1, 365 * 24 * 3600),
+          24 * 3600,
+          "Time in seconds after which new values stop using a compression dictionary, which"
+              + " contains fragments of earlier values.");
+
   public static final Setting<Integer> READ_THREADS =
       fixed(
           "read-threads",
@@ -266,6 +282,8 @@ public final class StorageSettings {
           SAVE,
           MIN_FREE_DISK,
           FLUSH_UNDO_TIME,
+          COMPRESSION,
+          COMPRESSION_DICTIONARY_LIFETIME,
           READ_THREADS,
           NODE_MEMORY,
           CONSISTENCY_READ,

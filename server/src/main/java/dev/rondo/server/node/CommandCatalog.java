@@ -4,6 +4,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.server.admin.commands.AclCommands;
 import dev.rondo.server.admin.commands.BackupCommands;
 import dev.rondo.server.admin.commands.CommandCommands;
+import dev.rondo.server.admin.commands.CompressionCommands;
 import dev.rondo.server.admin.commands.ConfigCommands;
 import dev.rondo.server.admin.commands.ConfigSharing;
 import dev.rondo.server.admin.commands.DebugCommand;
@@ -220,6 +221,7 @@ final class CommandCatalog {
         new ClusterCommands(others.control(doctor), slotsView(), background).rows(),
         new BackupCommands(parts.snapshots().backups()).rows(),
         new CommandCommands().rows(),
+        new CompressionCommands(store.compression()).rows(),
         new ConfigCommands(config, this::resetStatistics, background, shared)
             .rows(new ConfigSharing(parts.logbook()).rows()),
         new DebugCommand(

@@ -20,10 +20,12 @@ import dev.rondo.storage.engine.CacheWarmer;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.engine.OnLoss;
 import dev.rondo.storage.expiry.ExpiryRules;
+import dev.rondo.storage.store.Compression;
 import dev.rondo.storage.store.HintLimits;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.HybridClock;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.function.Consumer;
 
@@ -63,6 +65,7 @@ record NodeData(
     store.pauseExpiry(!alone); // until the nodes agree on the time
     UnpackedLibraries.delete();
     config.onChange(StorageSettings.APPENDFSYNC, store::setFsync);
+    configureCompression(store.compression(), config);
     Replica replica =
         new Replica(
             store,
@@ -87,6 +90,21 @@ record NodeData(
     Consumer<Integer> retain = seconds -> store.flushedRows().retainFor(seconds * 1000L);
     retain.accept(config.get(StorageSettings.FLUSH_UNDO_TIME));
     config.onChange(StorageSettings.FLUSH_UNDO_TIME, retain);
+  }
+
+  private static void configureCompression(Compression compression, Config config) {
+    Runnable apply =
+        () -> {
+          if (config.get(StorageSettings.COMPRESSION)) {
+            compression.enable(
+                Duration.ofSeconds(config.get(StorageSettings.COMPRESSION_DICTIONARY_LIFETIME)));
+          } else {
+            compression.disable();
+          }
+        };
+    apply.run();
+    config.onChange(StorageSettings.COMPRESSION, isEnabled -> apply.run());
+    config.onChange(StorageSettings.COMPRESSION_DICTIONARY_LIFETIME, seconds -> apply.run());
   }
 
   private static OnLoss onLoss(Config config) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.rondo.server.admin.backup.Manifest;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.commit.LogCodec;
+import dev.rondo.storage.compression.CompressedBody;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.HeadCodec;
 import dev.rondo.storage.files.Inventory;
@@ -60,6 +61,10 @@ final class FileTarget implements FuzzTarget {
                 "storage.bodies.BodyRecord.decode",
                 CORRUPT,
                 bytes -> new Object[] {withChecksumFirst(bytes)}),
+            new Decoder(
+                "CompressedBody.decode",
+                CORRUPT,
+                bytes -> CompressedBody.decode(ByteCursor.wrap(bytes))),
             Decoder.of("storage.tree.PageCodec.decode", CORRUPT),
             Decoder.of("storage.change.DatabaseMap.decode", CORRUPT));
   }

@@ -81,6 +81,8 @@ class BenchCommandTest {
         "--prefix=",
         "--rate -1",
         "--bytes 3",
+        "--realistic --bytes 500",
+        "--realistic --workload growing",
         "--workload lists",
         "--servers nonsense",
         "--cluster --sentinel-master m"
@@ -89,5 +91,20 @@ class BenchCommandTest {
     LocalNode.Ran ran = bench(new LocalNode(directory), options);
     assertThat(ran.status()).isEqualTo(2);
     assertThat(ran.err()).startsWith(options.substring(0, 6));
+  }
+
+  @Test
+  void realisticSessionsAreCompressed() throws IOException {
+    try (LocalNode node = new LocalNode(directory).start()) {
+      String[] words =
+          "bench --realistic --sessions 1000 --clients 3 --warm-up 0 --requests 200 --json"
+              .split(" ");
+      LocalNode.await()
+          .untilAsserted(
+              () ->
+                  assertThat(node.rondo(words).out())
+                      .contains("\"lost\":0,")
+                      .containsPattern("\"compression-percent\":[23]\\d\\d,"));
+    }
   }
 }

@@ -21,6 +21,7 @@ import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.table.Family;
 import dev.rondo.storage.writeback.TableLimits;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashSet;
@@ -46,6 +47,8 @@ final class SimDisk {
   private static final long[] CACHE_BYTES = {0, 0, 96 << 10, 256 << 10};
 
   private static final long BODY_FILE_BYTES = 1 << 10;
+  private static final int MIN_SAMPLES = 2;
+  private static final Duration DICTIONARY_LIFETIME = Duration.ofSeconds(2);
   private static final int[] TREE_ELEMENTS = {4, 4, 8, TreeElements.MIN_ELEMENTS};
   private static final byte[] GARBAGE = {-1};
 
@@ -115,12 +118,16 @@ final class SimDisk {
         new StoreLimits(
             new TableLimits(CHANGED_BYTES[random.nextInt(CHANGED_BYTES.length)]),
             BODY_FILE_BYTES,
-            TREE_ELEMENTS[random.nextInt(TREE_ELEMENTS.length)]);
+            TREE_ELEMENTS[random.nextInt(TREE_ELEMENTS.length)],
+            MIN_SAMPLES);
   }
 
   /** Opens the store of a process that starts now. */
   DiskStore open(InstantSource clock, SimThreads threads) {
     DiskStore store = open(table, log, bodies, random.nextLong(), clock, threads);
+    if (actor % 2 != 0) { // so replicas with and without compression meet
+      store.compression().enable(DICTIONARY_LIFETIME);
+    }
     hasLostWitness = false;
     return store;
   }
@@ -205,6 +212,12 @@ final class SimDisk {
   /** Whether the body log has files, and its first one was deleted. */
   boolean hasCollectedBodies() {
     return !bodies.list().isEmpty() && !bodies.list().containsKey(1L);
+  }
+
+  /** Whether it has dictionaries, and its first one was deleted. */
+  boolean hasCollectedDictionaries() {
+    Set<Integer> ids = bodies.dictionaryIds();
+    return !ids.isEmpty() && !ids.contains(1);
   }
 
   /** The process has ended. Answers the keys of which something is lost. */

@@ -32,6 +32,7 @@ final class StoreSimulationTest {
       assertThat(cluster.members).as("%s", family).anyMatch(member -> member.disk.has(family));
     }
     assertThat(cluster.members).anyMatch(member -> member.disk.hasCollectedBodies());
+    assertThat(cluster.members).anyMatch(member -> member.disk.hasCollectedDictionaries());
     assertThat(cluster.members).anyMatch(member -> member.diskReads() > 10);
     assertThat(cluster.history.operations()).isNotEmpty().allMatch(Operation::isDone);
     cluster.history.checkNoReaderGoesBack();

@@ -1,6 +1,8 @@
 package dev.rondo.storage.bodies;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.compression.DictionaryDirectory;
+import dev.rondo.storage.compression.DictionaryFiles;
 import dev.rondo.storage.files.DurableFiles;
 import dev.rondo.storage.files.Inventory;
 import dev.rondo.storage.log.LogFile;
@@ -37,6 +39,7 @@ public final class BodyDirectory implements BodyFiles {
 
   private final Path directory;
   private final Inventory inventory;
+  private final DictionaryFiles dictionaries;
 
   /** Changed under this object's lock, so that no deleted file stays open. */
   private final Map<Long, FileChannel> readers = new ConcurrentHashMap<>();
@@ -46,6 +49,7 @@ public final class BodyDirectory implements BodyFiles {
   public BodyDirectory(Path dataDirectory) {
     this.directory = dataDirectory.resolve(NAME);
     this.inventory = new Inventory(dataDirectory);
+    this.dictionaries = new DictionaryDirectory(dataDirectory);
   }
 
   /** Adds the files of earlier processes to the inventory. */
@@ -156,6 +160,11 @@ public final class BodyDirectory implements BodyFiles {
   public void copy(long start, Path dataDirectory) throws IOException {
     Path target = Files.createDirectories(dataDirectory.resolve(NAME));
     DurableFiles.linkOrCopy(file(start), target.resolve(file(start).getFileName()));
+  }
+
+  @Override
+  public DictionaryFiles dictionaries() {
+    return dictionaries;
   }
 
   @Override

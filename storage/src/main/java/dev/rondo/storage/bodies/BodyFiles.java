@@ -1,5 +1,6 @@
 package dev.rondo.storage.bodies;
 
+import dev.rondo.storage.compression.DictionaryFiles;
 import dev.rondo.storage.log.LogFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,6 +29,9 @@ public interface BodyFiles extends AutoCloseable {
 
   /** Adds a file that does not change any more to another data directory. */
   void copy(long start, Path dataDirectory) throws IOException;
+
+  /** The dictionaries of the compressed bodies. */
+  DictionaryFiles dictionaries();
 
   @Override
   void close();

@@ -2,6 +2,7 @@ package dev.rondo.storage.bodies;
 
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
+import dev.rondo.storage.compression.Dictionaries;
 import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -63,6 +64,9 @@ public final class BodyLog implements AutoCloseable {
   private final DiskReserve reserve;
   private final long fileBytes;
   private final Tail tail;
+  private final Dictionaries dictionaries;
+  private final BodyUsage usage = new BodyUsage();
+  private final RecentBodies recent = new RecentBodies();
 
   /** The length of each file, by its start. */
   private final ConcurrentNavigableMap<Long, Long> lengths;
@@ -103,6 +107,19 @@ public final class BodyLog implements AutoCloseable {
     }
     Map.Entry<Long, Long> last = lengths.lastEntry();
     this.tail = new Tail(last == null ? Body.NO_ID + 1 : last.getKey() + last.getValue());
+    this.dictionaries = new Dictionaries(files.dictionaries());
+  }
+
+  public Dictionaries dictionaries() {
+    return dictionaries;
+  }
+
+  public BodyUsage usage() {
+    return usage;
+  }
+
+  public RecentBodies recent() {
+    return recent;
   }
 
   /** Appends the contents of an entry, which are {@linkplain Body#isSmall small}. */
@@ -110,12 +127,17 @@ public final class BodyLog implements AutoCloseable {
     int length = BodyRecord.sizeOf(physical, entry);
     byte[] record = length <= SCRATCH_BYTES ? SCRATCH.get() : new byte[length];
     BodyRecord.encode(physical, entry, record);
-    return Body.logged(tail.add(record, length), length);
+    return counted(Body.logged(tail.add(record, length), length));
   }
 
-  /** Appends a record again, and returns its new position. */
-  public long append(BodyRecord record) {
-    return tail.add(record.bytes(), record.bytes().length);
+  /** Appends a record that is encoded already. */
+  public Body append(BodyRecord record) {
+    return counted(record.at(tail.add(record.bytes(), record.bytes().length)));
+  }
+
+  private Body counted(Body body) {
+    usage.add(body);
+    return body;
   }
 
   /** Where the next body goes. */
@@ -124,7 +146,7 @@ public final class BodyLog implements AutoCloseable {
   }
 
   /**
-   * The bytes of a key's body; null if the log does not have them any more.
+   * The stored bytes of a key's body; null if the log does not have them any more.
    *
    * @throws StoreException CORRUPT when they are damaged
    */
@@ -149,7 +171,7 @@ public final class BodyLog implements AutoCloseable {
    * the rest of its file is skipped.
    *
    * @param from 0, or the result of an earlier call
-   * @param maxBytes about how much is read
+   * @param maxBytes about how much is read, with compressed bodies at their plain size
    * @return where to continue; 0 at the end
    */
   public long readInOrder(long from, int maxBytes, ObjLongConsumer<BodyRecord> reader) {
@@ -163,27 +185,38 @@ public final class BodyLog implements AutoCloseable {
         return start;
       }
       if (rest > 0) {
-        int length = (int) Math.min(rest, left + SCRATCH_BYTES); // room for a whole record
-        int used = readRecords(start, offset, length, reader);
-        if (length < rest && used > 0) {
-          return start + offset + used;
+        // with room for a whole record
+        int length = (int) Math.min(rest, (long) (left / usage.ratio()) + SCRATCH_BYTES);
+        Passed passed = readRecords(start, offset, length, left + SCRATCH_BYTES, reader);
+        if (passed.bytes() > 0 && (length < rest || passed.isAtLimit())) {
+          return start + offset + passed.bytes();
         }
-        left -= length;
+        left -= Math.max(length, passed.plainBytes());
       }
     }
     return 0;
   }
 
-  /** Returns the length of the whole records at the beginning of a part of a file. */
-  private int readRecords(long start, long offset, int length, ObjLongConsumer<BodyRecord> reader) {
+  /** The length of the records that a reader got, and whether it could have got more. */
+  private record Passed(int bytes, long plainBytes, boolean isAtLimit) {}
+
+  /** Passes on the whole records at the beginning of a part of a file. */
+  private Passed readRecords(
+      long start, long offset, int length, long maxPlainBytes, ObjLongConsumer<BodyRecord> reader) {
     ByteCursor part =
         ByteCursor.wrap(Objects.requireNonNullElse(readFile(start, offset, length), new byte[0]));
     int used = 0;
+    long plainBytes = 0;
     for (BodyRecord each = BodyRecord.next(part); each != null; each = BodyRecord.next(part)) {
-      reader.accept(each, start + offset + used);
+      if (plainBytes >= maxPlainBytes) {
+        return new Passed(used, plainBytes, true);
+      }
+      Body body = each.at(start + offset + used);
+      reader.accept(each, body.id());
       used = part.position();
+      plainBytes += body.recordBytes() + body.savedBytes();
     }
-    return used;
+    return new Passed(used, plainBytes, false);
   }
 
   private byte @Nullable [] readFile(long start, long offset, int length) {
@@ -201,10 +234,15 @@ public final class BodyLog implements AutoCloseable {
         .sum();
   }
 
-  /** Whether a file reaches over a body that was written; the body is not read. */
+  /**
+   * Whether a file reaches over a body that was written, and its dictionary exists; the body is not
+   * read.
+   */
   public boolean has(Body body) {
     Map.Entry<Long, Long> file = lengths.floorEntry(body.id());
-    return file != null && body.id() + body.recordBytes() <= file.getKey() + file.getValue();
+    return file != null
+        && body.id() + body.recordBytes() <= file.getKey() + file.getValue()
+        && (!body.isCompressed() || dictionaries.has(body.dictionary()));
   }
 
   /** Whether a body has survived the end of an earlier process; if so, it is on the disk now. */
@@ -354,6 +392,7 @@ public final class BodyLog implements AutoCloseable {
   public void release(@Nullable Body body) {
     if (body != null && body.isLogged()) {
       releasedBytes.add(body.recordBytes());
+      usage.remove(body);
     }
   }
 
@@ -390,13 +429,14 @@ public final class BodyLog implements AutoCloseable {
     }
   }
 
-  /** Adds all written bodies to another data directory. */
+  /** Adds all written bodies and their dictionaries to another data directory. */
   public void checkpoint(Path dataDirectory) {
     synchronized (deleting) {
       try {
         for (Segment segment : segments()) {
           files.copy(segment.start(), dataDirectory);
         }
+        dictionaries.checkpoint(dataDirectory);
       } catch (IOException e) {
         throw StoreException.io("cannot copy the body log: " + e.getMessage(), e);
       }
@@ -412,6 +452,7 @@ public final class BodyLog implements AutoCloseable {
       ended.clear();
     }
     files.close();
+    dictionaries.close();
   }
 
   private static void close(OpenFile open) {

@@ -3,6 +3,7 @@ package dev.rondo.storage.bodies;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
+import dev.rondo.storage.compression.CompressedBody;
 import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.BodyCodec;
 import dev.rondo.storage.entry.Entry;
@@ -30,7 +31,8 @@ public record BodyRecord(Key key, byte[] bytes, int bodyStart) {
     return headerBytes(key) + BodyCodec.sizeOf(Body.NO_ID, entry);
   }
 
-  private static int headerBytes(Key key) {
+  /** What a record has before its body. */
+  public static int headerBytes(Key key) {
     return CHECKSUM_BYTES + 2 + Varint.sizeOf(key.bytes().length) + key.bytes().length;
   }
 
@@ -86,7 +88,11 @@ public record BodyRecord(Key key, byte[] bytes, int bodyStart) {
     try {
       var unused = from.skip(CHECKSUM_BYTES + 2);
       var unusedKey = Varint.readBytes(from);
-      BodyCodec.skip(from);
+      if (CompressedBody.isAt(from)) {
+        var unusedBody = CompressedBody.decode(from);
+      } else {
+        BodyCodec.skip(from);
+      }
       return decode(Arrays.copyOfRange(from.array(), start, from.position()));
     } catch (BufferUnderflowException | StoreException malformed) {
       return null;
@@ -97,13 +103,18 @@ public record BodyRecord(Key key, byte[] bytes, int bodyStart) {
     return LogFrame.checksum(bytes, CHECKSUM_BYTES, end - CHECKSUM_BYTES);
   }
 
-  /** The body, for {@link BodyCodec}. */
-  public ByteCursor cursor() {
-    return ByteCursor.wrap(bytes).position(bodyStart);
+  /** What a head says about this record, if it is at a position. */
+  public Body at(long position) {
+    ByteCursor from = ByteCursor.wrap(bytes).position(bodyStart);
+    if (!CompressedBody.isAt(from)) {
+      return Body.logged(position, bytes.length);
+    }
+    CompressedBody body = CompressedBody.decode(from);
+    return Body.logged(position, bytes.length, body.dictionary(), body.plainBytes() - body.size());
   }
 
-  /** A copy of the body, for {@link BodyCodec}. */
-  byte[] body() {
+  /** A copy of the body, which may be compressed. */
+  public byte[] body() {
     return Arrays.copyOfRange(bytes, bodyStart, bytes.length);
   }
 }

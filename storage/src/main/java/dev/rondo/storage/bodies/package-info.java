@@ -4,8 +4,8 @@
  * written once. This is the value log of WiscKey (Lu et al., 2016). The format is specified in
  * {@code storage/FORMAT.md}, "Body log".
  *
- * <p>In this module it may use {@code bytes}, {@code entry}, {@code files}, {@code key} and {@code
- * log}.
+ * <p>In this module it may use {@code bytes}, {@code compression}, {@code entry}, {@code files},
+ * {@code key} and {@code log}.
  */
 @NullMarked
 package dev.rondo.storage.bodies;

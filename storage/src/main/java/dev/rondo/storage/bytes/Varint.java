@@ -125,4 +125,13 @@ public final class Varint {
   public static byte[] readBytes(ByteCursor from) {
     return from.getBytes(readCount(from, 1));
   }
+
+  /** Reads a number from 1 to a maximum; any other is corrupt. */
+  public static int readPositive(ByteCursor from, int max) {
+    long number = read(from);
+    if (number <= 0 || number > max) {
+      throw StoreException.corrupt("the number " + number + " is not between 1 and " + max);
+    }
+    return (int) number;
+  }
 }

@@ -65,6 +65,7 @@ public final class RowChange implements BatchOperation {
   private @Nullable StringSplice splice;
   private final int deltaBytes;
   private byte @Nullable [] value;
+  private byte @Nullable [] encodedBody;
 
   // For undoing it; see shown().
   private int generation;
@@ -189,6 +190,16 @@ public final class RowChange implements BatchOperation {
     kind = Kind.HEAD;
   }
 
+  /** Gives the memory the bytes of a body that was compressed, or that a move has rewritten. */
+  public void encodedBody(byte[] stored) {
+    encodedBody = stored;
+  }
+
+  /** Those bytes; null for other changes. */
+  public byte @Nullable [] encodedBody() {
+    return encodedBody;
+  }
+
   /** Whether the row has the same body as before, perhaps at another place. */
   public boolean keepsBody() {
     Body body = after.body();
@@ -247,8 +258,8 @@ public final class RowChange implements BatchOperation {
   }
 
   /** The row's body is at another position of the body log. */
-  public static RowChange moveBody(Key physical, StoredRow before, long position) {
-    Body body = Objects.requireNonNull(before.body()).withId(position);
+  public static RowChange moveBody(Key physical, StoredRow before, Body moved) {
+    Body body = moved.withPatch(Objects.requireNonNull(before.body()).patch());
     StoredRow after = new StoredRow(before.entry(), before.indexedExpiryMillis(), body);
     return new RowChange(physical, before, after, Kind.BODY_MOVE, null, null);
   }

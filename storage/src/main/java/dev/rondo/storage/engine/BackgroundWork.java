@@ -1,5 +1,6 @@
 package dev.rondo.storage.engine;
 
+import dev.rondo.storage.bodies.BodyUsage;
 import dev.rondo.storage.change.DatabaseMap;
 import dev.rondo.storage.commit.CommitQueue;
 import dev.rondo.storage.entry.StoredRow;
@@ -8,6 +9,7 @@ import dev.rondo.storage.store.StoreSettings.Fsync;
 import dev.rondo.storage.store.StoreStatistics;
 import dev.rondo.storage.table.Table;
 import dev.rondo.storage.threads.StoreThreads;
+import dev.rondo.storage.writeback.DictionaryLearner;
 import dev.rondo.storage.writeback.SpaceReclaimer;
 import java.util.stream.IntStream;
 
@@ -39,14 +41,19 @@ final class BackgroundWork {
     threads.every(DISK_CHECK_MILLIS, "checking the table", this::checkTable);
     threads.every(SpaceReclaimer.TICK_MILLIS, "reclaiming disk space", parts.reclaimer::tick);
     threads.every(COLLECT_MILLIS, "collecting the garbage of bodies", parts.collector::tick);
+    threads.every(DictionaryLearner.TICK_MILLIS, "learning a dictionary", parts.learner::tick);
     threads.every(RETRY_MILLIS, "writing the log again", parts.commits::tryAgain);
     threads.every(PURGE_MILLIS, "purging flushed databases", this::purge);
     threads.every(RECHECK_MILLIS, "reading unreadable rows again", this::readAgain);
+    threads.every(RECHECK_MILLIS, "checking the dictionaries", parts.bodies.dictionaries()::repair);
   }
 
   /** One timer for all frequent work: waking a thread costs an idle node more than the work. */
   private void tick() {
     parts.writer.tick();
+    if (parts.memory.limiter().evictUnused(parts.databases.current())) {
+      parts.writer.writeSoon();
+    }
     parts.shares.share(parts.memory);
     try {
       parts.sweeper.tick();
@@ -127,7 +134,7 @@ final class BackgroundWork {
         table.bufferBytes(),
         table.cacheBytes(),
         table.readerBytes(),
-        table.diskBytes() + parts.bodies.diskBytes(),
+        table.diskBytes() + BodyUsage.reported(parts.bodies.diskBytes()),
         table.rows(),
         tombstones(),
         parts.sweeper.purgedRows(),
@@ -137,7 +144,8 @@ final class BackgroundWork {
         parts.open.size(),
         parts.backpressure.parkedEver(),
         parts.syncer.lastSyncMillis(),
-        isWritable());
+        isWritable(),
+        parts.learner.figures());
   }
 
   private long tombstones() {

@@ -17,6 +17,7 @@ import dev.rondo.storage.rows.RowOperations;
 import dev.rondo.storage.rows.RowSample;
 import dev.rondo.storage.rows.SlotDropper;
 import dev.rondo.storage.store.BulkReads;
+import dev.rondo.storage.store.Compression;
 import dev.rondo.storage.store.Draft;
 import dev.rondo.storage.store.FlushedRows;
 import dev.rondo.storage.store.HintStore;
@@ -606,6 +607,10 @@ public final class DiskStore implements Store {
   /** Whether a file of a checkpoint is the same in all later ones that have it. */
   public static boolean neverChanges(String file) {
     return Stream.of(".sst", ".blob", BodyDirectory.ENDING).anyMatch(file::endsWith);
+  }
+
+  public Compression compression() {
+    return parts.learner;
   }
 
   /** The writes that other nodes miss; open as long as the store. */

@@ -2,6 +2,7 @@ package dev.rondo.storage.engine;
 
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bodies.BodyDirectory;
+import dev.rondo.storage.compression.DictionaryDirectory;
 import dev.rondo.storage.files.DurableFiles;
 import dev.rondo.storage.files.Inventory;
 import dev.rondo.storage.log.CommitLog;
@@ -31,11 +32,13 @@ final class LostFiles {
   private final Path root;
   private final OnLoss onLoss;
   private final Inventory inventory;
+  private final DictionaryDirectory dictionaries;
 
   LostFiles(Path dataDirectory, OnLoss onLoss) {
     this.root = dataDirectory;
     this.onLoss = onLoss;
     this.inventory = new Inventory(dataDirectory);
+    this.dictionaries = new DictionaryDirectory(dataDirectory);
   }
 
   Inventory inventory() {
@@ -52,6 +55,7 @@ final class LostFiles {
       RocksTable table = openWholeTable(directory, memoryBytes);
       try {
         inventory.add(TableFiles.current(directory.database()));
+        checkDictionaries();
         checkInventory(directory);
         return table;
       } catch (IOException | StoreException e) {
@@ -92,8 +96,28 @@ final class LostFiles {
     return RocksTable.open(files, memoryBytes, true);
   }
 
+  /** A dictionary without an intact copy counts as a lost file. */
+  private void checkDictionaries() throws IOException {
+    dictionaries.deleteUnfinished();
+    List<Path> corrupt = dictionaries.beyondRepair();
+    if (!corrupt.isEmpty()) {
+      accept(describe(corrupt) + " to corruption");
+      inventory.delete(corrupt);
+    }
+  }
+
+  private List<Path> missingFiles() throws IOException {
+    List<Path> missing = new ArrayList<>();
+    for (Path file : inventory.missing()) {
+      if (!dictionaries.canRepair(file)) {
+        missing.add(file);
+      }
+    }
+    return missing;
+  }
+
   private void checkInventory(DataDirectory directory) throws IOException {
-    List<Path> missing = inventory.missing();
+    List<Path> missing = missingFiles();
     acceptMissing(missing);
     // the changes behind a gap in the log may depend on those in it
     List<Path> gaps = missing.stream().filter(file -> file.startsWith(directory.log())).toList();
@@ -110,7 +134,7 @@ final class LostFiles {
 
   /** Checks a directory that is only read. */
   void requireAll() throws IOException {
-    List<Path> missing = inventory.missing();
+    List<Path> missing = missingFiles();
     if (!missing.isEmpty()) {
       throw refusal(describe(missing));
     }

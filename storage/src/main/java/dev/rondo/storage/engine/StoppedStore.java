@@ -2,6 +2,7 @@ package dev.rondo.storage.engine;
 
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bodies.BodyDirectory;
+import dev.rondo.storage.compression.DictionaryDirectory;
 import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.files.DurableFiles;
 import dev.rondo.storage.store.StoreSettings;
@@ -40,8 +41,10 @@ final class StoppedStore {
       Path copy = Files.createTempDirectory(scratch, "data");
       copy(directory.resolve("db"), copy.resolve("db"));
       copy(log, copy.resolve("log"));
-      if (Files.isDirectory(directory.resolve(BodyDirectory.NAME))) {
-        copy(directory.resolve(BodyDirectory.NAME), copy.resolve(BodyDirectory.NAME));
+      for (String name : List.of(BodyDirectory.NAME, DictionaryDirectory.NAME)) {
+        if (Files.isDirectory(directory.resolve(name))) {
+          copy(directory.resolve(name), copy.resolve(name));
+        }
       }
       StoreSettings settings =
           new StoreSettings(

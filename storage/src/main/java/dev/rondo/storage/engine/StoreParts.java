@@ -28,6 +28,7 @@ import dev.rondo.storage.log.Log;
 import dev.rondo.storage.memory.RowMemory;
 import dev.rondo.storage.pages.TreePages;
 import dev.rondo.storage.rows.BodyMover;
+import dev.rondo.storage.rows.BodySampler;
 import dev.rondo.storage.rows.BulkReader;
 import dev.rondo.storage.rows.ChunkScanner;
 import dev.rondo.storage.rows.LeafCounter;
@@ -51,6 +52,7 @@ import dev.rondo.storage.table.UnreadableRows;
 import dev.rondo.storage.threads.StoreThreads;
 import dev.rondo.storage.writeback.BodyCollector;
 import dev.rondo.storage.writeback.DatabasePurger;
+import dev.rondo.storage.writeback.DictionaryLearner;
 import dev.rondo.storage.writeback.GenerationWriter;
 import dev.rondo.storage.writeback.GrowthThrottle;
 import dev.rondo.storage.writeback.LogReplay;
@@ -107,6 +109,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
   final RetainedDatabases retained;
   final BodyCollector collector;
   final SpaceReclaimer reclaimer;
+  final DictionaryLearner learner;
   final LostWrites lostWrites;
 
   private final MetaChanges meta;
@@ -136,12 +139,14 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
     wantedFsync = settings.fsync();
     long opens = prepare();
 
-    shares = new MemoryShares(settings);
-    memory = new RowMemory(shares.ofRows(), clock, opens, resources.seed(), isTableEmpty());
-    int minTreeElements = resources.limits().minTreeElements();
-    pages = new TreePages(table, unreadable, shares.pages(), minTreeElements, opens, this::lookUps);
     long bodyFileBytes = resources.limits().bodyFileBytes();
     bodies = new BodyLog(resources.bodies(), guard.reserve(), bodyFileBytes);
+    shares = new MemoryShares(settings);
+    memory =
+        new RowMemory(
+            shares.ofRows(), bodies.dictionaries(), clock, opens, resources.seed(), isTableEmpty());
+    int minTreeElements = resources.limits().minTreeElements();
+    pages = new TreePages(table, unreadable, shares.pages(), minTreeElements, opens, this::lookUps);
     TableRows tableRows = new TableRows(table, bodies, pages, unreadable);
     lookup = new RowLookup(memory, tableRows, locks, databases, unreadable);
 
@@ -205,6 +210,15 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
             bodies, writer, table, unreadable, mover, commits, guard, counts, bodyFileBytes);
     reclaimer =
         new SpaceReclaimer(writer, table, bodies, collector, memory, commits, guard, counts);
+    learner =
+        new DictionaryLearner(
+            bodies,
+            new BodySampler(bodies, table, lookup, databases, unreadable),
+            collector,
+            writer,
+            clock,
+            () -> format.isCurrent() && !guard.isFull(),
+            resources.limits().minSamples());
     hints = new HintLog(table, meta, open, commits, threads, guard, settings.hintLimits(), opens);
   }
 

@@ -10,13 +10,17 @@ import org.jspecify.annotations.Nullable;
  * @param id distinguishes the bodies that one key has had; {@link #NO_ID} until the row is stored.
  *     In the body log, its position
  * @param recordBytes the length of its record in the body log; 0 if the table has it
+ * @param dictionary the id of the dictionary that it is compressed with, or {@link #NO_DICTIONARY}
+ * @param savedBytes how much longer it would be without compression
  * @param isLarge whether the table has it in parts
  * @param patch the elements that were put or removed since the body was made, see {@link Patch};
  *     must not be changed
  */
 @SuppressWarnings("ArrayRecordComponent") // equals and hashCode compare the bytes
-public record Body(long id, int recordBytes, boolean isLarge, byte[] patch) {
+public record Body(
+    long id, int recordBytes, int dictionary, int savedBytes, boolean isLarge, byte[] patch) {
   public static final long NO_ID = 0;
+  public static final int NO_DICTIONARY = 0;
 
   /** The size of the parts of a large body. */
   public static final int PART_BYTES = 256 << 10;
@@ -45,12 +49,21 @@ public record Body(long id, int recordBytes, boolean isLarge, byte[] patch) {
 
   /** A body in the table. */
   public Body(long id, boolean isLarge, byte[] patch) {
-    this(id, 0, isLarge, patch);
+    this(id, 0, NO_DICTIONARY, 0, isLarge, patch);
   }
 
   /** A new body in the body log. */
   public static Body logged(long position, int recordBytes) {
-    return new Body(position, recordBytes, false, Patch.NONE);
+    return logged(position, recordBytes, NO_DICTIONARY, 0);
+  }
+
+  /** The same for a body that may be compressed. */
+  public static Body logged(long position, int recordBytes, int dictionary, int savedBytes) {
+    return new Body(position, recordBytes, dictionary, savedBytes, false, Patch.NONE);
+  }
+
+  public boolean isCompressed() {
+    return dictionary != NO_DICTIONARY;
   }
 
   /** Whether it is in the body log. */
@@ -108,7 +121,7 @@ public record Body(long id, int recordBytes, boolean isLarge, byte[] patch) {
         hasShrunk(weightBefore, weightAfter)
             ? null
             : Patch.with(patch, delta.changed().entrySet(), maxPatchBytes(weightAfter));
-    return longer == null ? null : new Body(id, recordBytes, isLarge, longer);
+    return longer == null ? null : withPatch(longer);
   }
 
   /**
@@ -122,7 +135,7 @@ public record Body(long id, int recordBytes, boolean isLarge, byte[] patch) {
     return before instanceof UnloadedElements
             && after instanceof UnloadedElements head
             && head.patch().length > 0
-        ? new Body(id, recordBytes, isLarge, head.patch())
+        ? withPatch(head.patch())
         : null;
   }
 
@@ -142,7 +155,11 @@ public record Body(long id, int recordBytes, boolean isLarge, byte[] patch) {
   }
 
   public Body withId(long newId) {
-    return new Body(newId, recordBytes, isLarge, patch);
+    return new Body(newId, recordBytes, dictionary, savedBytes, isLarge, patch);
+  }
+
+  public Body withPatch(byte[] newPatch) {
+    return new Body(id, recordBytes, dictionary, savedBytes, isLarge, newPatch);
   }
 
   @Override
@@ -150,6 +167,8 @@ public record Body(long id, int recordBytes, boolean isLarge, byte[] patch) {
     return other instanceof Body body
         && body.id == id
         && body.recordBytes == recordBytes
+        && body.dictionary == dictionary
+        && body.savedBytes == savedBytes
         && body.isLarge == isLarge
         && Arrays.equals(body.patch, patch);
   }

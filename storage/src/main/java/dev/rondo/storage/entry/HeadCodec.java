@@ -1,8 +1,6 @@
 package dev.rondo.storage.entry;
 
 import static dev.rondo.storage.entry.RowHeader.HEAD;
-import static dev.rondo.storage.entry.RowHeader.HEAD_OF_LARGE;
-import static dev.rondo.storage.entry.RowHeader.HEAD_OF_LOGGED;
 import static dev.rondo.storage.entry.RowHeader.STORED;
 import static dev.rondo.storage.entry.RowHeader.STORED_TREE;
 
@@ -36,8 +34,7 @@ public final class HeadCodec {
     if (body == null) {
       RowHeader.encode(row, row.entry().elements().collection() == 0 ? STORED : STORED_TREE, into);
     } else {
-      int version = body.isLogged() ? HEAD_OF_LOGGED : body.isLarge() ? HEAD_OF_LARGE : HEAD;
-      RowHeader.encode(row, version, into);
+      RowHeader.encode(row, RowHeader.versionOf(body), into);
       into.put(body.patch());
     }
     return into.written();

@@ -9,6 +9,7 @@ import static dev.rondo.storage.entry.RowFlags.INDEXED_AT_END;
 import static dev.rondo.storage.entry.RowFlags.INDEXED_EARLIER;
 import static dev.rondo.storage.entry.RowFlags.has;
 import static dev.rondo.storage.entry.RowHeader.HEAD;
+import static dev.rondo.storage.entry.RowHeader.HEAD_OF_COMPRESSED;
 import static dev.rondo.storage.entry.RowHeader.HEAD_OF_LARGE;
 import static dev.rondo.storage.entry.RowHeader.HEAD_OF_LOGGED;
 import static dev.rondo.storage.entry.RowHeader.OLD_TREE;
@@ -77,7 +78,7 @@ final class RowDecoder {
       ByteCursor bodyBytes,
       boolean borrows) {
     int version = from.get();
-    if (version < SENT || version > HEAD_OF_LOGGED) {
+    if (version < SENT || version > HEAD_OF_COMPRESSED) {
       throw StoreException.corrupt("row of unknown version " + version);
     }
     boolean isStored = version >= STORED;
@@ -86,7 +87,11 @@ final class RowDecoder {
     int flags = from.get() & 0xFF;
     long collection = version == OLD_TREE || version == STORED_TREE ? from.getLong() : 0;
     long bodyId = isHead ? Varint.read(from) : Body.NO_ID;
-    int recordBytes = version == HEAD_OF_LOGGED ? decodeRecordBytes(from) : 0;
+    int recordBytes = version >= HEAD_OF_LOGGED ? Varint.readPositive(from, Body.PART_BYTES) : 0;
+    boolean isCompressed = version == HEAD_OF_COMPRESSED;
+    int dictionary =
+        isCompressed ? Varint.readPositive(from, Integer.MAX_VALUE) : Body.NO_DICTIONARY;
+    int savedBytes = isCompressed ? Varint.readPositive(from, Body.PART_BYTES) : 0;
     long created = isStored ? Varint.read(from) : UNKNOWN;
     long weight = isStored ? Varint.read(from) : UNKNOWN;
     VectorClock clock = ClockCodec.decode(from);
@@ -116,7 +121,10 @@ final class RowDecoder {
         created == UNKNOWN
             ? new Entry(type, clock, expireAt, expirySet, elements)
             : new Entry(type, clock, expireAt, expirySet, created, elements);
-    Body body = isHead ? new Body(bodyId, recordBytes, version == HEAD_OF_LARGE, patch) : null;
+    Body body =
+        isHead
+            ? new Body(bodyId, recordBytes, dictionary, savedBytes, version == HEAD_OF_LARGE, patch)
+            : null;
     if (mode == Mode.WHOLE
         && (from.hasRemaining()
             || elements.latestHybridTime() != latest
@@ -125,14 +133,6 @@ final class RowDecoder {
     }
     return new StoredRow(
         entry, has(flags, INDEXED_AT_END) ? entry.endMillis() : indexedEarlier, body);
-  }
-
-  private static int decodeRecordBytes(ByteCursor from) {
-    long bytes = Varint.read(from);
-    if (bytes <= 0 || bytes > Body.PART_BYTES) {
-      throw StoreException.corrupt("a small body of " + bytes + " bytes");
-    }
-    return (int) bytes;
   }
 
   private static byte[] rest(ByteCursor from) {

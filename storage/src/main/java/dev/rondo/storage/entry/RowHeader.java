@@ -36,7 +36,18 @@ final class RowHeader {
   /** Refers to a body in the body log. */
   static final int HEAD_OF_LOGGED = 7;
 
+  /** Refers to a compressed body in the body log. */
+  static final int HEAD_OF_COMPRESSED = 8;
+
   private RowHeader() {}
+
+  /** The row version of a head. */
+  static int versionOf(Body body) {
+    if (body.isLogged()) {
+      return body.isCompressed() ? HEAD_OF_COMPRESSED : HEAD_OF_LOGGED;
+    }
+    return body.isLarge() ? HEAD_OF_LARGE : HEAD;
+  }
 
   static int sizeOf(StoredRow row) {
     Entry entry = row.entry();
@@ -65,6 +76,10 @@ final class RowHeader {
       Varint.write(body.id(), into);
       if (body.isLogged()) {
         Varint.write(body.recordBytes(), into);
+      }
+      if (body.isCompressed()) {
+        Varint.write(body.dictionary(), into);
+        Varint.write(body.savedBytes(), into);
       }
     }
     if (rowVersion != SENT) {

@@ -52,6 +52,11 @@ public final class DurableFiles {
     move(unfinished, file);
   }
 
+  /** Whether a file is what {@link #write} leaves when it is interrupted. */
+  public static boolean isUnfinished(Path file) {
+    return file.toString().endsWith(UNFINISHED);
+  }
+
   /** As {@link #write}; only the system user that the process runs as can read the file. */
   public static void writePrivately(Path file, byte[] content) throws IOException {
     write(file, content, PosixFilePermissions.asFileAttribute(OWNER_ONLY));

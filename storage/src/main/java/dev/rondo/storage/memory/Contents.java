@@ -1,6 +1,8 @@
 package dev.rondo.storage.memory;
 
 import dev.rondo.storage.bytes.ByteCursor;
+import dev.rondo.storage.compression.CompressedBody;
+import dev.rondo.storage.compression.Decompressor;
 import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.BodyCodec;
 import dev.rondo.storage.entry.Elements;
@@ -23,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  * long strings and collections of many elements are objects, because decoding them for each command
  * would take too long. They cannot be evicted until the table has them.
  *
+ * <p>While memory is plentiful, a read <i>expands</i> a compressed body: its cell then has the
+ * plain bytes, followed by the compressed ones. Later reads need not decompress it, and it shrinks
+ * again without being compressed.
+ *
  * <p>Thread-safe. A handle is used under the latch of its owner.
  */
 final class Contents {
@@ -37,13 +43,18 @@ final class Contents {
   // A handle has its kind, and then a cell's length and address, or an object's number.
   private static final int KIND_SHIFT = 62;
 
+  private static final long EXPANDED = 1L << KIND_SHIFT;
   private static final long CACHED = 2L << KIND_SHIFT;
   private static final long OBJECT = 3L << KIND_SHIFT;
   private static final long ADDRESS_MASK = (1L << Cells.ADDRESS_BITS) - 1;
 
   /** The last cell that a thread has borrowed; it stays in the CPU cache. */
   private static final ThreadLocal<ByteCursor> BORROWED =
-      ThreadLocal.withInitial(() -> ByteCursor.allocate(Cells.MAX_CELL_BYTES));
+      ThreadLocal.withInitial(() -> ByteCursor.allocate(CompressedBody.MAX_PLAIN_BYTES));
+
+  /** For the reads that copy their values, and must leave a borrowed body as it is. */
+  private static final ThreadLocal<byte[]> DECOMPRESSED =
+      ThreadLocal.withInitial(() -> new byte[CompressedBody.MAX_PLAIN_BYTES]);
 
   /** Contents as objects. */
   private static final class Held {
@@ -59,32 +70,47 @@ final class Contents {
   /** Copies of bodies. */
   final Cells cached;
 
+  /** Each has the length of the plain body (2), that body, and the compressed one. */
+  final Cells expanded;
+
   private final Budget budget;
+  private final Decompressor decompressor;
   private final Map<Long, Held> objects = new ConcurrentHashMap<>();
   private final AtomicLong lastObject = new AtomicLong();
   private final AtomicLong objectBytes = new AtomicLong();
   private Iterator<Held> hand = Collections.emptyIterator();
 
-  Contents(Budget budget) {
+  Contents(Budget budget, Decompressor decompressor) {
+    this.decompressor = decompressor;
     this.budget = budget;
 
     this.cached = new Cells(budget, true);
+    this.expanded = new Cells(budget, true);
   }
 
   static boolean isObject(long handle) {
     return (handle & OBJECT) == OBJECT;
   }
 
+  /** Whether they are a cell, which may be an expanded one. */
   static boolean isCached(long handle) {
-    return (handle & OBJECT) == CACHED;
+    return handle != NONE && !isObject(handle);
+  }
+
+  private static boolean isExpanded(long handle) {
+    return (handle & OBJECT) == EXPANDED;
+  }
+
+  private Cells poolOf(long cell) {
+    return isExpanded(cell) ? expanded : cached;
   }
 
   private static int length(long handle) {
     return (int) ((handle & ~OBJECT) >>> Cells.ADDRESS_BITS);
   }
 
-  private static long handle(int length, long address) {
-    return address == Cells.NONE ? NONE : CACHED | (long) length << Cells.ADDRESS_BITS | address;
+  private static long handle(long kind, int length, long address) {
+    return address == Cells.NONE ? NONE : kind | (long) length << Cells.ADDRESS_BITS | address;
   }
 
   /** The length of the cell for the contents of a loaded entry; 0 if they are kept as objects. */
@@ -102,14 +128,14 @@ final class Contents {
       return replaceByObject(handle, entry.elements(), owner);
     }
     long address = handle & ADDRESS_MASK;
-    if (length == 0 || !isCached(handle) || !cached.suits(address, length)) {
+    if (length == 0 || (handle & OBJECT) != CACHED || !cached.suits(address, length)) {
       free(handle);
       if (length == 0 || budget.isFarExceeded()) {
         return NONE;
       }
       address = cached.allocate(length, owner);
     }
-    long next = handle(length, address);
+    long next = handle(CACHED, length, address);
     ByteCursor cell = bytes(next);
     if (cell == null) {
       free(next);
@@ -117,6 +143,19 @@ final class Contents {
     }
     BodyCodec.encode(Body.NO_ID, entry, cell);
     return next;
+  }
+
+  /** Replaces some contents by a body as the body log has it. */
+  long replace(long handle, byte[] body, int owner) {
+    free(handle);
+    return body.length > cached.maxCellBytes() || budget.isFarExceeded()
+        ? NONE
+        : add(ByteCursor.wrap(body), owner);
+  }
+
+  private long add(ByteCursor body, int owner) {
+    int length = body.remaining();
+    return handle(CACHED, length, cached.add(body.array(), body.position(), length, owner));
   }
 
   /** The contents of a row that has kept its body. A cell stays, because the head has the patch. */
@@ -165,10 +204,10 @@ final class Contents {
    */
   long cache(StoredRow row, byte @Nullable [] body, int owner) {
     Entry entry = row.entry();
-    if (flatLength(entry) > 0) {
+    if (flatLength(entry) > 0 || (body != null && CompressedBody.isAt(ByteCursor.wrap(body)))) {
       byte[] bytes = body != null ? body : BodyCodec.encode(Body.NO_ID, entry);
       if (bytes.length <= cached.maxCellBytes()) {
-        return handle(bytes.length, cached.add(bytes, 0, bytes.length, owner));
+        return add(ByteCursor.wrap(bytes), owner);
       }
     }
     return isTooLarge(entry.elements()) ? NONE : replaceByObject(NONE, entry.elements(), owner);
@@ -179,9 +218,9 @@ final class Contents {
     return elements.memoryBytes() > budget.maxKeptBytes() / 16;
   }
 
-  /** The bytes of a cell; null for other contents. */
+  /** The body in a cell, as the disk has it; null for other contents. */
   byte @Nullable [] copyCached(long handle) {
-    ByteCursor cell = isCached(handle) ? bytes(handle) : null;
+    ByteCursor cell = isCached(handle) ? stored(handle) : null;
     if (cell == null) {
       return null;
     }
@@ -196,10 +235,12 @@ final class Contents {
   /** Moves a cell out of a draining slab. */
   long relocate(long handle, int owner) {
     long address = handle & ADDRESS_MASK;
-    if (!isCached(handle) || !cached.slab(address).isDraining) {
+    if (!isCached(handle) || !poolOf(handle).slab(address).isDraining) {
       return handle;
     }
-    long next = handle(length(handle), cached.copy(address, length(handle), owner));
+    long next =
+        handle(
+            handle & OBJECT, length(handle), poolOf(handle).copy(address, length(handle), owner));
     free(handle);
     return next;
   }
@@ -208,19 +249,59 @@ final class Contents {
     if (isObject(handle)) {
       countObjects(-Objects.requireNonNull(objects.remove(handle)).weightBytes);
     } else if (handle != NONE) {
-      cached.free(handle & ADDRESS_MASK);
+      poolOf(handle).free(handle & ADDRESS_MASK);
     }
   }
 
   private @Nullable ByteCursor bytes(long handle) {
     long address = handle & ADDRESS_MASK;
-    byte[] bytes = cached.array(address);
+    byte[] bytes = poolOf(handle).array(address);
     return bytes == null ? null : ByteCursor.wrap(bytes, Cells.offset(address), length(handle));
   }
 
-  /** The address of a handle's cell, or {@link Cells#NONE}; the handle may be any number. */
-  static long addressOf(long handle) {
-    return isCached(handle) ? handle & ADDRESS_MASK : Cells.NONE;
+  private @Nullable ByteCursor stored(long handle) {
+    ByteCursor cell = bytes(handle);
+    if (cell != null && isExpanded(handle)) {
+      var unused = cell.skip(cell.getShort());
+    }
+    return cell;
+  }
+
+  /** Drops the plain bytes of an expanded cell; other contents stay. */
+  long shrink(long handle, int owner) {
+    if (!isExpanded(handle)) {
+      return handle;
+    }
+    ByteCursor body = stored(handle);
+    long next = body == null ? NONE : add(body, owner);
+    free(handle);
+    return next;
+  }
+
+  private long expand(long handle, ByteCursor plain, int owner) {
+    int length = Short.BYTES + plain.remaining() + length(handle);
+    if (length > expanded.maxCellBytes()) {
+      return handle;
+    }
+    long next = handle(EXPANDED, length, expanded.allocate(length, owner));
+    ByteCursor from = bytes(handle);
+    ByteCursor into = bytes(next);
+    if (from == null || into == null) {
+      free(next);
+      return handle;
+    }
+    into.putShort((short) plain.remaining())
+        .put(plain.array(), plain.position(), plain.remaining())
+        .put(from.array(), from.position(), from.remaining());
+    free(handle);
+    return next;
+  }
+
+  /**
+   * The address of a handle's cell in a pool, or {@link Cells#NONE}; the handle may be any number.
+   */
+  long addressIn(Cells pool, long handle) {
+    return isCached(handle) && poolOf(handle) == pool ? handle & ADDRESS_MASK : Cells.NONE;
   }
 
   Elements elements(long object) {
@@ -232,25 +313,46 @@ final class Contents {
    *
    * @param needsElements whether a cell is worth decoding
    * @param borrows whether long values stay in this thread's copy of the cell
+   * @param isUse whether a client reads the row, so that it is worth expanding
    */
-  StoredRow load(Head head, boolean needsElements, boolean borrows) {
+  StoredRow load(Head head, boolean needsElements, boolean borrows, boolean isUse, int owner) {
     long handle = head.contents();
     if (isObject(handle)) {
       return head.row().with(elements(handle));
     }
     long address = handle & ADDRESS_MASK;
-    byte[] slab = needsElements && handle != NONE ? cached.array(address) : null;
+    byte[] slab = needsElements && handle != NONE ? poolOf(handle).array(address) : null;
     if (slab == null) {
       return head.row();
     }
     ByteCursor version = head.value();
     // a touch of an older format's row writes its first body, and so needs the contents for longer
     boolean lends = borrows && HeadCodec.isHead(version);
+    ByteCursor cell = ByteCursor.wrap(slab, Cells.offset(address), length(handle));
+    if (!isExpanded(handle) && CompressedBody.isAt(cell)) {
+      return loadCompressed(head, CompressedBody.decode(cell), lends, isUse, owner);
+    }
+    int length = isExpanded(handle) ? cell.getShort() : cell.remaining();
     ByteCursor body =
         lends
-            ? BORROWED.get().clear().put(slab, Cells.offset(address), length(handle)).flip()
-            : ByteCursor.wrap(slab, Cells.offset(address), length(handle));
+            ? BORROWED.get().clear().put(slab, cell.position(), length).flip()
+            : cell.part(length);
     return HeadCodec.decodeWithBody(version, body, lends);
+  }
+
+  private StoredRow loadCompressed(
+      Head head, CompressedBody body, boolean lends, boolean isUse, int owner) {
+    byte[] bytes = lends ? BORROWED.get().array() : DECOMPRESSED.get();
+    if (!decompressor.decompress(body, bytes)) {
+      free(head.contents());
+      head.contents(NONE);
+      return head.row(); // the disk decides whether the row is readable
+    }
+    ByteCursor plain = ByteCursor.wrap(bytes, 0, body.plainBytes());
+    if (isUse && budget.hasRoom()) {
+      head.contents(expand(head.contents(), plain, owner));
+    }
+    return HeadCodec.decodeWithBody(head.value(), plain, lends);
   }
 
   /** The memory of some contents, in bytes. */
@@ -277,6 +379,7 @@ final class Contents {
   void close() {
 
     cached.close();
+    expanded.close();
     countObjects(-objectBytes.get());
     objects.clear();
   }

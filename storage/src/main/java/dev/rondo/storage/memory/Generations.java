@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.change.BatchOperation;
 import dev.rondo.storage.change.PageSources;
 import dev.rondo.storage.change.StripedLocks;
+import dev.rondo.storage.compression.Decompressor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Generations {
   private final Budget budget;
+  private final Decompressor decompressor;
   private final Watermark watermark;
   private final long seed;
 
@@ -28,15 +30,21 @@ public final class Generations {
   @GuardedBy("this")
   private final List<Generation> removed = new ArrayList<>();
 
-  Generations(Budget budget, Watermark watermark, long seed, boolean isTableEmpty) {
+  Generations(
+      Budget budget,
+      Decompressor decompressor,
+      Watermark watermark,
+      long seed,
+      boolean isTableEmpty) {
     this.budget = budget;
+    this.decompressor = decompressor;
     this.watermark = watermark;
     this.seed = seed;
     this.current = withoutRows(isTableEmpty, false);
   }
 
   private Generation withoutRows(boolean isComplete, boolean replacesTable) {
-    RowTable rows = new RowTable(budget, seed, isComplete);
+    RowTable rows = new RowTable(budget, decompressor, seed, isComplete);
     return new Generation(
         ++lastGeneration, rows, new RowEvictor(rows, budget, watermark), replacesTable);
   }

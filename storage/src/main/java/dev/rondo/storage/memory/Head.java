@@ -286,6 +286,11 @@ final class Head {
     return Arrays.equals(bytes, at + KEY, at + KEY + keyLength(), rowKey, 0, rowKey.length);
   }
 
+  /** The key's physical database. */
+  int database() {
+    return bytes[at + KEY + RowKey.PREFIX_BYTES - 1] & 0xFF;
+  }
+
   /** The key's slot, without computing it again. */
   int slot() {
     return (bytes[at + KEY] & 0xFF) << 8 | (bytes[at + KEY + 1] & 0xFF);

@@ -1,5 +1,7 @@
 package dev.rondo.storage.memory;
 
+import dev.rondo.storage.change.DatabaseMap;
+
 /** Keeps the rows in memory within their limits, and reports their size. Thread-safe. */
 public final class MemoryLimiter {
 
@@ -36,6 +38,16 @@ public final class MemoryLimiter {
     evictor.tidy(MANY_STEPS / 32);
     evictor.makeRoom(steps);
     budget.trimSpare();
+  }
+
+  /**
+   * Evicts some flushed and idle rows; called regularly, not on event loops.
+   *
+   * @return whether many such rows stay because the table does not have them yet
+   */
+  public boolean evictUnused(DatabaseMap databases) {
+    Generation current = generations.current();
+    return current.evictor.evictUnused(databases, current.number, idleTimes.nowSecond());
   }
 
   /** Whether more rows can be cached without evicting others. */

@@ -32,21 +32,25 @@ final class Prefetcher {
       cells[i] = rows.indexOf(rowHashes[i]).guessAddress(rowHashes[i]);
     }
     sum += rows.heads.touch(cells);
-    if (withBodies && findBodies(cells)) {
-      sum += rows.contents.cached.touch(cells);
+    if (withBodies) {
+      sum += touchBodies(cells, rows.contents.cached) + touchBodies(cells, rows.contents.expanded);
     }
     if (sum == Integer.MIN_VALUE) {
       checksum = sum;
     }
   }
 
-  /** Replaces the addresses of heads by those of their bodies; returns whether there are any. */
-  private boolean findBodies(long[] cells) {
+  /** Reads those bodies of some heads that are in a pool. */
+  private int touchBodies(long[] heads, Cells pool) {
+    if (pool.weightBytes() == 0) {
+      return 0;
+    }
+    long[] cells = new long[heads.length];
     long any = Cells.NONE;
     for (int i = 0; i < cells.length; i++) {
-      cells[i] = Contents.addressOf(Head.guessContents(rows.heads, cells[i]));
+      cells[i] = rows.contents.addressIn(pool, Head.guessContents(rows.heads, heads[i]));
       any |= cells[i];
     }
-    return any != Cells.NONE;
+    return any == Cells.NONE ? 0 : pool.touch(cells);
   }
 }

@@ -95,7 +95,12 @@ final class RowEditor {
         keepsOld
             ? add(rows, index, rowHash, key, bytes, old)
             : cellFor(rows, index, rowHash, key, bytes, old);
-    contents = contentsOf(rows, contents, value, after, keepsBody, rowHash);
+    byte[] encoded = change.encodedBody();
+    if (encoded != null && (!keepsBody || Contents.isCached(contents))) {
+      contents = rows.contents.replace(contents, encoded, rowHash);
+    } else {
+      contents = contentsOf(rows, contents, value, after, keepsBody, rowHash);
+    }
     head.write(value, replaced, generation.number, contents, flagsOf(after, generation.number));
     if (old == null || change.changesEntry()) {
       head.lastUse(nowSecond);

@@ -1,6 +1,7 @@
 package dev.rondo.storage.memory;
 
 import dev.rondo.storage.bytes.SplitMix;
+import dev.rondo.storage.change.DatabaseMap;
 import dev.rondo.storage.entry.Body;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
@@ -11,8 +12,10 @@ import java.util.function.BooleanSupplier;
  * cells to empty whole slabs, and otherwise evicts what the table on the disk has, by the CLOCK
  * algorithm: a hand passes the cells, and evicts those that were not used since its last turn.
  *
- * <p>Contents go before heads, while these take at most two thirds of the memory: a head is enough
- * for a touch. Thread-safe; one thread evicts at a time, and the others do not wait for it.
+ * <p>Expanded bodies shrink before anything is evicted. Contents go before heads, while these take
+ * at most two thirds of the memory: a head is enough for a touch. {@link UnusedRows} evicts the
+ * heads that are not worth keeping. Thread-safe; one thread evicts at a time, and the others do not
+ * wait for it.
  */
 final class RowEvictor {
   /** The cells that the hand passes in a step: some ten microseconds. */
@@ -31,6 +34,7 @@ final class RowEvictor {
   private final Budget budget;
   private final Watermark watermark;
   private final ReentrantLock lock = new ReentrantLock(true);
+  private final UnusedRows unused;
   private long draws;
   private boolean isClosed;
 
@@ -39,6 +43,7 @@ final class RowEvictor {
     this.contents = rows.contents;
     this.budget = budget;
     this.watermark = watermark;
+    this.unused = new UnusedRows(rows, watermark, this::evictContents);
   }
 
   /** Frees memory until the rows fit the budget, or the work of so many steps is done. */
@@ -54,23 +59,33 @@ final class RowEvictor {
 
   /** Gives back the slabs that evictions, removals and the collector have emptied in part. */
   void tidy(int maxSteps) {
-    for (Slab lost : contents.cached.takeLost()) {
-      lock.lock(); // waits, because nothing else frees these cells
-      try {
-        if (!isClosed) {
-          contents.cached.drain(lost, this::relocate);
-        }
-      } finally {
-        lock.unlock();
-      }
-    }
-    for (Cells pool : List.of(rows.heads, contents.cached)) {
+    drainLost(contents.cached);
+    drainLost(contents.expanded);
+    for (Cells pool : List.of(rows.heads, contents.cached, contents.expanded)) {
       for (int i = 0;
           i < maxSteps
               && pool.freeBytes() > pool.weightBytes() / MAX_FREE_SHARE
               && locked(() -> pool.compact(this::relocate));
           i++) {}
     }
+  }
+
+  private void drainLost(Cells pool) {
+    for (Slab lost : pool.takeLost()) {
+      lock.lock(); // waits, because nothing else frees these cells
+      try {
+        if (!isClosed) {
+          pool.drain(lost, this::relocate);
+        }
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+
+  /** See {@link MemoryLimiter#evictUnused}. */
+  boolean evictUnused(DatabaseMap databases, int generation, int nowSecond) {
+    return unused.evict(databases, generation, nowSecond);
   }
 
   /** Runs a step unless another thread does; returns whether to go on. */
@@ -92,6 +107,10 @@ final class RowEvictor {
 
   /** Advances one of the hands; each kind loses in proportion to its memory. */
   private boolean evict() {
+    if (contents.expanded.weightBytes() > 0 && !budget.keepsTooMuch()) {
+      contents.expanded.advanceHand(STEP_CELLS, this::shrink);
+      return true;
+    }
     long cached = budget.keepsTooMuch() ? 0 : contents.cached.weightBytes();
     long objects = Contents.OBJECT_FACTOR * contents.objectBytes();
     long heads = mayEvictHeads(cached, objects) ? rows.heads.weightBytes() : 0;
@@ -110,6 +129,15 @@ final class RowEvictor {
     return true;
   }
 
+  private void shrink(int rowHash) {
+    rows.visit(
+        rowHash,
+        (head, index, place) -> {
+          head.contents(contents.shrink(head.contents(), rowHash));
+          return true;
+        });
+  }
+
   /** Whether heads take more than their share, or there are few contents that could go instead. */
   private boolean mayEvictHeads(long cachedBytes, long objectBytes) {
     long heads = rows.heads.weightBytes();
@@ -118,6 +146,7 @@ final class RowEvictor {
 
   private boolean ageContents(Head head, RowIndex index, int place) {
     if (!head.ageContents()) {
+      unused.contentsEvicted(head.lastUse());
       evictContents(head);
     }
     return true;

@@ -3,12 +3,14 @@ package dev.rondo.storage.memory;
 import dev.rondo.storage.bodies.BodyRecord;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.change.DatabaseMap;
+import dev.rondo.storage.compression.Decompressor;
 import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.RowKey;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -42,10 +44,15 @@ public final class RowMemory {
    * @param isTableEmpty whether there are no rows on the disk, so that none is looked up there
    */
   public RowMemory(
-      Limits limits, InstantSource clock, long opens, long seed, boolean isTableEmpty) {
+      Limits limits,
+      Decompressor decompressor,
+      InstantSource clock,
+      long opens,
+      long seed,
+      boolean isTableEmpty) {
     this.budget = new Budget(limits.keptBytes(), limits.allBytes());
     this.watermark = new Watermark(opens);
-    this.generations = new Generations(budget, watermark, seed, isTableEmpty);
+    this.generations = new Generations(budget, decompressor, watermark, seed, isTableEmpty);
     this.idleTimes = new IdleTimes(generations, clock);
     this.changes = new MemoryChanges(generations, new RowEditor(watermark), idleTimes);
     this.expiries = new PendingExpiries(generations);
@@ -167,6 +174,11 @@ public final class RowMemory {
     rows.visit(
         rows.rowHashOf(physical),
         (head, index, place) -> !head.isOf(physical) || !watermark.has(head.generation()));
+  }
+
+  /** The table has no rows of some physical databases any more; with everything locked. */
+  public void purged(BitSet ids) {
+    ids.stream().forEach(id -> generations.current().rows.setEvicted(id, false));
   }
 
   /** Drops a row of which the table has a newer state; only while no other thread runs. */

@@ -1,5 +1,7 @@
 package dev.rondo.storage.memory;
 
+import dev.rondo.storage.change.DatabaseMap;
+import dev.rondo.storage.compression.Decompressor;
 import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.StoredRow;
@@ -7,6 +9,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.SeededHash;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +45,11 @@ final class RowTable {
   private final RowIndex[] parts;
   private final int partShift;
 
+  /**
+   * 1 for each flushed physical database whose rows were evicted although the index is complete.
+   */
+  private final AtomicIntegerArray evicted = new AtomicIntegerArray(DatabaseMap.IDS);
+
   /** Work on a row, under its latch; it must not look up rows. */
   interface Visitor {
     /** Returns false if the row is to be removed. */
@@ -51,10 +59,10 @@ final class RowTable {
   /**
    * @param isComplete whether the table on the disk has no rows
    */
-  RowTable(Budget budget, long seed, boolean isComplete) {
+  RowTable(Budget budget, Decompressor decompressor, long seed, boolean isComplete) {
     this.hash = new SeededHash(seed);
     this.heads = new Cells(budget, false);
-    this.contents = new Contents(budget);
+    this.contents = new Contents(budget, decompressor);
     long count = Long.highestOneBit(budget.maxKeptBytes() / KEPT_BYTES_PER_PART);
     this.parts = new RowIndex[(int) Math.max(MIN_PARTS, Math.min(MAX_PARTS, count))];
     this.partShift = ROW_HASH_BITS - Integer.numberOfTrailingZeros(parts.length);
@@ -116,14 +124,14 @@ final class RowTable {
     try {
       int place = placeOf(index, rowHash, key);
       if (place == RowIndex.NOWHERE) {
-        return index.isComplete ? StoredRow.ABSENT : null;
+        return index.isComplete && evicted.get(key.database()) == 0 ? StoredRow.ABSENT : null;
       }
       Head head = head(index, place);
       head.use(useSecond != 0);
       if (useSecond != 0) {
         head.lastUse(useSecond);
       }
-      return contents.load(head, needsElements, borrows);
+      return contents.load(head, needsElements, borrows, useSecond != 0, rowHash);
     } finally {
       index.unlock();
     }
@@ -182,9 +190,7 @@ final class RowTable {
         if (visitor.keeps(head, index, place)) {
           place = index.next(place, rowHash);
         } else {
-          contents.free(head.contents());
-          heads.free(head.address);
-          index.remove(place);
+          remove(head, index, place);
           place = index.from(place, rowHash);
         }
       }
@@ -192,6 +198,18 @@ final class RowTable {
     } finally {
       index.unlock();
     }
+  }
+
+  /** Frees a row, under its latch. A later row may take its place. */
+  void remove(Head head, RowIndex index, int place) {
+    contents.free(head.contents());
+    heads.free(head.address);
+    index.remove(place);
+  }
+
+  /** Notes whether the table may have rows of a flushed physical database that are not here. */
+  void setEvicted(int database, boolean isEvicted) {
+    evicted.set(database, isEvicted ? 1 : 0);
   }
 
   /** Applies a function to a key's present state under its latch; null if it is not here. */

@@ -18,8 +18,8 @@
  * contents before heads. The cells of bodies are in memory that is only lent ({@code Budget},
  * {@code MemoryLimiter}).
  *
- * <p>In this module it may use {@code bodies}, {@code bytes}, {@code change}, {@code entry}, {@code
- * key}, {@code store} and {@code tree}.
+ * <p>In this module it may use {@code bodies}, {@code bytes}, {@code change}, {@code compression},
+ * {@code entry}, {@code key}, {@code store} and {@code tree}.
  */
 @NullMarked
 package dev.rondo.storage.memory;

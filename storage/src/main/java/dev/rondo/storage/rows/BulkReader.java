@@ -2,6 +2,7 @@ package dev.rondo.storage.rows;
 
 import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.bodies.BodyRecord;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.change.DatabaseMap;
 import dev.rondo.storage.change.PhysicalDatabases;
 import dev.rondo.storage.counts.RowCounts;
@@ -47,7 +48,10 @@ public final class BulkReader implements BulkReads {
   @Override
   public boolean isBodyScanCheaper(double share) {
     long logBytes = bodies.diskBytes();
-    return logBytes > counts.bytes() / 2 && logBytes < SINGLE_READ_FACTOR * share * counts.bytes();
+    long plainBytes = logBytes + bodies.usage().savedBytes();
+    // a single read takes whole blocks, however well the body is compressed
+    return plainBytes > counts.bytes() / 2
+        && logBytes < SINGLE_READ_FACTOR * share * counts.bytes();
   }
 
   @Override
@@ -69,8 +73,12 @@ public final class BulkReader implements BulkReads {
     Body body = head.body();
     // ids of emptied databases are used again
     if (body != null && body.isAt(position) && map == databases.current()) {
-      reader.accept(
-          record.key().inDatabase(database), BodyCodec.decode(head, record.cursor()).entry());
+      byte[] plain = bodies.dictionaries().plain(record.body());
+      if (plain != null) {
+        reader.accept(
+            record.key().inDatabase(database),
+            BodyCodec.decode(head, ByteCursor.wrap(plain)).entry());
+      }
     }
   }
 

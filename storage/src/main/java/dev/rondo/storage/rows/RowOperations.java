@@ -385,6 +385,7 @@ public final class RowOperations {
       StagedRows transaction = new StagedRows(new Anywhere(), databases.current(), true);
       T result = work.run(transaction);
       publisher.publish(StripedLocks.allStripes(), transaction.operations());
+      publisher.flushed(transaction.emptied());
       work.applied();
       return result;
     } finally {

@@ -1,14 +1,18 @@
 package dev.rondo.storage.rows;
 
 import dev.rondo.storage.bodies.BodyLog;
+import dev.rondo.storage.bodies.BodyRecord;
 import dev.rondo.storage.change.BatchOperation;
 import dev.rondo.storage.change.PhysicalDatabases;
 import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.change.StripedLocks;
 import dev.rondo.storage.commit.OpenBatch;
+import dev.rondo.storage.entry.Body;
+import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.memory.RowMemory;
 import dev.rondo.storage.table.UnreadableRows;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -72,6 +76,7 @@ public final class RowPublisher {
         } else if (operation instanceof BatchOperation.RemoveEverything removal) {
           removal.shown(memory.generations().removeEverything());
           databases.removedEverything();
+          bodies.usage().clear();
         }
       }
     } finally {
@@ -97,7 +102,25 @@ public final class RowPublisher {
 
   private void logBody(RowChange change) {
     open.checkAccepts(); // otherwise the bodies of refused changes would pile up
-    change.logged(bodies.append(change.key(), change.after().entry()));
+    Key key = change.key();
+    Entry entry = change.after().entry();
+    byte[] compressed = bodies.dictionaries().compress(key, entry);
+    Body body;
+    if (compressed == null) {
+      body = bodies.append(key, entry);
+    } else {
+      body = bodies.append(BodyRecord.of(key, compressed));
+      change.encodedBody(compressed);
+    }
+    change.logged(body);
+    bodies.recent().add(key, body);
+  }
+
+  /**
+   * New writes must not keep fragments of the sessions of some flushed physical databases alive.
+   */
+  void flushed(BitSet ids) {
+    bodies.dictionaries().flushed(ids);
   }
 
   private void show(RowChange change) {

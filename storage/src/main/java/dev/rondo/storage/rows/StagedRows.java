@@ -16,6 +16,7 @@ import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.StoreTransaction;
 import dev.rondo.storage.table.PageKeys;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +58,7 @@ final class StagedRows implements StoreTransaction.Rows {
   private final Map<Integer, Long> rowsAdded = new HashMap<>();
   private final Map<Integer, Long> liveAdded = new HashMap<>();
   private final List<BatchOperation> operations = new ArrayList<>();
+  private @Nullable BitSet emptied;
   private DatabaseMap map;
   private boolean mapChanged;
   private boolean flushed;
@@ -158,6 +160,8 @@ final class StagedRows implements StoreTransaction.Rows {
       }
       noteFlush(database, upTo);
     }
+    emptied = emptied();
+    emptied.set(map.physical(database));
     if (rows(map.physical(database)) == 0) {
       return;
     }
@@ -249,6 +253,11 @@ final class StagedRows implements StoreTransaction.Rows {
       all.add(new BatchOperation.MapDatabases(map));
     }
     return all;
+  }
+
+  /** The physical databases that were flushed, including those that had no rows. */
+  BitSet emptied() {
+    return emptied == null ? new BitSet() : emptied;
   }
 
   private boolean isEverythingEmpty() {

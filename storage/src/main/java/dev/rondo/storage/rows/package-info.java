@@ -4,8 +4,8 @@
  * {@code RowPublisher} makes a change visible.
  *
  * <p>In this module it may use {@code bodies}, {@code bytes}, {@code change}, {@code commit},
- * {@code counts}, {@code entry}, {@code key}, {@code memory}, {@code pages}, {@code store}, {@code
- * table} and {@code version}.
+ * {@code compression}, {@code counts}, {@code entry}, {@code key}, {@code memory}, {@code pages},
+ * {@code store}, {@code table} and {@code version}.
  */
 @NullMarked
 package dev.rondo.storage.rows;

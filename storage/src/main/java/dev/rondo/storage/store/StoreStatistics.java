@@ -38,7 +38,8 @@ public record StoreStatistics(
     long pendingRows,
     long stalledCommits,
     long lastSyncMillis,
-    boolean writable) {
+    boolean writable,
+    Compression.Figures compression) {
   /** The share of the reads that were answered from memory; 1 before the first. */
   public double hitRatio() {
     return cacheMisses == 0 ? 1 : (double) cacheHits / (cacheHits + cacheMisses);

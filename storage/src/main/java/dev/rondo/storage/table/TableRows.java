@@ -140,7 +140,10 @@ public final class TableRows {
     try {
       Body place = Objects.requireNonNull(head.body());
       body = place.isLogged() ? log.read(physical, place) : bodies.read(physical, place);
-      return body == null ? null : new Whole(BodyCodec.decode(head, ByteCursor.wrap(body)), body);
+      byte[] plain = body == null ? null : log.dictionaries().plain(body);
+      return body == null || plain == null
+          ? null
+          : new Whole(BodyCodec.decode(head, ByteCursor.wrap(plain)), body);
     } catch (StoreException e) {
       reportIfDamage(e, physical, body);
       return new Whole(StoredRow.UNREADABLE, new byte[0]);

@@ -6,8 +6,8 @@
  * <p>The other classes read and write what {@code storage/FORMAT.md} specifies, and keep track of
  * rows that cannot be read.
  *
- * <p>In this module it may use {@code bodies}, {@code bytes}, {@code change}, {@code counts},
- * {@code entry}, {@code files}, {@code key}, {@code store} and {@code tree}.
+ * <p>In this module it may use {@code bodies}, {@code bytes}, {@code change}, {@code compression},
+ * {@code counts}, {@code entry}, {@code files}, {@code key}, {@code store} and {@code tree}.
  */
 @NullMarked
 package dev.rondo.storage.table;

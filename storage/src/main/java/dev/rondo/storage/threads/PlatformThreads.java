@@ -26,10 +26,10 @@ public final class PlatformThreads implements StoreThreads {
   private static final long CLOSE_SECONDS = 60;
 
   /**
-   * For the purger, the sweeper, the collector, the reclaimer, and the forcing of the log each
-   * second.
+   * For the purger, the sweeper, the collector, the reclaimer, the learner, and the forcing of the
+   * log each second.
    */
-  private static final int TIMER_THREADS = 5;
+  private static final int TIMER_THREADS = 6;
 
   /** Few, because scans mostly use the CPU, which clients need more. */
   private static final int SCAN_THREADS = 2;

@@ -14,7 +14,9 @@ import dev.rondo.storage.table.Table;
 import dev.rondo.storage.table.UnreadableRows;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +32,9 @@ import org.slf4j.LoggerFactory;
  * <p>A round starts when the garbage has exceeded half the live bodies for a minute. It starts at
  * once when the garbage is twice the live bodies, or as large as the room on the disk. So the files
  * take 1.5 times the size of the bodies, or three times under very many writes.
+ *
+ * <p>Other rounds {@linkplain #rewrite rewrite} bodies, or only count heads for the {@link
+ * DictionaryCollector}.
  */
 public final class BodyCollector {
 
@@ -56,6 +61,19 @@ public final class BodyCollector {
   /** Moves that are committed together. */
   private static final int STEP_BODIES = 128;
 
+  /** Positions of the body log; the end is not included. */
+  private record Range(long start, long end) {
+    boolean overlaps(BodyLog.Segment file) {
+      return file.start() < end && file.start() + file.bytes() > start;
+    }
+
+    Range with(@Nullable Range other) {
+      return other == null
+          ? this
+          : new Range(Math.min(start, other.start), Math.max(end, other.end));
+    }
+  }
+
   private final BodyLog bodies;
   private final TableWriter writer;
   private final Table table;
@@ -65,6 +83,10 @@ public final class BodyCollector {
   private final DiskGuard guard;
   private final RowCounts counts;
   private final long fileBytes;
+  private final DictionaryCollector dictionaries;
+
+  /** The bodies that are to be compressed anew; null for none. */
+  private final AtomicReference<@Nullable Range> toRewrite = new AtomicReference<>();
 
   /** The files of the round in progress. */
   private @Nullable List<SparseFiles.Sparse> round;
@@ -105,16 +127,51 @@ public final class BodyCollector {
     this.guard = guard;
     this.counts = counts;
     this.fileBytes = fileBytes;
+    this.dictionaries = new DictionaryCollector(bodies, counts);
   }
 
   /** Begins a round or ends one: two calls, so that the simulator lets rows change between. */
   public synchronized void tick() {
     if (round != null) {
       finish();
-    } else if (commits.failure() == null && !writer.isFailing() && isDue()) {
+    } else if (commits.failure() == null && !writer.isFailing()) {
+      beginIfDue();
+    }
+  }
+
+  private void beginIfDue() {
+    Range range = toRewrite.get();
+    if (isDue()) {
       // a little above the average, so that equal files are all taken
       double average = 1 - (double) garbageBytes() / Math.max(1, bodies.diskBytes());
       begin(average + (1 - average) / 16);
+    } else if (range != null) {
+      rewriteSome(range);
+    } else if (dictionaries.isDue() && knowsAllHeads()) {
+      var unused = free(choose(survey(0, file -> false)));
+    }
+  }
+
+  /**
+   * Has the next rounds move the bodies between two positions, stored as new ones are. Never waits.
+   */
+  public void rewrite(long start, long end) {
+    toRewrite.updateAndGet(new Range(start, end)::with);
+  }
+
+  public boolean isRewriting() {
+    return toRewrite.get() != null;
+  }
+
+  /** The last round finds nothing to move, and deletes the dictionaries that were left. */
+  private void rewriteSome(Range range) {
+    commits.commitAndWait(); // so that the files have the whole range
+    List<BodyLog.Segment> freed = free(choose(survey(0, range::overlaps)));
+    if (freed.stream().noneMatch(range::overlaps) && !isCancelled) {
+      if (bodies.segments().stream().anyMatch(range::overlaps)) {
+        LOG.warn("some values were not compressed anew: the disk is too full, or they are corrupt");
+      }
+      toRewrite.compareAndSet(range, null);
     }
   }
 
@@ -133,7 +190,11 @@ public final class BodyCollector {
   private long garbageBytes() {
     long all = bodies.diskBytes();
     long counted = Math.min(all, correctionBytes + bodies.releasedBytes());
-    return Math.max(0, Math.max(counted, all - counts.bytes()));
+    return Math.max(0, Math.max(counted, all - storedBytes()));
+  }
+
+  private long storedBytes() {
+    return Math.max(0, counts.bytes() - bodies.usage().savedBytes());
   }
 
   private boolean isDue() {
@@ -150,7 +211,7 @@ public final class BodyCollector {
     long usual = ticksWithGarbage > PATIENT_TICKS ? lasting : GARBAGE_FACTOR * live;
     long allowed = Math.min(usual + 2 * fileBytes, guard.roomBytes());
     // on a full disk, too, a round must free enough to be worth reading all heads
-    long worthwhile = Math.max(allowed / 2, Math.max(counts.bytes(), fileBytes) / 32);
+    long worthwhile = Math.max(allowed / 2, Math.max(storedBytes(), fileBytes) / 32);
     return garbage > allowed && garbage - leftBytes > worthwhile;
   }
 
@@ -158,11 +219,29 @@ public final class BodyCollector {
     round = null;
 
     ticksWithGarbage = 0;
+    SparseFiles files = survey(maxShare, file -> false);
+    isMeasured = true;
+    leftBytes = files.denseGarbageBytes();
+    round = choose(files);
+  }
+
+  private boolean knowsAllHeads() {
+    return unreadable.isWhole(0, Slots.COUNT - 1);
+  }
+
+  /** Reads all heads, corrects the estimates, and deletes the dictionaries without rows. */
+  private SparseFiles survey(double maxShare, Predicate<BodyLog.Segment> rewritten) {
     long released = bodies.releasedBytes();
-    SparseFiles files = new SparseFiles(bodies.segments(), maxShare);
+    SparseFiles files = new SparseFiles(bodies.segments(), maxShare, rewritten);
+    DictionaryCollector.Census census = dictionaries.begin();
     // After this, a head refers to one of these files only if its row in the table does.
     List<Table.Cursor> cursor = new ArrayList<>(1);
-    writer.writeAllThen(() -> cursor.add(table.cursor(Family.ROWS, null, true)));
+    writer.writeThen(
+        endGeneration -> {
+          census.cut();
+          endGeneration.run();
+        },
+        () -> cursor.add(table.cursor(Family.ROWS, null, true)));
     try (Table.Cursor heads = cursor.get(0)) {
       RowWalk rows = new RowWalk(heads, unreadable);
       IntSupplier rowHash =
@@ -174,18 +253,23 @@ public final class BodyCollector {
         Body body = rows.body();
         if (body != null && body.isLogged()) {
           files.add(body, rowHash);
+          census.add(body);
         }
       }
     }
-    isMeasured = true;
     correctionBytes = files.garbageBytes() - released;
-    leftBytes = files.denseGarbageBytes();
-    if (unreadable.isWhole(0, Slots.COUNT - 1)) {
-      round = files.emptiest(guard.freeBytes() / 4);
-    } else {
-      LOG.warn("no disk space is freed: the heads in a damaged file may refer to any body");
-      leftBytes = garbageBytes();
+    if (knowsAllHeads() && !isCancelled) {
+      census.complete();
     }
+    return files;
+  }
+
+  private List<SparseFiles.Sparse> choose(SparseFiles files) {
+    if (!knowsAllHeads()) {
+      LOG.warn("no disk space is freed: the heads in a damaged file may refer to any body");
+      return List.of();
+    }
+    return isCancelled ? List.of() : files.emptiest(guard.freeBytes() / 4);
   }
 
   private void finish() {
@@ -195,12 +279,23 @@ public final class BodyCollector {
       return;
     }
     long before = correctionBytes;
+    var unused = free(ending);
+    if (correctionBytes == before) {
+      leftBytes = garbageBytes(); // another round would free nothing either
+    }
+  }
+
+  /** Moves the bodies out of some files, and returns those that it could delete. */
+  private List<BodyLog.Segment> free(List<SparseFiles.Sparse> files) {
+    List<BodyLog.Segment> freed = new ArrayList<>();
     List<SparseFiles.Sparse> emptied = new ArrayList<>();
-    for (SparseFiles.Sparse file : ending) {
+    for (SparseFiles.Sparse file : files) {
       if (file.count() == 0) {
         delete(file);
+        freed.add(file.segment);
       } else if (empties(file)) {
         emptied.add(file);
+        freed.add(file.segment);
       }
     }
     if (!emptied.isEmpty()) {
@@ -208,9 +303,8 @@ public final class BodyCollector {
       writer.writeAll();
       emptied.forEach(this::delete);
     }
-    if (correctionBytes == before) {
-      leftBytes = garbageBytes(); // another round would free nothing either
-    }
+    leftBytes = Math.min(leftBytes, garbageBytes());
+    return freed;
   }
 
   private void delete(SparseFiles.Sparse file) {
@@ -222,7 +316,7 @@ public final class BodyCollector {
   private boolean empties(SparseFiles.Sparse file) {
     boolean isEmpty = true;
     for (int i = 0; i < file.count() && !isCancelled; i++) {
-      isEmpty &= mover.moves(file.position(i), file.length(i), file.rowHash(i));
+      isEmpty &= mover.moves(file.position(i), file.length(i), file.rowHash(i), file.isRewritten);
       if ((i + 1) % STEP_BODIES == 0 || i + 1 == file.count()) {
         commits.commitAndWait();
         if (writer.isBehind()) {

@@ -160,6 +160,7 @@ public final class DatabasePurger {
     locks.lockExclusively();
     try {
       if (removals == databases.removals()) {
+        memory.purged(ids);
         DatabaseMap map = databases.current().purged(ids);
         publisher.publish(StripedLocks.allStripes(), List.of(new BatchOperation.MapDatabases(map)));
       }

@@ -38,7 +38,7 @@ public final class SpaceReclaimer {
 
   /**
    * @param diskBytes of the table and both logs
-   * @param liveBytes of the keys and values that clients see
+   * @param liveBytes of the keys and values that clients see, as they are stored
    * @param rows in the table, with tombstones
    * @param changes of rows, since the start
    */
@@ -95,7 +95,7 @@ public final class SpaceReclaimer {
     Table.Figures figures = table.figures();
     return new Usage(
         figures.diskBytes() + bodies.diskBytes() + memory.generations().current().replayCost(),
-        counts.bytes(),
+        Math.max(0, counts.bytes() - bodies.usage().savedBytes()),
         figures.rows(),
         commits.committedRows());
   }

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +23,9 @@ final class SparseFiles {
   static final class Sparse {
     final BodyLog.Segment segment;
 
+    /** Whether its bodies are to be compressed anew, however many are live. */
+    final boolean isRewritten;
+
     /** The offset of each body, and then its index in {@link #details}; 32 bits each. */
     private long[] bodies = {};
 
@@ -30,11 +34,13 @@ final class SparseFiles {
 
     private int count;
     private long liveBytes;
+    private long savedBytes;
 
     /** Whether its bodies are not remembered. */
     private boolean isSkipped;
 
-    private Sparse(BodyLog.Segment segment) {
+    private Sparse(BodyLog.Segment segment, boolean isRewritten) {
+      this.isRewritten = isRewritten;
       this.segment = segment;
     }
 
@@ -76,10 +82,15 @@ final class SparseFiles {
   /**
    * @param segments ascending
    * @param maxShare a file is sparse if at most this share of it is live
+   * @param rewritten the files that count as sparse in any case
    */
-  SparseFiles(List<BodyLog.Segment> segments, double maxShare) {
+  SparseFiles(
+      List<BodyLog.Segment> segments, double maxShare, Predicate<BodyLog.Segment> rewritten) {
     this.starts = segments.stream().mapToLong(BodyLog.Segment::start).toArray();
-    this.files = segments.stream().map(Sparse::new).toArray(Sparse[]::new);
+    this.files =
+        segments.stream()
+            .map(each -> new Sparse(each, rewritten.test(each)))
+            .toArray(Sparse[]::new);
     this.maxShare = maxShare;
   }
 
@@ -100,7 +111,12 @@ final class SparseFiles {
       return;
     }
     file.liveBytes += body.recordBytes();
-    if (!file.isSkipped && (file.share() > maxShare || remembered == MAX_BODIES)) {
+    file.savedBytes += body.savedBytes();
+    boolean isDense = file.share() > maxShare && !file.isRewritten;
+    // one file of well compressed bodies may have more, and would wait forever
+    boolean mustWait =
+        remembered >= MAX_BODIES && (file.count < remembered || file.savedBytes == 0);
+    if (!file.isSkipped && (isDense || mustWait)) {
       remembered -= file.count;
       file.resize(0);
       file.isSkipped = true;
@@ -139,8 +155,9 @@ final class SparseFiles {
     long left = maxLiveBytes;
     for (Sparse file :
         Stream.of(files).sorted(Comparator.comparingDouble(Sparse::share)).toList()) {
-      if (!file.isSkipped && file.liveBytes <= left) {
-        left -= file.liveBytes;
+      long movedBytes = file.liveBytes + (file.isRewritten ? file.savedBytes : 0);
+      if (!file.isSkipped && movedBytes <= left) {
+        left -= movedBytes;
         Arrays.sort(file.bodies, 0, file.count);
         chosen.add(file);
       }

@@ -215,16 +215,12 @@ public final class TableWriter implements AutoCloseable {
 
   /** Writes everything that was applied before this call; not for event loops. */
   public void writeAll() {
-    writeAllThen(() -> {});
-  }
-
-  /** As {@link #writeAll}, and then runs a task before the table changes again. */
-  public void writeAllThen(Runnable task) {
-    writeThen(Runnable::run, task);
+    writeThen(Runnable::run, () -> {});
   }
 
   /**
-   * As {@link #writeAllThen}, up to a point in time that the caller chooses.
+   * As {@link #writeAll}, up to a point in time that the caller chooses, and then runs a task
+   * before the table changes again.
    *
    * @param choice runs its argument once, at that point; the argument does not wait for the disk
    */

@@ -5,8 +5,9 @@
  * replaced bodies, are removed in the background.
  *
  * <p>In this module it may use {@code bodies}, {@code bytes}, {@code change}, {@code commit},
- * {@code counts}, {@code entry}, {@code key}, {@code log}, {@code memory}, {@code pages}, {@code
- * rows}, {@code store}, {@code table}, {@code threads}, {@code tree} and {@code version}.
+ * {@code compression}, {@code counts}, {@code entry}, {@code key}, {@code log}, {@code memory},
+ * {@code pages}, {@code rows}, {@code store}, {@code table}, {@code threads}, {@code tree} and
+ * {@code version}.
  */
 @NullMarked
 package dev.rondo.storage.writeback;

@@ -210,7 +210,7 @@ class LogCodecTest {
   @Test
   void movedBodyIsCheckedLikeANewOne() {
     StoredRow before = new StoredRow(FIRST, StoredRow.NOT_INDEXED, Body.logged(1, 38));
-    assertThat(written(RowChange.moveBody(KEY, before, 300)))
+    assertThat(written(RowChange.moveBody(KEY, before, Body.logged(300, 38))))
         .startsWith("0e")
         .endsWith(" [body 3/k 300 38, row 3/k D([1,1])]");
   }

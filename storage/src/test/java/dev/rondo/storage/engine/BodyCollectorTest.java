@@ -225,7 +225,7 @@ class BodyCollectorTest {
         new RowPublisher(
             parts.locks, parts.open, parts.bodies, parts.memory, parts.databases, parts.unreadable);
     new BodyMover(parts.bodies, parts.memory, parts.lookup, publisher, parts.databases)
-        .moves(body.id(), body.recordBytes(), 0);
+        .moves(body.id(), body.recordBytes(), 0, false);
     store.commit();
     store.mutate(key("k0"), store.touching(LATER)); // its record names the new place
     store.commit();

@@ -1,6 +1,7 @@
 package dev.rondo.storage.engine;
 
 import dev.rondo.storage.bodies.BodyFiles;
+import dev.rondo.storage.compression.DictionaryFiles;
 import dev.rondo.storage.log.LogFile;
 import dev.rondo.storage.table.Family;
 import java.io.IOException;
@@ -79,6 +80,11 @@ final class ControlledBodies implements BodyFiles {
   @Override
   public void delete(long start) throws IOException {
     inner.delete(start);
+  }
+
+  @Override
+  public DictionaryFiles dictionaries() {
+    return inner.dictionaries();
   }
 
   @Override

@@ -4,6 +4,7 @@ import static dev.rondo.storage.engine.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.SimilarValues;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Elements;
@@ -35,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What exists after a crash, at any moment of anything that the store does by itself. The files are
@@ -52,6 +55,7 @@ class CrashTest {
   private final long seed = System.nanoTime();
   private final Random random = new Random(seed);
   private int copies;
+  private boolean compresses;
 
   /** What each key holds, as text; of collections all elements. */
   private final Map<Key, String> model = new HashMap<>();
@@ -131,7 +135,20 @@ class CrashTest {
     return all;
   }
 
+  private void changeDictionaries(TestStore store) {
+    StoreParts parts = store.store.parts();
+    if (!parts.bodies.dictionaries().hasCurrent() || random.nextInt(20) == 0) {
+      store.useDictionaryOf(SimilarValues.of(0, random.nextInt(1000)));
+    } else if (random.nextInt(60) == 0) {
+      parts.collector.rewrite(0, parts.bodies.end());
+      parts.collector.tick();
+    }
+  }
+
   private void change(TestStore store) {
+    if (compresses) {
+      changeDictionaries(store);
+    }
     Key key = key(random.nextInt(DATABASES), "k" + random.nextInt(KEYS));
     switch (random.nextInt(24)) {
       case 0 -> {
@@ -169,7 +186,11 @@ class CrashTest {
           store.store.parts().collector.collectAll();
         }
       }
-      default -> store.set(key, "v" + random.nextInt(1000) + "x".repeat(random.nextInt(3000)));
+      default ->
+          store.set(
+              key,
+              (compresses ? SimilarValues.of(0, random.nextInt(1000)) : "v" + random.nextInt(1000))
+                  + "x".repeat(random.nextInt(3000)));
     }
     String now = store.transact(List.of(key), rows -> shown(rows.read(key)));
     if (now.equals(NOTHING)) {
@@ -179,8 +200,10 @@ class CrashTest {
     }
   }
 
-  @Test
-  void acknowledgedChangesAreAppliedExactlyOnce() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void acknowledgedChangesAreAppliedExactlyOnce(boolean withCompression) throws IOException {
+    compresses = withCompression;
     Path path = directory.resolve("data");
     TestStore store = TestStore.open(settings(path), ExpiryRules.NONE);
     try {
@@ -240,8 +263,10 @@ class CrashTest {
   }
 
   /** What was not forced may be lost in part; what is left is what some commit had left. */
-  @Test
-  void aPowerFailureTakesTheLastCommitsAndNothingElse() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPowerFailureTakesTheLastCommitsAndNothingElse(boolean withCompression) throws IOException {
+    compresses = withCompression;
     Path path = directory.resolve("data");
     try (TestStore store = TestStore.open(settings(path), ExpiryRules.NONE)) {
       for (int round = 0; round < Effort.of(4, 30); round++) {

@@ -11,6 +11,12 @@ final class CrashedFiles {
   private CrashedFiles() {}
 
   static Path copy(TestStore store, Path from, Path copy) throws IOException {
+    synchronized (store.store.parts().collector) {
+      return copyFiles(store, from, copy);
+    }
+  }
+
+  private static Path copyFiles(TestStore store, Path from, Path copy) throws IOException {
     // the log first: what is deleted from it afterwards is in the table by then
     while (!copies(from.resolve("log"), copy.resolve("log"))) {
       // a file was deleted in between, and what it had is in the table
@@ -20,6 +26,10 @@ final class CrashedFiles {
     if (Files.exists(from.resolve("bodies"))
         && !copies(from.resolve("bodies"), copy.resolve("bodies"))) {
       throw new IOException("bodies were collected during the copy");
+    }
+    while (Files.exists(from.resolve("dictionaries"))
+        && !copies(from.resolve("dictionaries"), copy.resolve("dictionaries"))) {
+      // a new one has got its name in between
     }
     Files.copy(from.resolve("NODE"), copy.resolve("NODE"));
     return copy;

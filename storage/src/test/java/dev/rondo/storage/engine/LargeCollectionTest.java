@@ -8,6 +8,7 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.Effort;
 import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.change.StripedLocks;
+import dev.rondo.storage.compression.Decompressor;
 import dev.rondo.storage.entry.ArrayElements;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
@@ -171,7 +172,13 @@ class LargeCollectionTest {
   @Test
   void collectionThatIsBeingWrittenLeavesRoomForOtherChanges() {
     RowMemory rows =
-        new RowMemory(new RowMemory.Limits(1L << 30, 1L << 30), InstantSource.system(), 1, 1, true);
+        new RowMemory(
+            new RowMemory.Limits(1L << 30, 1L << 30),
+            Decompressor.NONE,
+            InstantSource.system(),
+            1,
+            1,
+            true);
     ElementEdits all = new ElementEdits();
     IntStream.range(0, MEMBERS).forEach(i -> all.put(member(i), Scores.encode(i)));
     RowChange first = change(StoredRow.ABSENT, all);

@@ -8,6 +8,7 @@ import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bodies.BodyDirectory;
 import dev.rondo.storage.commit.BatchSink;
 import dev.rondo.storage.commit.ControlledSink;
+import dev.rondo.storage.compression.Dictionaries;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Elements;
@@ -36,7 +37,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -442,6 +445,24 @@ public final class TestStore implements AutoCloseable {
       memory.limiter().resize(new RowMemory.Limits(0, 0));
     } while (memory.limiter().weightBytes() < before);
     store.parts().shares.share(memory);
+  }
+
+  /** Compresses new values, with dictionaries that last for an hour. */
+  TestStore compressing() {
+    store.upgradeFormat();
+    store.compression().enable(Duration.ofHours(1));
+    return this;
+  }
+
+  /** Makes a dictionary of some text the current one at once, however few rows there are. */
+  void useDictionaryOf(String text) {
+    BitSet sources = new BitSet();
+    sources.set(store.parts().databases.current().physical(0));
+    Dictionaries.Sample sample =
+        new Dictionaries.Sample(List.of(bytes(text), bytes(text)), sources);
+    synchronized (store.parts().learner) {
+      assertThat(store.parts().bodies.dictionaries().learn(() -> sample, false)).isTrue();
+    }
   }
 
   /** Sweeps once, although the sweeper is paused. */

@@ -106,4 +106,13 @@ class BodyCodecTest {
     assertThatThrownBy(() -> OfferCodec.decodeRowOrOffer(head(patched())))
         .hasMessageContaining("body of another node");
   }
+
+  @Test
+  void headOfACompressedBodyNamesItsDictionary() {
+    Body body = Body.logged(300, 38, 7, 1000);
+    byte[] head = head(new StoredRow(second, 900, body));
+
+    assertThat(hex(head)).startsWith("08052a" + "ac02" + "26" + "07" + "e807" + "05d602");
+    assertThat(EntryCodec.decodeVersion(ByteCursor.wrap(head)).body()).isEqualTo(body);
+  }
 }

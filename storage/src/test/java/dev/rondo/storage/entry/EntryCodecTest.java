@@ -282,8 +282,8 @@ class EntryCodecTest {
 
   @Test
   void refusesAnUnknownVersion() {
-    assertThatThrownBy(() -> EntryCodec.decode(ByteCursor.wrap(new byte[] {8, 1, 1, 0})))
-        .hasMessageContaining("version 8");
+    assertThatThrownBy(() -> EntryCodec.decode(ByteCursor.wrap(new byte[] {9, 1, 1, 0})))
+        .hasMessageContaining("version 9");
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.rondo.storage.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.compression.Decompressor;
 import dev.rondo.storage.key.Key;
 import java.util.Arrays;
 import java.util.Random;
@@ -9,7 +10,8 @@ import org.junit.jupiter.api.Test;
 
 /** Look-ups compare different keys only if their hashes collide, which other tests seldom reach. */
 class HeadTest {
-  private final RowTable rows = new RowTable(new Budget(4 << 20, 4 << 20), 1, true);
+  private final RowTable rows =
+      new RowTable(new Budget(4 << 20, 4 << 20), Decompressor.NONE, 1, true);
 
   @Test
   void belongsToNoKeyThatDiffersInAByteInLengthOrInDatabase() {

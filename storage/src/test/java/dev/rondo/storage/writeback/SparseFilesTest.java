@@ -15,7 +15,8 @@ class SparseFilesTest {
               new BodyLog.Segment(1, 1000),
               new BodyLog.Segment(1001, 1000),
               new BodyLog.Segment(3001, 1000)),
-          0.5);
+          0.5,
+          file -> false);
 
   private void add(long position, int length) {
     files.add(Body.logged(position, length), () -> (int) -position);

@@ -10,7 +10,7 @@ package dev.rondo.server.admin.capacity;
  */
 public record Costs(double readMicros, double writeMicros, double busyCpus) {
   /** The run behind the default costs: three nodes on two cores, with plain clients. */
-  public static final Run DEFAULT_RUN = new Run(3, 1, 3, false, 10_000, 65, 2000);
+  public static final Run DEFAULT_RUN = new Run(3, 1, 3, false, 10_000, 65, 2000, 1);
 
   /** The mix of {@code rondo bench} has five reads for each write. */
   private static final double READ_SHARE = 5.0 / 6;
@@ -50,7 +50,8 @@ public record Costs(double readMicros, double writeMicros, double busyCpus) {
       boolean clusterClients,
       double requestsPerSecond,
       double micros,
-      long sessionBytes) {
+      long sessionBytes,
+      double compressionRatio) {
     /** The CPUs that the run kept busy for each event loop. */
     public double cpusPerLoop() {
       return requestsPerSecond * micros / MICROS_PER_SECOND / nodes / loops;

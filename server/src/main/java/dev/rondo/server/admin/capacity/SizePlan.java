@@ -18,6 +18,7 @@ import java.util.List;
  * @param memoryBytes {@code node-memory} of each node
  * @param diskBytes disk space of each node
  * @param networkBytes what each node sends per second, and about what it receives
+ * @param replaceSeconds how long a new node takes to fetch the sessions of a lost one
  * @param degraded the load of a node while the allowed number of others is down
  */
 public record SizePlan(
@@ -29,6 +30,7 @@ public record SizePlan(
     long memoryBytes,
     long diskBytes,
     long networkBytes,
+    long replaceSeconds,
     NodeLoad degraded) {
   /** The share of its CPUs, its disk and each serial stage that a node should use. */
   public static final double TARGET = 0.7;
@@ -64,6 +66,10 @@ public record SizePlan(
   /** A read from the disk fetches whole blocks. */
   private static final int DISK_BLOCK_BYTES = 4096;
 
+  // The CPU time of zstd for a kilobyte of a session.
+  private static final double COMPRESS_MICROS = 5;
+  private static final double DECOMPRESS_MICROS = 2;
+
   private static final double TOMBSTONE_SECONDS = 600;
   private static final double MICROS_PER_SECOND = 1e6;
   private static final long GB = 1L << 30;
@@ -74,6 +80,7 @@ public record SizePlan(
    *
    * @param sessions how many there are at once
    * @param sessionBytes the size of each
+   * @param compressionRatio that size over the stored one
    * @param sessionSeconds from a session's creation to its expiry; 0 if none expires
    * @param reads per second
    * @param writes per second
@@ -85,6 +92,7 @@ public record SizePlan(
   public record Load(
       long sessions,
       long sessionBytes,
+      double compressionRatio,
       double sessionSeconds,
       double reads,
       double writes,
@@ -95,6 +103,16 @@ public record SizePlan(
     /** How many nodes may fail while every session still has a majority of its replicas. */
     public int tolerable() {
       return copies - (copies / 2 + 1);
+    }
+
+    /** The size of a session in memory and on the disk. */
+    double storedBytes() {
+      return sessionBytes / compressionRatio;
+    }
+
+    /** The bytes of a session that pass through zstd, in kilobytes. */
+    double compressedKilobytes() {
+      return compressionRatio > 1 ? sessionBytes / 1024.0 : 0;
     }
 
     /** The sessions that expire per second. */
@@ -174,26 +192,32 @@ public record SizePlan(
             nodes, loops, load.copies(), load.clusterClients(), load.reads(), load.writes());
     Costs.Prices prices = machine.costs().prices(traffic);
     double fromDisk = Math.max(0, machine.diskReadMicros() - machine.costs().readMicros());
-    double read = prices.read() + load.diskShare() * fromDisk;
+    double read =
+        prices.read()
+            + load.diskShare() * fromDisk
+            + load.compressedKilobytes() * DECOMPRESS_MICROS;
+    double write = prices.write() + load.copies() * load.compressedKilobytes() * COMPRESS_MICROS;
     double churn = load.ends() * load.copies() * machine.endMicros() / MICROS_PER_SECOND;
-    double cores =
-        (load.reads() * read + load.writes() * prices.write()) / MICROS_PER_SECOND + churn;
+    double cores = (load.reads() * read + load.writes() * write) / MICROS_PER_SECOND + churn;
 
     double messages =
         load.reads() * (1 + traffic.sentPerRead()) + load.writes() * (1 + traffic.sentPerWrite());
     double sessions = (double) load.sessions() * load.copies() / nodes;
     double tombstones = load.ends() * TOMBSTONE_SECONDS * load.copies() / nodes;
-    double stored = sessions * (load.sessionBytes() + ROW_BYTES) + tombstones * ROW_BYTES;
-    long memory = memory(sessions * IN_MEMORY * (load.sessionBytes() + CACHED_BYTES));
+    double stored = sessions * (load.storedBytes() + ROW_BYTES) + tombstones * ROW_BYTES;
+    // rows travel uncompressed
+    double moved = stored + sessions * (load.sessionBytes() - load.storedBytes());
+    long memory = memory(sessions * IN_MEMORY * (load.storedBytes() + CACHED_BYTES));
     return new SizePlan(
         nodes,
         read,
-        prices.write(),
+        write,
         churn,
         cores,
         memory,
         (long) (stored * DISK_FACTOR / TARGET),
         (long) (messages * (load.sessionBytes() + MESSAGE_BYTES) / nodes),
+        Math.round(moved / MOVE_BYTES_PER_SECOND),
         nodeLoad(nodes - load.failures(), load, machine, cores, memory));
   }
 
@@ -203,9 +227,9 @@ public record SizePlan(
     double ends = load.ends() * stored;
     double diskReads = load.reads() * load.diskShare() / up;
     double diskTraffic =
-        writes * load.sessionBytes() * BODY_WRITES
+        writes * load.storedBytes() * BODY_WRITES
             + (writes + 2 * ends) * ROW_BYTES * ROW_WRITES
-            + diskReads * (load.sessionBytes() + DISK_BLOCK_BYTES);
+            + diskReads * (load.storedBytes() + DISK_BLOCK_BYTES);
     int threads = ThreadPlan.readThreads(Config.defaults(), machine.cores(), MemoryPlan.of(memory));
     return new NodeLoad(
         diskReads,
@@ -218,11 +242,6 @@ public record SizePlan(
   /** Whether no resource is used beyond the target. */
   public boolean isEnough() {
     return degraded.limit().share() <= TARGET;
-  }
-
-  /** How long a new node takes to fetch the sessions of a lost one. */
-  public long replaceSeconds() {
-    return Math.round(diskBytes * TARGET / DISK_FACTOR / MOVE_BYTES_PER_SECOND);
   }
 
   /**

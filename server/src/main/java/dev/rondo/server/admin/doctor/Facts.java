@@ -67,9 +67,15 @@ public record Facts(
    * @param reservedBytes the setting {@code min-free-disk}
    * @param isFull whether commands that add data are refused because the disk is full
    * @param isWritable false when it is full or has failed
+   * @param compressionPercent the compression ratio, times 100; null from release 0.2.0
    */
   public record Disk(
-      long dataBytes, long freeBytes, long reservedBytes, boolean isFull, boolean isWritable) {}
+      long dataBytes,
+      long freeBytes,
+      long reservedBytes,
+      boolean isFull,
+      boolean isWritable,
+      @Nullable Long compressionPercent) {}
 
   /**
    * How the data fits the memory.

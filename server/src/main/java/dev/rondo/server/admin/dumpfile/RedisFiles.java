@@ -66,7 +66,7 @@ public final class RedisFiles {
     boolean canLoad = Files.isRegularFile(dump) && newerLog == null && !isCluster;
     if (Files.exists(marker) && !canLoad) {
       throw new IOException(
-          "the load of %s was interrupted and cannot be repeated. To start empty, delete %s, db, log, bodies and %s in %s"
+          "the load of %s was interrupted and cannot be repeated. To start empty, delete %s, db, log, bodies, dictionaries and %s in %s"
               .formatted(dump, LOADING, Inventory.NAME, directory));
     }
     boolean isNew =

@@ -2,6 +2,7 @@ package dev.rondo.server.admin.metrics;
 
 import dev.rondo.server.admin.metrics.NodeFigures.Node;
 import dev.rondo.server.edge.tls.TlsReport;
+import dev.rondo.storage.store.Compression;
 import java.util.stream.Collectors;
 
 /**
@@ -120,6 +121,7 @@ final class InfoSections {
     addUse(section, figures);
     addScripts(section);
     addRatios(section, figures);
+    addCompression(section, figures.store().compression());
     return section
         .add("mem_not_counted_for_evict", 0)
         .add("mem_replication_backlog", 0)
@@ -139,6 +141,15 @@ final class InfoSections {
         .add("mem_cluster_slot_migration_output_buffer", 0)
         .add("mem_cluster_slot_migration_input_buffer", 0)
         .add("mem_cluster_slot_migration_input_buffer_peak", 0);
+  }
+
+  private static void addCompression(InfoSection section, Compression.Figures compression) {
+    section
+        .add("rondo_compression_ratio", "%.2f", compression.ratio())
+        .add("rondo_compression_saved_bytes", compression.savedBytes())
+        .add("rondo_compression_dictionaries", compression.dictionaries())
+        .add("rondo_compression_current_dictionary", compression.currentDictionary())
+        .add("rondo_compression_rewrite_in_progress", compression.isRewriting() ? 1 : 0);
   }
 
   private static long peakMillis(NodeFigures figures) {

@@ -149,6 +149,14 @@ public final class NodeMetrics implements AutoCloseable {
         "table.reader.bytes", "Indexes and filters in memory.", StoreStatistics::tableReaderBytes);
     storeGauge(
         "disk.bytes", "Size of the table files and the body log.", StoreStatistics::diskBytes);
+    storeGauge(
+        "compression.ratio",
+        "Plain size of the values in the body log over their stored size.",
+        s -> s.compression().ratio());
+    storeGauge(
+        "compression.dictionaries",
+        "Compression dictionaries on the disk.",
+        s -> s.compression().dictionaries());
     storeGauge("rows", "Estimate of all rows.", StoreStatistics::estimatedRows);
     storeGauge(
         "tombstones",

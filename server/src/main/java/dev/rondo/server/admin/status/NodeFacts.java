@@ -149,7 +149,8 @@ public final class NodeFacts implements Supplier<Facts> {
         config.get(StorageSettings.DIR).toAbsolutePath().toFile().getUsableSpace(),
         config.get(StorageSettings.MIN_FREE_DISK),
         store.isDiskFull(),
-        statistics.writable());
+        statistics.writable(),
+        Math.round(100 * statistics.compression().ratio()));
   }
 
   private Facts.Memory memory() {
@@ -159,7 +160,7 @@ public final class NodeFacts implements Supplier<Facts> {
     boolean refuses = data.isLimitInForce() && !limits.mayEvictAny();
     return new Facts.Memory(
         data.bytes(),
-        plan.rowBytes() + plan.blockCacheBytes(),
+        (long) (plan.rowBytes() * store.compression().figures().ratio()) + plan.blockCacheBytes(),
         refuses ? data.maxmemory() : 0,
         history.lastMinute(History.Sample::reads),
         history.lastMinute(History.Sample::diskReads),

@@ -39,6 +39,7 @@ public final class CpuMeter implements Bench.Period {
 
   private long eventLoops;
   private @Nullable Long replicas;
+  private volatile @Nullable Long compressionPercent;
   private volatile @Nullable CompletableFuture<Double> secondsBefore;
   private double seconds = Double.NaN;
 
@@ -124,6 +125,7 @@ public final class CpuMeter implements Bench.Period {
 
   private double usedSeconds() throws IOException {
     double sum = 0;
+    List<Long> percents = new ArrayList<>();
     for (Map.Entry<String, ServerAddress> server : servers.entrySet()) {
       try (RedisConnection connection = RedisConnection.open(server.getValue())) {
         ServerInfo info = ServerInfo.ask(connection);
@@ -132,10 +134,15 @@ public final class CpuMeter implements Bench.Period {
         }
         sum += Double.parseDouble(info.text("used_cpu_sys"));
         sum += Double.parseDouble(info.text("used_cpu_user"));
+        String ratio = info.fields().get("rondo_compression_ratio");
+        if (ratio != null) {
+          percents.add(Math.round(100 * Double.parseDouble(ratio)));
+        }
       } catch (NumberFormatException e) {
         throw new IOException(server.getValue() + " does not report it", e);
       }
     }
+    compressionPercent = percents.stream().min(Long::compare).orElse(null);
     return sum;
   }
 
@@ -181,6 +188,7 @@ public final class CpuMeter implements Bench.Period {
         100 * total.errors() / total.requests(),
         eventLoops,
         replicas,
+        compressionPercent,
         traffic);
   }
 }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param errorPercent rounded down
  * @param eventLoops of all servers together; 0 if they do not say
  * @param replicas of each key; null unless the servers are Rondo, and allow CONFIG GET
+ * @param compressionPercent the lowest compression ratio of a server, times 100; null if none says
  */
 public record CpuUse(
     long servers,
@@ -20,6 +21,7 @@ public record CpuUse(
     long errorPercent,
     long eventLoops,
     @Nullable Long replicas,
+    @Nullable Long compressionPercent,
     Traffic traffic) {
   /** What the clients have sent, and how. */
   public record Traffic(Workload.Mix workload, long sessionBytes, boolean clusterClients) {}

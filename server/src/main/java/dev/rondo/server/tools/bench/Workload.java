@@ -7,6 +7,7 @@ import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -46,15 +47,20 @@ public final class Workload {
   private final byte[] ttl;
   private final RandomGenerator random;
   private final byte[] noise;
+  private final Supplier<byte[]> newSession;
   private final BitSet updated = new BitSet();
   private long logins;
   private @Nullable Request secondOfVisit;
 
+  /**
+   * @param isRealistic whether sessions are {@link RealisticSessions} instead of random bytes
+   */
   public Workload(
       Mix mix,
       String prefix,
       int sessions,
       int valueBytes,
+      boolean isRealistic,
       int ttlSeconds,
       RandomGenerator random) {
     this.mix = mix;
@@ -66,6 +72,7 @@ public final class Workload {
     this.versions = new Versions(mix == Mix.STRINGS ? sessions : 0, random.nextLong());
     this.noise = new byte[NOISE_BYTES + valueBytes];
     random.nextBytes(noise);
+    this.newSession = isRealistic ? new RealisticSessions(random)::next : () -> value(valueBytes);
   }
 
   /** Whether missing sessions and lost writes are detected. */
@@ -118,7 +125,7 @@ public final class Workload {
       updated.set(session);
       return set(session);
     } else if (draw < 119) {
-      return new Request(false, SET, loginKey(++logins), value(valueBytes), EX, LOGIN_SECONDS);
+      return new Request(false, SET, loginKey(++logins), newSession.get(), EX, LOGIN_SECONDS);
     }
     return new Request(false, DEL, loginKey(Math.max(0, logins - 100) & ~1L));
   }
@@ -156,11 +163,11 @@ public final class Workload {
   /** A logout ends the session that has just left the recent ones, so nothing creates it again. */
   private Request nextOfChurn(int draw) {
     if (draw < 3 || logins == 0) {
-      return new Request(false, SET, key(++logins), value(valueBytes), EX, ttl);
+      return new Request(false, SET, key(++logins), newSession.get(), EX, ttl);
     } else if (draw < 4) {
       return new Request(false, DEL, key(Math.max(0, logins - sessions)));
     } else if (draw < 12) {
-      return new Request(false, SET, recentKey(), value(valueBytes), EX, ttl);
+      return new Request(false, SET, recentKey(), newSession.get(), EX, ttl);
     }
     return draw < 20
         ? new Request(false, EXPIRE, recentKey(), ttl)
@@ -184,7 +191,7 @@ public final class Workload {
   }
 
   private Request set(int session) {
-    byte[] value = value(valueBytes);
+    byte[] value = newSession.get();
     Request request = new Request(false, SET, key(session), value, EX, ttl);
     request.session = session;
     request.version = versions.beginWrite(session, value);
@@ -196,7 +203,7 @@ public final class Workload {
   }
 
   private Request newHash(int session) {
-    return new Request(false, HSET, key(session), USER, value(valueBytes), ACCESSED, timestamp());
+    return new Request(false, HSET, key(session), USER, newSession.get(), ACCESSED, timestamp());
   }
 
   private byte[] key(long number) {

@@ -12,6 +12,7 @@ import dev.rondo.server.tools.bench.CpuUse;
 import dev.rondo.server.tools.bench.DiscoveredRoutes;
 import dev.rondo.server.tools.bench.Figures;
 import dev.rondo.server.tools.bench.Plot;
+import dev.rondo.server.tools.bench.RealisticSessions;
 import dev.rondo.server.tools.bench.Report;
 import dev.rondo.server.tools.bench.Routes;
 import dev.rondo.server.tools.bench.Workload;
@@ -97,6 +98,13 @@ final class BenchCommand implements Callable<Integer> {
       paramLabel = "BYTES",
       description = "Size of a session in bytes." + DEFAULT)
   private int bytes = 2000;
+
+  @Option(
+      names = "--realistic",
+      description =
+          "Sends compressible sessions of about 1,850 bytes, as web frameworks store them,"
+              + " instead of random bytes.")
+  private boolean isRealistic;
 
   @Option(
       names = "--ttl",
@@ -237,7 +245,14 @@ final class BenchCommand implements Callable<Integer> {
     requireRange("--bytes", bytes, mix.equals("strings") ? Workload.MIN_BYTES : 1, 1 << 20);
     require(ttl > 0, "--ttl must be positive");
     require(!prefix.isEmpty(), "--prefix must not be empty");
-    return new Workload(mix(), prefix, sessions, bytes, ttl, new SplittableRandom());
+    if (isRealistic) {
+      require(
+          !spec.commandLine().getParseResult().hasMatchedOption("--bytes"),
+          "--realistic and --bytes exclude each other");
+      require(mix() != Workload.Mix.GROWING, "--realistic does not apply to the workload growing");
+      bytes = RealisticSessions.MEAN_BYTES;
+    }
+    return new Workload(mix(), prefix, sessions, bytes, isRealistic, ttl, new SplittableRandom());
   }
 
   private Workload.Mix mix() {

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 
 /** Reads the output of {@code rondo bench --json} for {@code rondo plan}. */
 final class CostsFile {
@@ -62,6 +63,7 @@ final class CostsFile {
         cpu.traffic().clusterClients(),
         (double) cpu.requestsPerSecond(),
         cpu.nanosPerRequest() / 1e3,
-        cpu.traffic().sessionBytes());
+        cpu.traffic().sessionBytes(),
+        Objects.requireNonNullElse(cpu.compressionPercent(), 100L) / 100.0);
   }
 }

@@ -29,6 +29,7 @@ import picocli.CommandLine.TypeConversionException;
     sortOptions = false)
 final class PlanCommand implements Callable<Integer> {
   private static final int MAX_COPIES = 16;
+  private static final int MAX_RATIO = 1000;
 
   @Option(
       names = "--sessions",
@@ -45,6 +46,14 @@ final class PlanCommand implements Callable<Integer> {
       converter = Amount.class,
       description = "Size of a session. Default: ${DEFAULT-VALUE}")
   private long sessionBytes;
+
+  @Option(
+      names = "--compression-ratio",
+      paramLabel = "RATIO",
+      description =
+          "The rondo_compression_ratio that INFO shows for your sessions. Default: that of the"
+              + " run in --costs, or 1")
+  private @Nullable Double compressionRatio;
 
   @Option(
       names = "--session-minutes",
@@ -186,20 +195,11 @@ final class PlanCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    SizePlan.Load load =
-        new SizePlan.Load(
-            sessions,
-            sessionBytes,
-            60 * sessionMinutes,
-            (double) reads,
-            (double) writes,
-            diskPercent / 100,
-            clients.equals("cluster"),
-            copies,
-            failures);
     PlanReport report;
     try {
       Costs.Run run = costsFile == null ? Costs.DEFAULT_RUN : CostsFile.read(costsFile);
+      SizePlan.Load load =
+          load(Objects.requireNonNullElse(compressionRatio, run.compressionRatio()));
       SizePlan.Machine machine = machine(Costs.of(run));
       check(load, machine.costs());
       SizePlan plan =
@@ -215,6 +215,20 @@ final class PlanCommand implements Callable<Integer> {
       report.lines().forEach(out::println);
     }
     return 0;
+  }
+
+  private SizePlan.Load load(double ratio) {
+    return new SizePlan.Load(
+        sessions,
+        sessionBytes,
+        ratio,
+        60 * sessionMinutes,
+        (double) reads,
+        (double) writes,
+        diskPercent / 100,
+        clients.equals("cluster"),
+        copies,
+        failures);
   }
 
   private SizePlan.Machine machine(Costs measured) {
@@ -240,6 +254,8 @@ final class PlanCommand implements Callable<Integer> {
       mistake = "--session-minutes and --expiry-cost must be 0 or more";
     } else if (!(diskBandwidth > 0 && diskMillis >= 0)) {
       mistake = "--disk-bandwidth must be more than 0, and --disk-latency 0 or more";
+    } else if (!(load.compressionRatio() >= 1 && load.compressionRatio() <= MAX_RATIO)) {
+      mistake = "--compression-ratio must be 1 to " + MAX_RATIO;
     } else if (!load.clusterClients() && !clients.equals("plain")) {
       mistake = "--clients must be plain or cluster";
     } else if (nodes != null && (nodes < copies || nodes > SizePlan.MAX_NODES)) {

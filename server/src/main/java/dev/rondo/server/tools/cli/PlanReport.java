@@ -100,6 +100,11 @@ record PlanReport(SizePlan.Load load, SizePlan.Machine machine, Costs.Run run, S
             "Memory: room for the %.0f %% of the sessions that are used most; the others are read"
                 + " from the disk. The system needs a fifth beside node-memory.",
             100 * SizePlan.IN_MEMORY),
+        load.compressionRatio() > 1
+            ? text(
+                "Compression: sessions are %.1f times smaller in memory and on disk.",
+                load.compressionRatio())
+            : "Compression: none is assumed. Pass the ratio of your sessions with --compression-ratio.",
         load.clusterClients()
             ? "Network: clients use the leaseholder of each session, which sends writes to the replicas."
             : "Network: clients use any node, which forwards most requests. --clients cluster avoids that.",

@@ -90,6 +90,7 @@ function card({verdict, figures}, node) {
     h('dl',
       figure('Keys', () => short(its.keys)),
       figure('Data', () => bytes(its.storedBytes)),
+      figure('Compression', () => its.disk.compressionPercent ? `${(its.disk.compressionPercent / 100).toFixed(1)} ×` : '–'),
       figure('Disk free', () => bytes(its.disk.freeBytes)),
       figure('Clients', () => short(its.clients)),
       its?.leases && [

@@ -68,16 +68,16 @@ class CostsTest {
   })
   void predictsTheRunThatItWasDerivedFrom(
       int nodes, int loops, int copies, boolean clusterClients, double rate, double micros) {
-    Costs.Run run = new Costs.Run(nodes, loops, copies, clusterClients, rate, micros, 2000);
+    Costs.Run run = new Costs.Run(nodes, loops, copies, clusterClients, rate, micros, 2000, 1);
 
     assertThat(microsOfMix(Costs.of(run), run)).isCloseTo(micros, within(1e-6));
   }
 
   @Test
   void takesNoCreditForMoreLoadThanWasMeasured() {
-    Costs costs = Costs.of(new Costs.Run(1, 1, 1, false, 20_000, 32, 2000));
+    Costs costs = Costs.of(new Costs.Run(1, 1, 1, false, 20_000, 32, 2000, 1));
 
-    assertThat(microsOfMix(costs, new Costs.Run(1, 1, 1, false, 60_000, 17, 2000)))
+    assertThat(microsOfMix(costs, new Costs.Run(1, 1, 1, false, 60_000, 17, 2000, 1)))
         .isCloseTo(32, within(1e-6));
   }
 
@@ -85,9 +85,9 @@ class CostsTest {
   @ParameterizedTest
   @CsvSource({"3, 5000, 183", "3, 10000, 122", "3, 15000, 94", "1, 20000, 32"})
   void oneRunPredictsOthersOfItsMachine(int nodes, double rate, double micros) {
-    Costs costs = Costs.of(new Costs.Run(3, 1, 3, false, 20_000, 78, 2000));
+    Costs costs = Costs.of(new Costs.Run(3, 1, 3, false, 20_000, 78, 2000, 1));
 
-    assertThat(microsOfMix(costs, new Costs.Run(nodes, 1, nodes, false, rate, micros, 2000)))
+    assertThat(microsOfMix(costs, new Costs.Run(nodes, 1, nodes, false, rate, micros, 2000, 1)))
         .isCloseTo(micros, withinPercentage(20));
   }
 }

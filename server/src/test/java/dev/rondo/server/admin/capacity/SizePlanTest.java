@@ -16,11 +16,11 @@ class SizePlanTest {
   }
 
   private static SizePlan.Load load(double reads, double writes, int failures) {
-    return new SizePlan.Load(1_000_000, 1_900, 0, reads, writes, 0, false, 3, failures);
+    return new SizePlan.Load(1_000_000, 1_900, 1, 0, reads, writes, 0, false, 3, failures);
   }
 
   private static SizePlan.Load idle(long sessions, double sessionSeconds) {
-    return new SizePlan.Load(sessions, 1_900, sessionSeconds, 0, 0, 0, false, 3, 1);
+    return new SizePlan.Load(sessions, 1_900, 1, sessionSeconds, 0, 0, 0, false, 3, 1);
   }
 
   @Test
@@ -58,7 +58,7 @@ class SizePlanTest {
 
   @Test
   void readFromTheDiskIsNotForwardedAgain() {
-    SizePlan.Load tenth = new SizePlan.Load(1_000_000, 1_900, 0, 1_000, 0, 0.1, false, 3, 1);
+    SizePlan.Load tenth = new SizePlan.Load(1_000_000, 1_900, 1, 0, 1_000, 0, 0.1, false, 3, 1);
     double more =
         SizePlan.withNodes(6, tenth, MACHINE).readMicros()
             - SizePlan.withNodes(6, load(1_000, 0, 1), MACHINE).readMicros();
@@ -92,7 +92,7 @@ class SizePlanTest {
 
   @Test
   void aSerialStageNeedsMoreNodesWhateverTheCores() {
-    SizePlan.Load cold = new SizePlan.Load(1_000, 1_900, 0, 20_000, 0, 1, true, 3, 1);
+    SizePlan.Load cold = new SizePlan.Load(1_000, 1_900, 1, 0, 20_000, 0, 1, true, 3, 1);
 
     SizePlan plan = SizePlan.of(cold, machine(8, Long.MAX_VALUE, 1));
 
@@ -107,5 +107,24 @@ class SizePlanTest {
     assertThat(SizePlan.of(load, machine(64, Long.MAX_VALUE, 0.2)).nodes())
         .isEqualTo(SizePlan.of(load, machine(10, Long.MAX_VALUE, 0.2)).nodes())
         .isLessThan(SizePlan.of(load, machine(6, Long.MAX_VALUE, 0.2)).nodes());
+  }
+
+  @Test
+  void compressionSavesMemoryAndDiskButNoNetwork() {
+    SizePlan plain =
+        SizePlan.withNodes(
+            6, new SizePlan.Load(100_000_000, 1_900, 1, 0, 5_000, 1_000, 0, false, 3, 1), MACHINE);
+    SizePlan compressed =
+        SizePlan.withNodes(
+            6,
+            new SizePlan.Load(100_000_000, 1_900, 3.8, 0, 5_000, 1_000, 0, false, 3, 1),
+            MACHINE);
+
+    assertThat((double) compressed.diskBytes() / plain.diskBytes()).isBetween(0.29, 0.31);
+    assertThat(compressed.memoryBytes()).isLessThan(plain.memoryBytes() / 2);
+    assertThat(compressed.degraded().diskTraffic()).isLessThan(plain.degraded().diskTraffic());
+    assertThat(compressed.cores()).isGreaterThan(plain.cores());
+    assertThat(compressed.networkBytes()).isEqualTo(plain.networkBytes());
+    assertThat(compressed.replaceSeconds()).isEqualTo(plain.replaceSeconds());
   }
 }

@@ -19,6 +19,7 @@ import dev.rondo.server.config.ConfigSources;
 import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.session.Monitors;
+import dev.rondo.storage.store.Compression;
 import dev.rondo.storage.store.StoreStatistics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -163,7 +164,25 @@ final class AdminClient implements AutoCloseable {
         new NodeFigures.StoredData(0, 0, "noeviction", true, 0, 0),
         new ProcessFigures(100, 200, 1000, 10, 20, 300, 10_000, 1, 2),
         new ServerFigures(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 14, 11, 12, 13, 400, 0, 0, 0, 0, 0, 0),
-        new StoreStatistics(60, 40, 25, 30, 40, 20, 5000, 50, 0, 6, 0, 7, 8, 9, 10, 11, true),
+        new StoreStatistics(
+            60,
+            40,
+            25,
+            30,
+            40,
+            20,
+            5000,
+            50,
+            0,
+            6,
+            0,
+            7,
+            8,
+            9,
+            10,
+            11,
+            true,
+            Compression.Figures.NONE),
         new NodeFigures.Saves(false, 0, true, -1, -1, 0, 0),
         new TreeMap<>(),
         new TreeMap<>(),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.admin.metrics.NodeFigures;
 import dev.rondo.server.admin.metrics.ProcessFigures;
+import dev.rondo.storage.store.Compression;
 import dev.rondo.storage.store.StoreStatistics;
 import org.junit.jupiter.api.Test;
 
@@ -45,7 +46,25 @@ final class MemoryReportTest {
             new ProcessFigures(
                 heapMib * MIB, 0, 100 * MIB, 0, 0, residentMib * MIB, 1000 * MIB, 0, 0),
             any.server(),
-            new StoreStatistics(hits, misses, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, true),
+            new StoreStatistics(
+                hits,
+                misses,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                true,
+                Compression.Figures.NONE),
             any.saves(),
             any.commands(),
             any.errors(),

@@ -49,11 +49,11 @@ class HeadroomTest {
 
   @Test
   void oneSmallDiskIsEnough() {
-    allHave("disk", new Facts.Disk(60 * MB, 50 * MB, 10 * MB, false, true));
+    allHave("disk", new Facts.Disk(60 * MB, 50 * MB, 10 * MB, false, true, null));
     assertThat(veto(true)).isEmpty();
     facts.put(
         new NodeId(2),
-        Layouts.facts("disk", new Facts.Disk(60 * MB, 50 * MB, 30 * MB, false, true)));
+        Layouts.facts("disk", new Facts.Disk(60 * MB, 50 * MB, 30 * MB, false, true, null)));
     assertThat(veto(true)).contains("rondo-1", "usable disk: 80.0 MB").doesNotContain("rondo-0");
   }
 

@@ -16,6 +16,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HashFields;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.store.Compression;
 import dev.rondo.storage.store.StoreStatistics;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
@@ -140,6 +141,7 @@ final class NodeFiguresFixture {
         209,
         210,
         1_700_000_089_000L,
-        true);
+        true,
+        new Compression.Figures(3.25, 2048 * MB, 2, 7, false));
   }
 }

@@ -153,7 +153,7 @@ class BenchTest {
         new Bench(
             servers,
             routes,
-            new Workload(mix, "own:", sessions, 20, 60, new SplittableRandom(1)),
+            new Workload(mix, "own:", sessions, 20, false, 60, new SplittableRandom(1)),
             load);
     bench.fill();
     return bench;

@@ -24,7 +24,7 @@ class PlanCommandTest {
   private static final CpuUse.Traffic TRAFFIC =
       new CpuUse.Traffic(Workload.Mix.STRINGS, 2000, false);
   private static final String RUN =
-      Json.of(Map.of("total", 1.5, "cpu", new CpuUse(3, 150_000, 6000, 0, 3, 3L, TRAFFIC)));
+      Json.of(Map.of("total", 1.5, "cpu", new CpuUse(3, 150_000, 6000, 0, 3, 3L, null, TRAFFIC)));
 
   @TempDir Path directory;
 
@@ -94,5 +94,15 @@ class PlanCommandTest {
   })
   void refusesWrongOptions(String option, String value) {
     assertThat(plan(2, LARGE + option + " " + value)).startsWith(option);
+  }
+
+  @Test
+  void takesTheCompressionRatioFromItsOptionOrFromARun() throws IOException {
+    String run =
+        costs(Json.of(Map.of("cpu", new CpuUse(3, 150_000, 6000, 0, 3, 3L, 330L, TRAFFIC))));
+
+    assertThat(plan(0, AS_MEASURED + run)).contains("3.3 times smaller");
+    assertThat(plan(0, AS_MEASURED + run + " --compression-ratio 2")).contains("2.0 times smaller");
+    assertThat(plan(2, LARGE + "--compression-ratio 0.3")).contains("must be 1 to 1000");
   }
 }

@@ -1,0 +1,88 @@
+package dev.rondo.storage.compression;
+
+import com.github.luben.zstd.Zstd;
+import dev.rondo.storage.bytes.ByteCursor;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Makes dictionaries of sample bodies. That takes up to a few hundred milliseconds. */
+public final class DictionaryTrainer {
+  /** Larger samples hardly improve a dictionary. */
+  public static final int MAX_SAMPLE_BYTES = 2 << 20;
+
+  private static final int DICTIONARY_BYTES = 32 << 10;
+
+  /** With fewer samples, zstd's training fails or finds nothing. */
+  private static final int MIN_TRAINING_SAMPLES = 32;
+
+  /** One of so many samples is not trained on, and rates the result. A prime avoids patterns. */
+  private static final int HELD_OUT = 7;
+
+  /** Another dictionary must make bodies this much smaller than the current one does. */
+  private static final double MIN_IMPROVEMENT = 0.95;
+
+  /** Reused, because only the garbage collector frees a direct buffer. */
+  private static final ByteBuffer SAMPLES = ByteBuffer.allocateDirect(MAX_SAMPLE_BYTES);
+
+  private static final ByteBuffer TRAINED = ByteBuffer.allocateDirect(DICTIONARY_BYTES);
+
+  private DictionaryTrainer() {}
+
+  /**
+   * The content of a dictionary for at least two plain bodies; null if it would not be worthwhile.
+   *
+   * @param rival the dictionary that it has to beat
+   */
+  static byte @Nullable [] train(List<byte[]> samples, @Nullable Dictionary rival) {
+    List<byte[]> training = new ArrayList<>();
+    List<byte[]> heldOut = new ArrayList<>();
+    for (int i = 0; i < samples.size(); i++) {
+      (i % HELD_OUT == 0 ? heldOut : training).add(samples.get(i));
+    }
+    // Any bytes are a dictionary, usually a weaker one. It exposes random values without a
+    // training.
+    byte[] untrained = concatenate(training);
+    double untrainedShare = storedShare(untrained, heldOut);
+    if (untrainedShare > MIN_IMPROVEMENT) {
+      return null;
+    }
+    byte[] trained = trainWithZstd(training);
+    double trainedShare = trained == null ? 1 : storedShare(trained, heldOut);
+    double present = rival == null ? 1 : rival.storedShare(heldOut);
+    if (Math.min(trainedShare, untrainedShare) > MIN_IMPROVEMENT * present) {
+      return null;
+    }
+    return trainedShare < untrainedShare ? trained : untrained;
+  }
+
+  private static byte[] concatenate(List<byte[]> samples) {
+    ByteCursor into = ByteCursor.allocate(DICTIONARY_BYTES);
+    samples.forEach(sample -> into.put(sample, 0, Math.min(sample.length, into.remaining())));
+    return into.written();
+  }
+
+  private static double storedShare(byte[] content, List<byte[]> bodies) {
+    try (Dictionary candidate = new Dictionary(1, content)) {
+      return candidate.storedShare(bodies);
+    }
+  }
+
+  /** Null if the samples are too few or too uniform. */
+  private static synchronized byte @Nullable [] trainWithZstd(List<byte[]> samples) {
+    if (samples.size() < MIN_TRAINING_SAMPLES) {
+      return null;
+    }
+    SAMPLES.clear();
+    samples.forEach(SAMPLES::put);
+    int[] sizes = samples.stream().mapToInt(sample -> sample.length).toArray();
+    long length = Zstd.trainFromBufferDirect(SAMPLES, sizes, TRAINED, false);
+    if (Zstd.isError(length)) {
+      return null;
+    }
+    byte[] content = new byte[(int) length];
+    TRAINED.get(0, content);
+    return content;
+  }
+}

@@ -1,0 +1,36 @@
+package dev.rondo.storage.store;
+
+import java.time.Duration;
+
+/** Controls the dictionary compression of a store. No method waits. */
+public interface Compression {
+  /**
+   * What operators see of it.
+   *
+   * @param ratio the plain size of the values in the body log over their stored size
+   * @param savedBytes the difference of these sizes, rounded
+   * @param dictionaries how many are on the disk
+   * @param currentDictionary the id of the one that new values use; 0 for none
+   * @param isRewriting whether stored values are being compressed anew
+   */
+  record Figures(
+      double ratio, long savedBytes, int dictionaries, int currentDictionary, boolean isRewriting) {
+    public static final Figures NONE = new Figures(1, 0, 0, 0, false);
+  }
+
+  /**
+   * Compresses new values, as soon as the store has the {@linkplain Store#upgradeFormat format} and
+   * a dictionary for that.
+   *
+   * @param dictionaryLifetime for how long new values may use one dictionary
+   */
+  void enable(Duration dictionaryLifetime);
+
+  /** Stores new values plain, as a store does when it opens. Compressed ones stay readable. */
+  void disable();
+
+  /** Begins to store all values anew, so that all present dictionaries are deleted. */
+  void rewrite();
+
+  Figures figures();
+}

@@ -1,0 +1,238 @@
+package dev.rondo.storage.writeback;
+
+import dev.rondo.storage.bodies.BodyLog;
+import dev.rondo.storage.bodies.BodyRecord;
+import dev.rondo.storage.bodies.BodyUsage;
+import dev.rondo.storage.bodies.RecentBodies;
+import dev.rondo.storage.compression.Dictionaries;
+import dev.rondo.storage.rows.BodySampler;
+import dev.rondo.storage.store.Compression;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides when a store learns a dictionary: when it has none, when the current one is too old, and
+ * when new values compress differently from earlier ones. Thread-safe.
+ */
+public final class DictionaryLearner implements Compression {
+  public static final long TICK_MILLIS = 500;
+
+  /** With more, the rows of the older half are rewritten. */
+  private static final int MANY_DICTIONARIES = 16;
+
+  /** With so many, no other is learned. Each takes up to 300 KB of memory. */
+  private static final int MAX_DICTIONARIES = 48;
+
+  private static final Logger LOG = LoggerFactory.getLogger(DictionaryLearner.class);
+
+  /** The pause doubles with each attempt that finds no better dictionary, up to about a minute. */
+  private static final int MAX_PAUSE_TICKS = 128;
+
+  /** Ten minutes. Values may change in ways that their compressed size does not show. */
+  private static final int RECHECK_TICKS = 1200;
+
+  /** A change of the compressed size by this factor is no accident. */
+  private static final double DRIFT = 1.25;
+
+  /** The values that were written without a dictionary are compressed afterwards, up to so many. */
+  private static final long MAX_BACKLOG_BYTES = 256 << 20;
+
+  /** Fewer are not worth reading all heads; nor is less than a fiftieth of the body log. */
+  private static final long MIN_BACKLOG_BYTES = 256 << 10;
+
+  private static final int MIN_BACKLOG_SHARE = 50;
+
+  private final BodyLog bodies;
+  private final Dictionaries dictionaries;
+  private final BodySampler sampler;
+  private final BodyCollector collector;
+  private final TableWriter writer;
+  private final InstantSource clock;
+  private final BooleanSupplier isAllowed;
+  private final int minSamples;
+
+  /** 0 while compression is disabled. */
+  private volatile long lifetimeMillis;
+
+  /** The requests for a rewrite that the collector does not have yet. */
+  private final AtomicInteger rewrites = new AtomicInteger();
+
+  private long learnedMillis;
+  private long writesAtAttempt;
+  private long ticksSinceAttempt;
+  private int pauseTicks = 1;
+
+  /** Whether the last sample was so small that more writes would give a better dictionary. */
+  private boolean wasSampleSmall;
+
+  /** The position of the body log since which there has been no current dictionary. */
+  private long backlogStart;
+
+  /**
+   * @param isAllowed whether the format and the free disk space allow another dictionary
+   * @param minSamples the fewest values that a dictionary is learned from; at least 2
+   */
+  public DictionaryLearner(
+      BodyLog bodies,
+      BodySampler sampler,
+      BodyCollector collector,
+      TableWriter writer,
+      InstantSource clock,
+      BooleanSupplier isAllowed,
+      int minSamples) {
+    this.bodies = bodies;
+    this.dictionaries = bodies.dictionaries();
+    this.sampler = sampler;
+    this.collector = collector;
+    this.writer = writer;
+    this.clock = clock;
+    this.isAllowed = isAllowed;
+    this.minSamples = minSamples;
+    this.backlogStart = dictionaries.count() == 0 ? 0 : bodies.end();
+  }
+
+  @Override
+  public void enable(Duration dictionaryLifetime) {
+    lifetimeMillis = Math.max(1, dictionaryLifetime.toMillis());
+  }
+
+  @Override
+  public void disable() {
+    lifetimeMillis = 0;
+    dictionaries.retire();
+  }
+
+  @Override
+  public void rewrite() {
+    dictionaries.retire();
+    rewrites.incrementAndGet();
+  }
+
+  @Override
+  public Figures figures() {
+    boolean isRewriting = rewrites.get() > 0 || collector.isRewriting();
+    BodyUsage usage = bodies.usage();
+    return new Figures(
+        usage.ratio(),
+        BodyUsage.reported(usage.savedBytes()),
+        dictionaries.count(),
+        dictionaries.currentId(),
+        isRewriting);
+  }
+
+  /** To be called regularly, on a thread that may wait for the disk. */
+  public synchronized void tick() {
+    ticksSinceAttempt++;
+    if (dictionaries.hasCurrent()) {
+      backlogStart = bodies.end();
+    }
+    int requests = rewrites.get();
+    if (requests > 0) {
+      beginRewrite();
+      rewrites.addAndGet(-requests);
+    } else if (dictionaries.hasCurrent()
+        && Math.abs(clock.millis() - learnedMillis) >= lifetimeMillis) {
+      replaceExpired();
+    } else if (isDue()) {
+      var unused = learn(true);
+    }
+  }
+
+  private void beginRewrite() {
+    writer.writeAll(); // waits for the writes that use a retired dictionary, and serves the sampler
+    var unused = learn(false);
+    collector.rewrite(0, bodies.end());
+  }
+
+  /** The successor is ready first, so that no value is stored plain in between. */
+  private void replaceExpired() {
+    boolean isReplaced = false;
+    try {
+      isReplaced = newWrites() > 0 && learn(false);
+    } finally {
+      if (!isReplaced) {
+        dictionaries.retire();
+      }
+    }
+  }
+
+  private long newWrites() {
+    return bodies.recent().count() - writesAtAttempt;
+  }
+
+  private boolean isDue() {
+    if (newWrites() < minSamples) {
+      return false;
+    }
+    boolean isWanted =
+        !dictionaries.hasCurrent()
+            || hasDrifted()
+            || ticksSinceAttempt >= RECHECK_TICKS
+            || (wasSampleSmall && newWrites() >= RecentBodies.CAPACITY);
+    return isWanted && ticksSinceAttempt >= pauseTicks;
+  }
+
+  private boolean hasDrifted() {
+    double stored = 0;
+    double saved = 0;
+    for (RecentBodies.Write write : bodies.recent().since(writesAtAttempt)) {
+      stored += write.body().recordBytes() - BodyRecord.headerBytes(write.key());
+      saved += write.body().savedBytes();
+    }
+    double usualShare = dictionaries.expectedShare();
+    double share = stored / (stored + saved);
+    return share > usualShare * DRIFT || share < usualShare / DRIFT;
+  }
+
+  private boolean learn(boolean mustImprove) {
+    if (lifetimeMillis == 0 || !isAllowed.getAsBoolean()) {
+      return false;
+    }
+    ticksSinceAttempt = 0;
+    pauseTicks = Math.min(MAX_PAUSE_TICKS, 2 * pauseTicks);
+    boolean hadNone = !dictionaries.hasCurrent();
+    boolean isLearned =
+        dictionaries.count() < MAX_DICTIONARIES && dictionaries.learn(this::sample, mustImprove);
+    writesAtAttempt = bodies.recent().count();
+    if (isLearned) {
+      LOG.debug("new values use compression dictionary {}", dictionaries.currentId());
+      learnedMillis = clock.millis();
+      pauseTicks = 2;
+      if (hadNone) {
+        compressBacklog();
+      }
+    }
+    if (isLearned || dictionaries.count() >= MAX_DICTIONARIES) {
+      limitDictionaries();
+    }
+    return isLearned;
+  }
+
+  private Dictionaries.Sample sample() {
+    Dictionaries.Sample sample = sampler.take(minSamples);
+    wasSampleSmall =
+        sample.bodies().size() < RecentBodies.CAPACITY / 2 && newWrites() < RecentBodies.CAPACITY;
+    return sample;
+  }
+
+  private void compressBacklog() {
+    long end = bodies.end();
+    long start = Math.max(backlogStart, end - MAX_BACKLOG_BYTES);
+    if (end - start >= Math.max(MIN_BACKLOG_BYTES, bodies.diskBytes() / MIN_BACKLOG_SHARE)) {
+      collector.rewrite(start, end);
+    }
+  }
+
+  private void limitDictionaries() {
+    List<Integer> used = dictionaries.retired().stream().filter(bodies.usage()::uses).toList();
+    if (used.size() >= MANY_DICTIONARIES) {
+      List<Integer> older = used.subList(0, used.size() / 2);
+      collector.rewrite(0, older.stream().mapToLong(bodies.usage()::endOf).max().orElseThrow());
+    }
+  }
+}
