@@ -344,8 +344,12 @@ public final class ClusterSettings {
           "cluster-slots-replicas",
           yesNo(),
           true,
-          "List replicas in CLUSTER SLOTS and CLUSTER SHARDS. Use no for clients that"
-              + " allow only one role per node, such as valkey-glide.");
+          "List replicas in CLUSTER SLOTS and CLUSTER SHARDS. Without direct-port, use no for"
++ " clients that allow only one role per address, such as valkey-glide.");
+
+public static final Setting<Boolean> NODES_REPLICAS = fixed("cluster-nodes-replicas", yesNo(), false,
+"List replicas in CLUSTER NODES too, as Lettuce's ReadFrom.REPLICA requires. Needs"
++ " direct-port and cluster-slots-replicas. Redisson must then use ReadMode.MASTER.");
 
   static final List<Setting<?>> ALL =
       List.of(
@@ -392,7 +396,7 @@ public final class ClusterSettings {
           SETTLE_AGE,
           PUBSUB_COUNTS,
           AS_ONE_SERVER,
-          SLOTS_REPLICAS);
+          SLOTS_REPLICAS, NODES_REPLICAS);
 
   private ClusterSettings() {}
 

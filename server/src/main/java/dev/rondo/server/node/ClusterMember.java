@@ -1,5 +1,6 @@
 package dev.rondo.server.node;
 
+import dev.rondo.server.routing.StaleSlotMaps;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
@@ -117,7 +118,7 @@ final class ClusterMember implements OtherNodes {
   private final ForwardedShare forwardedShare;
 
   /** Null without a direct port. */
-  private final @Nullable SlotMasters masters;
+  private final @Nullable StaleSlotMaps slotMaps;
 
   private final ClusterBus bus;
   private final ThreadScheduler scheduler;
@@ -159,10 +160,7 @@ final class ClusterMember implements OtherNodes {
     this.commands =
         new ClusterRouting(peers, replica, this::needsOneSlot, node.keyspace()::awaitEffects);
     this.forwardedShare = new ForwardedShare(commands::localCommands, commands::forwardedCommands);
-    this.masters = config.get(ClusterSettings.DIRECT_PORT) == 0 ? null : new SlotMasters(state);
-    if (masters != null) {
-      clients.subscriptions().ownSlots(masters::isOrWasOwn);
-    }
+    this.slotMaps = config.get(ClusterSettings.DIRECT_PORT) == 0 ? null : followMasters(state, clients);
     this.keyspace = new FanOutKeyspace(peers, node.keyspace(), replica, node.flushes()::flush);
     Metadata metadata = base.data().metadata();
     node.beforeJoining(ring -> metadata.yieldToCluster(ring.epoch()));
@@ -203,7 +201,15 @@ final class ClusterMember implements OtherNodes {
     clients.pause().awaitUsers(true);
   }
 
-  private ClusterBus openBus(NodeId self, NodeAddresses addresses) throws IOException {
+
+
+  private static StaleSlotMaps followMasters(ClusterState state, Clients clients) {
+SlotMasters masters = new SlotMasters(state);
+clients.subscriptions().ownSlots(masters::isOrWasOwn);
+return new StaleSlotMaps(masters, clients.sessions());
+}
+
+private ClusterBus openBus(NodeId self, NodeAddresses addresses) throws IOException {
     Tls tls = base.tls();
     return new ClusterBus(
         base.loops(),
@@ -280,9 +286,9 @@ final class ClusterMember implements OtherNodes {
 
   @Override
   public CommandRouting routing() {
-    return masters == null
+    return slotMaps == null
         ? commands
-        : new DirectRouting(commands, node.state(), masters, this::addressInSlotMap);
+        : new DirectRouting(commands, node.state(), slotMaps, this::addressInSlotMap);
   }
 
   private @Nullable NodeAddress addressInSlotMap(NodeId id, boolean isEncrypted) {
@@ -562,7 +568,7 @@ final class ClusterMember implements OtherNodes {
     remoteTracking.tick();
     commands.tick();
     forwardedShare.tick();
-    Optional.ofNullable(masters).ifPresent(SlotMasters::tick);
+    Optional.ofNullable(slotMaps).ifPresent(StaleSlotMaps::tick);
     Objects.requireNonNull(forwards).tick();
     Topology topology = node.topology();
     if (topology != null && topology.plan() == null) {

@@ -165,7 +165,8 @@ final class CommandCatalog {
         new PubSubCommands(
                 clients.subscriptions(),
                 others.broadcast(),
-                () -> config.get(ClusterSettings.PUBSUB_COUNTS) == PubSubCounts.CLUSTER)
+                () -> config.get(ClusterSettings.PUBSUB_COUNTS) == PubSubCounts.CLUSTER,
+config.get(ClusterSettings.DIRECT_PORT) != 0 && config.get(ClusterSettings.SLOTS_REPLICAS))
             .rows(),
         new TransactionCommands().rows(),
         scripting().rows(),
@@ -200,8 +201,11 @@ final class CommandCatalog {
     if (!ClusterSettings.showsCluster(config)) {
       return SlotsView.NONE;
     }
-    return config.get(ClusterSettings.SLOTS_REPLICAS) ? SlotsView.ALL : SlotsView.MASTERS;
-  }
+    if (!config.get(ClusterSettings.SLOTS_REPLICAS)) { return SlotsView.MASTERS; }
+return config.get(ClusterSettings.NODES_REPLICAS) ? SlotsView.ALL_IN_NODES : SlotsView.ALL;
+}
+
+
 
   private void resetStatistics() {
     parts.metrics().reset(base.store().statistics().expiredRows());

@@ -1,5 +1,6 @@
 package dev.rondo.server.routing;
 
+import java.util.Arrays;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param usual runs the commands that are not redirected
  */
 public record DirectRouting(
-    CommandRouting usual, ClusterState state, SlotMasters masters, Addresses addresses)
+    CommandRouting usual, ClusterState state, StaleSlotMaps maps, Addresses addresses)
     implements CommandRouting {
 
   /** The addresses in the slot map. */
@@ -43,7 +44,8 @@ public record DirectRouting(
       return null;
     }
     int slot = first.slot();
-    NodeId master = masters.stableOther(slot);
+    maps.routed(session, slot);
+NodeId master = maps.masters().stableOther(slot);
     if (master == null
         || staysHere(command, session, slot)
         || !master.equals(state.writeCoordinator(slot, consistency.write()))) {
@@ -72,9 +74,12 @@ public record DirectRouting(
   }
 
   @Override
-  public BitSet ownSlots() {
-    return masters.own();
-  }
+  public BitSet coveredSlots(Command command, Session session) {
+return switch (command.spec().name()) {
+case "scan" -> maps.ofScan(session);
+case "keys" -> maps.ofKeys(session);
+default -> maps.masters().own();
+};}
 
   @Override
   public void route(
@@ -84,7 +89,11 @@ public record DirectRouting(
       Consistency consistency,
       ReplyTarget target) {
     usual.route(dispatcher, command, session, consistency, target);
-  }
+switch (command.spec().name()) {
+case "cluster|slots", "cluster|shards", "cluster|nodes" -> maps.mapSent(session);
+case "ssubscribe" -> { if (session.connection().isDirect()) { maps.checkSubscriber(session, Arrays.stream(command.arguments()).skip(1)); } }
+default -> {}
+}}
 
   @Override
   public boolean missesMajority(List<Key> keys, Level level) {

@@ -1,5 +1,9 @@
 package dev.rondo.server.routing;
 
+import java.util.stream.Collectors;
+import java.util.function.Predicate;
+import java.util.Set;
+import java.util.ArrayList;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.server.command.cluster.MasterRank;
@@ -42,40 +46,42 @@ public final class SlotMasters {
   private final BitSet[] ownAtTick = new BitSet[OVERLAP_TICKS];
 
   private volatile BitSet recentlyOwn = new BitSet();
-  private long ticks;
+  private volatile List<Run> lastRuns = List.of();
+private volatile long version;
+private long ticks;
 
   public SlotMasters(ClusterState state) {
     this.state = state;
     Arrays.setAll(ownAtTick, i -> new BitSet());
   }
 
-  /** To be called four times per second. */
-  public void tick() {
-    ticks++;
+  /** To be called four times per second. Returns whether another master has become stable. */
+boolean tick() {
+ticks++;
+List<Run> runs = runs();
+if (!runs.equals(lastRuns)) { lastRuns = runs; version = ticks; }
+boolean hasSettled = false;
     BitSet own = new BitSet(Slots.COUNT);
-    forEachRun(
-        (from, to, master) -> {
-          boolean isOwn = state.self().equals(master);
-          own.set(from, to, isOwn);
-          NodeId candidate = master == null || isOwn || state.isLagging(master) ? null : master;
-          for (int slot = from; slot < to; slot++) {
-            observe(slot, candidate);
-          }
-        });
+    for (Run run : runs) {
+NodeId master = run.master();
+boolean isOwn = state.self().equals(master);
+own.set(run.from(), run.to(), isOwn);
+NodeId candidate = master == null || isOwn || state.isLagging(master) ? null : master;
+for (int slot = run.from(); slot < run.to(); slot++) { hasSettled |= observe(slot, candidate); }
+}
     ownAtTick[(int) (ticks % OVERLAP_TICKS)] = own;
     BitSet recent = new BitSet(Slots.COUNT);
     Arrays.stream(ownAtTick).forEach(recent::or);
-    recentlyOwn = recent;
+    recentlyOwn = recent; return hasSettled;
   }
 
-  private void observe(int slot, @Nullable NodeId candidate) {
+  private boolean observe(int slot, @Nullable NodeId candidate) {
     if (!Objects.equals(candidate, candidates[slot])) {
       candidates[slot] = candidate;
       candidateSince[slot] = ticks;
       stable.set(slot, null);
     } else if (ticks - candidateSince[slot] == STABLE_TICKS) {
-      stable.set(slot, candidate);
-    }
+      stable.set(slot, candidate); return candidate != null; } return false;
   }
 
   /**
@@ -91,11 +97,36 @@ public final class SlotMasters {
   }
 
   /** The slots of which this node is the master; the set belongs to the caller. */
-  BitSet own() {
-    BitSet own = new BitSet(Slots.COUNT);
-    forEachRun((from, to, master) -> own.set(from, to, state.self().equals(master)));
-    return own;
-  }
+  BitSet own() { return slots(run -> state.self().equals(run.master())); }
+
+/** The slots of which this node was the master at one of the last ticks; not to be changed. */
+BitSet recentlyOwn() { return recentlyOwn; }
+
+/** The slots of which this node is the master now, or whenever it is in full service. */
+BitSet ownOrPreferred() {
+return slots(run -> state.self().equals(run.master()) || state.self().equals(preferredMasterOf(run.from())));
+}
+
+private @Nullable NodeId preferredMasterOf(int slot) {
+return state.replicas(slot).stream().filter(state::isNear).findFirst().orElse(null);
+}
+
+/** The slots whose master is none of some nodes. */
+BitSet notOf(Set<NodeId> nodes) { return slots(run -> run.master() != null && !nodes.contains(run.master())); }
+
+/** The nodes that are masters. */
+Set<NodeId> all() {
+return lastRuns.stream().map(run -> masterOf(run.from())).filter(Objects::nonNull).collect(Collectors.toSet());
+}
+
+/** A number that changes with the slot map. */
+long version() { return version; }
+
+private BitSet slots(Predicate<Run> isChosen) {
+BitSet slots = new BitSet(Slots.COUNT);
+runs().stream().filter(isChosen).forEach(run -> slots.set(run.from(), run.to()));
+return slots;
+}
 
   /**
    * Whether this node is the master of a slot, or was until a moment ago. Nodes learn of a change
@@ -118,19 +149,17 @@ public final class SlotMasters {
     return master;
   }
 
-  /** Receives neighbouring slots with the same replicas; {@code to} is excluded. */
-  private interface RunVisitor {
-    void visit(int from, int to, @Nullable NodeId master);
-  }
+  /** Neighbouring slots with the same replicas; {@code to} is excluded. */
+private record Run(int from, int to, @Nullable NodeId master) {}
 
-  private void forEachRun(RunVisitor visitor) {
+private List<Run> runs() {
+List<Run> runs = new ArrayList<>();
     for (int from = 0, to; from < Slots.COUNT; from = to) {
       List<NodeId> replicas = state.replicas(from);
       to = from + 1;
       while (to < Slots.COUNT && state.replicas(to).equals(replicas)) {
         to++;
       }
-      visitor.visit(from, to, masterOf(from));
-    }
+      runs.add(new Run(from, to, masterOf(from))); } return runs;
   }
 }

@@ -1,6 +1,7 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.Loop;
+import dev.rondo.server.session.Sessions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.keyspace.Keyspace;
@@ -70,7 +71,8 @@ final class FrontEnd implements AutoCloseable {
   final ReadService reads;
   final WriteService writes;
   final ClusterRouting routing;
-  final SlotMasters masters;
+  final StaleSlotMaps slotMaps;
+final Sessions directClients = new Sessions();
   final Limit limit = new Limit();
 
   private final FrontEnds cluster;
@@ -129,7 +131,8 @@ final class FrontEnd implements AutoCloseable {
     keyspace = new FanOutKeyspace(peers, coordinator, replica, this::flushAllNodes);
     routing =
         new ClusterRouting(peers, replica, () -> true, coordinator.transactions()::awaitEffects);
-    masters = new SlotMasters(state);
+    SlotMasters masters = new SlotMasters(state);
+slotMaps = new StaleSlotMaps(masters, directClients);
     subscriptions.ownSlots(masters::isOrWasOwn);
     dispatcher = routingDispatcher(FrontEndCommands.rows(cluster, this));
     forwardService = newForwardService(number);
@@ -162,7 +165,7 @@ final class FrontEnd implements AutoCloseable {
         new CommandReports(observer, monitors, Audit.NONE, cluster.nanos::get),
         () -> cluster.policy,
         new DirectRouting(
-            routing, peers.state(), masters, (node, tls) -> peers.state().addressOf(node)),
+            routing, peers.state(), slotMaps, (node, tls) -> peers.state().addressOf(node)),
         null);
   }
 

@@ -29,7 +29,7 @@ final class FrontEndCommands {
     rows.addAll(new ConsistencyCommands().rows());
     rows.addAll(
         new PubSubCommands(
-                node.subscriptions, new ClusterBroadcast(node.peers), () -> cluster.countsAllNodes)
+                node.subscriptions, new ClusterBroadcast(node.peers), () -> cluster.countsAllNodes, true)
             .rows());
     rows.addAll(
         new ConnectionCommands(

@@ -11,6 +11,8 @@ import java.util.function.Consumer;
 /** A connection that keeps what is pushed to it, in RESP2. */
 public record RecordingConnection(List<String> pushed, boolean isDirect)
     implements ClientConnection {
+static final String CLOSED = "closed";
+
   public RecordingConnection(List<String> pushed) {
     this(pushed, false);
   }
@@ -28,7 +30,7 @@ public record RecordingConnection(List<String> pushed, boolean isDirect)
   }
 
   @Override
-  public void closeAfterReplies() {}
+  public void closeAfterReplies() { pushed.add(CLOSED); }
 
   @Override
   public void closeNow() {}

@@ -90,7 +90,7 @@ public final class ClusterCommands {
    */
   public ClusterCommands(@Nullable ClusterControl cluster, SlotsView view, Background background) {
     this.view = view;
-    this.slots = new SlotsReply(view == SlotsView.ALL);
+    this.slots = new SlotsReply(view.listsReplicas());
     this.cluster = cluster;
     this.background = background;
   }
@@ -162,7 +162,7 @@ public final class ClusterCommands {
       varying(
               "nodes",
               2,
-              ifShown(call -> replyText(call, new NodesText(slotMap(call)).nodes())),
+              ifShown(this::nodes),
               "Shows a line for each node.")
           .complexity(OF_NODES),
       varying("shards", 2, ifShown(this::shards), "Shows slots with their nodes.")
@@ -293,9 +293,7 @@ public final class ClusterCommands {
   }
 
   /** The same with the direct ports. Rondo's own subcommands serve tools, which need the others. */
-  private ClusterReport slotMap(Invocation call) {
-    return now().forClusterClients(call.session().connection().isEncrypted());
-  }
+  private SlotMap slotMap(Invocation call) { return new SlotMap(now(), call.session().connection().isEncrypted()); }
 
   private static void replyText(Invocation call, String text) {
     call.reply(out -> out.verbatim("txt", text));
@@ -305,12 +303,12 @@ public final class ClusterCommands {
     return call -> call.reply(reply.apply(now(call)));
   }
 
-  private void slots(Invocation call) {
-    call.reply(slots.of(slotMap(call), call.session().connection().isEncrypted()));
-  }
+  private void nodes(Invocation call) { replyText(call, new NodesText(slotMap(call)).nodes(view == SlotsView.ALL_IN_NODES)); }
+
+private void slots(Invocation call) { call.reply(slots.of(slotMap(call))); }
 
   private void shards(Invocation call) {
-    call.reply(TopologyReplies.shards(slotMap(call), view == SlotsView.ALL));
+    call.reply(TopologyReplies.shards(slotMap(call), view.listsReplicas()));
   }
 
   private void myId(Invocation call) {
@@ -319,11 +317,11 @@ public final class ClusterCommands {
   }
 
   private void replicas(Invocation call) {
-    ClusterReport now = slotMap(call);
+    SlotMap map = slotMap(call);
     String id = call.text(2);
-    for (KnownNode node : now.present()) {
+    for (KnownNode node : map.report().present()) {
       if (ClusterIds.of(node.id()).equalsIgnoreCase(id)) {
-        List<String> lines = new NodesText(now).replicasOf(node);
+        List<String> lines = new NodesText(map).replicasOf(node);
         call.reply(out -> writeLines(lines, out));
         return;
       }

@@ -1,5 +1,7 @@
 package dev.rondo.server.command.cluster;
 
+import java.util.stream.Stream;
+import dev.rondo.server.command.cluster.SlotMap.Endpoint;
 import dev.rondo.server.command.cluster.ClusterReport.KnownNode;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,27 +16,35 @@ import java.util.stream.Collectors;
  * <p>Gossip has no pings of its own: both times are 0. The epoch is the ring's.
  */
 final class NodesText {
-  private final ClusterReport report;
+  private final SlotMap map;
+private final ClusterReport report;
   private final List<ServedRange> served;
 
-  NodesText(ClusterReport report) {
-    this.report = report;
+  NodesText(SlotMap map) {
+this.map = map;this.report = map.report();
     this.served = ServedRange.of(report);
   }
 
-  /** A line for each node: a master with the slots that it coordinates. */
-  String nodes() {
+  /**
+ * A line for each node: a master with the slots that it coordinates.
+ *
+ * @param listsReplicas whether a node's client port follows as the replica of its own direct port;
+ *     a line can name only one master
+ */
+String nodes(boolean listsReplicas) {
     Map<String, List<int[]>> slots = new TreeMap<>();
     for (ServedRange range : served) {
       append(slots.computeIfAbsent(idOf(range.master()), id -> new ArrayList<>()), range);
     }
     StringBuilder text = new StringBuilder();
     for (KnownNode node : report.present()) {
-      text.append(line(node, "master", "-"));
+      text.append(line(map.master(node), "master", "-"));
       for (int[] run : slots.getOrDefault(idOf(node), List.of())) {
         text.append(' ').append(run[0] == run[1] ? "" + run[0] : run[0] + "-" + run[1]);
       }
       text.append('\n');
+for (Endpoint replica : map.replicas(Stream.of(node).filter(it -> listsReplicas && map.hasDirectPort(it)))) {
+text.append(line(replica, "slave", idOf(node))).append('\n');}
     }
     return text.toString();
   }
@@ -51,21 +61,17 @@ final class NodesText {
 
   /** A line for each replica of the slots that the given node coordinates. */
   List<String> replicasOf(KnownNode master) {
-    return served.stream()
-        .filter(range -> range.master().equals(master))
-        .flatMap(range -> range.replicas().stream())
-        .distinct()
+    return map.replicasOf(served.stream().filter(range -> range.master().equals(master)).toList()).stream()
         .map(replica -> line(replica, "slave", idOf(master)))
         .collect(Collectors.toList());
   }
 
-  private String line(KnownNode node, String role, String masterId) {
-    boolean isSelf = node.id().equals(report.self());
+  private String line(Endpoint endpoint, String role, String masterId) {
+KnownNode node = endpoint.node();
+boolean isSelf = endpoint.id().equals(ClusterIds.of(report.self()));
     return "%s %s:%d@%d %s%s%s %s 0 0 %d %s"
         .formatted(
-            idOf(node),
-            node.member().clientAddress().host(),
-            node.member().clientAddress().port(),
+            endpoint.id(), endpoint.address().host(), endpoint.address().port(),
             node.member().busAddress().port(),
             isSelf ? "myself," : "",
             role,

@@ -31,16 +31,11 @@ final class SlotsReply {
     this.listsReplicas = listsReplicas;
   }
 
-  /**
-   * The reply for a client.
-   *
-   * @param report with the ports that the client uses
-   */
-  Reply of(ClusterReport report, boolean encrypted) {
-    return out -> out.encoded(bytes(report, new Kind(encrypted, out.version())));
-  }
+  /** The reply for a client. */
+Reply of(SlotMap map) { return out -> out.encoded(bytes(map, new Kind(map.isEncrypted(), out.version()))); }
 
-  private byte[] bytes(ClusterReport report, Kind kind) {
+private byte[] bytes(SlotMap map, Kind kind) {
+ClusterReport report = map.report();
     Source source =
         new Source(
             report.ranges(),
@@ -49,16 +44,16 @@ final class SlotsReply {
                 .toList());
     Encoded known = latest.get(kind);
     if (known == null || !known.source().equals(source)) {
-      known = new Encoded(source, encode(report, kind.version()));
+      known = new Encoded(source, encode(map, kind.version()));
       latest.put(kind, known);
     }
     return known.bytes();
   }
 
-  private byte[] encode(ClusterReport report, RespVersion version) {
+  private byte[] encode(SlotMap map, RespVersion version) {
     ReplyBuffer buffer = ReplyBuffer.pooled();
     try {
-      TopologyReplies.slots(report, listsReplicas).writeTo(new ReplyWriter(buffer, version));
+      TopologyReplies.slots(map, listsReplicas).writeTo(new ReplyWriter(buffer, version));
       return buffer.takeBytes();
     } finally {
       buffer.release();

@@ -1,5 +1,6 @@
 package dev.rondo.server.command.cluster;
 
+import dev.rondo.server.command.cluster.SlotMap.Endpoint;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
@@ -24,32 +25,24 @@ final class TopologyReplies {
    * Each range's bounds, master and reachable replicas. Replicas in other data centres are omitted,
    * because clients refresh their slot map from any node listed here.
    */
-  static Reply slots(ClusterReport report, boolean listsReplicas) {
-    List<ServedRange> ranges = ServedRange.of(report);
+  static Reply slots(SlotMap map, boolean listsReplicas) {
+List<ServedRange> ranges = ServedRange.of(map.report());
     return out -> {
       out.array(ranges.size());
       for (ServedRange range : ranges) {
         String dataCentre = range.master().dataCentre();
-        List<KnownNode> replicas =
-            range.replicas().stream()
-                .filter(
-                    node -> listsReplicas && node.isLive() && node.dataCentre().equals(dataCentre))
-                .toList();
+        List<Endpoint> replicas = map.replicas(range.replicas().stream().filter(node -> listsReplicas && node.isLive() && node.dataCentre().equals(dataCentre)));
         out.array(3 + replicas.size());
         out.integer(range.first());
         out.integer(range.last());
-        slotNode(range.master(), out);
+        slotNode(map.master(range.master()), out);
         replicas.forEach(replica -> slotNode(replica, out));
       }
     };
   }
 
-  private static void slotNode(KnownNode node, ReplyWriter out) {
-    out.array(4);
-    out.bulk(node.member().clientAddress().host());
-    out.integer(node.member().clientAddress().port());
-    out.bulk(ClusterIds.of(node.id()));
-    out.map(0);
+  private static void slotNode(Endpoint node, ReplyWriter out) {
+out.array(4);out.bulk(node.address().host());out.integer(node.address().port());out.bulk(node.id());out.map(0);
   }
 
   /**
@@ -57,7 +50,8 @@ final class TopologyReplies {
    * for each node that has no place in the ring. A node answers for any slot, so a shard lists the
    * replicas of all its ranges.
    */
-  static Reply shards(ClusterReport report, boolean listsReplicas) {
+  static Reply shards(SlotMap map, boolean listsReplicas) {
+ClusterReport report = map.report();
     Map<NodeId, List<ServedRange>> shards = new LinkedHashMap<>();
     for (ServedRange range : ServedRange.of(report)) {
       shards.computeIfAbsent(range.master().id(), id -> new ArrayList<>()).add(range);
@@ -66,19 +60,16 @@ final class TopologyReplies {
     return out -> {
       out.array(shards.size() + idle.size());
       for (List<ServedRange> shard : shards.values()) {
-        List<KnownNode> replicas =
-            listsReplicas
-                ? shard.stream().flatMap(range -> range.replicas().stream()).distinct().toList()
-                : List.of();
+        List<Endpoint> replicas = listsReplicas ? map.replicasOf(shard) : List.of();
         KnownNode master = shard.get(0).master();
         shardHead(shard, 1 + replicas.size(), out);
         // clients drop the slots of a master that is not online
-        shardNode(master, "master", master.isLive() ? "online" : health(master), report, out);
-        replicas.forEach(replica -> shardNode(replica, "replica", health(replica), report, out));
+        shardNode(map.master(master), "master", master.isLive() ? "online" : health(master), report, out);
+        replicas.forEach(replica -> shardNode(replica, "replica", health(replica.node()), report, out));
       }
       for (KnownNode node : idle) {
         shardHead(List.of(), 1, out);
-        shardNode(node, "master", health(node), report, out);
+        shardNode(map.master(node), "master", health(node), report, out);
       }
     };
   }
@@ -90,8 +81,8 @@ final class TopologyReplies {
       out.array(ranges.size());
       for (ServedRange range : ranges) {
         shardHead(List.of(range), 1 + range.replicas().size(), out);
-        shardNode(range.master(), "master", health(range.master()), report, out);
-        range.replicas().forEach(each -> shardNode(each, "replica", health(each), report, out));
+        shardNode(Endpoint.of(range.master()), "master", health(range.master()), report, out);
+        range.replicas().forEach(each -> shardNode(Endpoint.of(each), "replica", health(each), report, out));
       }
     };
   }
@@ -119,16 +110,16 @@ final class TopologyReplies {
    * reports the ring's epoch instead.
    */
   private static void shardNode(
-      KnownNode node, String role, String health, ClusterReport report, ReplyWriter out) {
+      Endpoint node, String role, String health, ClusterReport report, ReplyWriter out) {
     out.map(7);
     out.bulk("id");
-    out.bulk(ClusterIds.of(node.id()));
+    out.bulk(node.id());
     out.bulk("port");
-    out.integer(node.member().clientAddress().port());
+    out.integer(node.address().port());
     out.bulk("ip");
-    out.bulk(node.member().clientAddress().host());
+    out.bulk(node.address().host());
     out.bulk("endpoint");
-    out.bulk(node.member().clientAddress().host());
+    out.bulk(node.address().host());
     out.bulk("role");
     out.bulk(role);
     out.bulk("replication-offset");

@@ -30,9 +30,9 @@ public interface CommandContext {
   ConsistencyPolicy consistencyPolicy();
 
   /**
-   * The slots that the slot map gives to this node; null for all. The set belongs to the caller.
+   * The slots that a scan or count on the direct port covers; null for all. The set belongs to the caller.
    */
-  @Nullable BitSet ownSlots();
+  @Nullable BitSet coveredSlots(Command command, Session session);
 
   /**
    * Checks a request, and runs or queues it.

@@ -108,8 +108,8 @@ public final class Dispatcher implements CommandContext {
   }
 
   @Override
-  public @Nullable BitSet ownSlots() {
-    return routing.ownSlots();
+  public @Nullable BitSet coveredSlots(Command command, Session session) {
+    return routing.coveredSlots(command, session);
   }
 
   /** Dispatches a request that specifies no consistency. */

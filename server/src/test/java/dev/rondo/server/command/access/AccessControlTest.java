@@ -55,7 +55,7 @@ final class AccessControlTest {
                     clients.clock)
                 .rows(),
             new MonitorCommand(clients.monitors).rows(),
-            new PubSubCommands(clients.subscriptions, Broadcast.NONE, () -> false).rows(),
+            new PubSubCommands(clients.subscriptions, Broadcast.NONE, () -> false, false).rows(),
             new TransactionCommands().rows(),
             new StringCommands(() -> 1 << 20).rows(),
             new SortCommands().rows(),

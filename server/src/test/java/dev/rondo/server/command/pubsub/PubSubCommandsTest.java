@@ -26,7 +26,7 @@ class PubSubCommandsTest {
                     with.subscriptions,
                     (kind, channel, message) ->
                         broadcast.add(kind + " " + Bytes.text(channel) + " " + Bytes.text(message)),
-                    () -> true)
+                    () -> true, false)
                 .rows());
     rows.addAll(
         new ConnectionCommands(

@@ -1,0 +1,72 @@
+package dev.rondo.server.command.cluster;
+
+import dev.rondo.cluster.gossip.Member;
+import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
+import java.util.Objects;
+import java.util.List;
+import dev.rondo.server.command.cluster.ClusterReport.KnownNode;
+import dev.rondo.cluster.transport.NodeAddress;
+
+/**
+ * The addresses and ids under which cluster clients see the nodes.
+ *
+ * <p>A node is the master of some slots and a replica of others, but clients keep one role per
+ * address. One that takes a direct port for a replica omits it from its scans. So a node is a master
+ * at its direct port, and a replica at its client port, which answers for all keys. Without direct
+ * ports every address answers for all keys, so the roles do not matter.
+ */
+final class SlotMap {
+  /** A node in one of its roles. */
+  record Endpoint(KnownNode node, String id, NodeAddress address) {
+    static Endpoint of(KnownNode node) {
+      return new Endpoint(node, ClusterIds.of(node.id()), node.member().clientAddress());
+    }
+  }
+
+  private final ClusterReport report;
+  private final boolean isEncrypted;
+  private final boolean hasDirectPorts;
+
+  /**
+   * @param isEncrypted whether the client uses TLS
+   */
+  SlotMap(ClusterReport report, boolean isEncrypted) {
+    this.report = isEncrypted ? report.forEncryptedClients() : report;
+    this.isEncrypted = isEncrypted;
+    this.hasDirectPorts = this.report.present().stream().anyMatch(this::hasDirectPort);
+  }
+
+  /** The cluster, with the client ports. */
+  ClusterReport report() {
+    return report;
+  }
+
+  boolean isEncrypted() {
+    return isEncrypted;
+  }
+
+  boolean hasDirectPort(KnownNode node) {
+    return !master(node).address().equals(node.member().clientAddress());
+  }
+
+  Endpoint master(KnownNode node) {
+    NodeAddress address = node.member().forClusterClients(isEncrypted).clientAddress();
+    return new Endpoint(node, ClusterIds.of(node.id()), address);
+  }
+
+  /** Omits a node whose only port is already listed as a master beside direct ports. */
+  List<Endpoint> replicas(Stream<KnownNode> nodes) {
+    if (!hasDirectPorts) {
+      return nodes.map(Endpoint::of).toList();
+    }
+    return nodes.filter(this::hasDirectPort)
+        .map(node -> new Endpoint(node, ClusterIds.ofReplica(node.id()), node.member().clientAddress()))
+        .toList();
+  }
+
+  /** The replicas of some ranges, each once. */
+  List<Endpoint> replicasOf(List<ServedRange> ranges) {
+    return replicas(ranges.stream().flatMap(range -> range.replicas().stream()).distinct());
+  }
+}

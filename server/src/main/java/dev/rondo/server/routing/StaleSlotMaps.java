@@ -1,0 +1,137 @@
+package dev.rondo.server.routing;
+
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.LinkedHashMap;
+import java.util.Set;
+import java.util.Map;
+import java.util.BitSet;
+import dev.rondo.server.session.SubscriptionKind;
+import dev.rondo.server.command.Bytes;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.server.session.Sessions;
+import dev.rondo.server.session.Session;
+import dev.rondo.cluster.NodeId;
+
+/**
+ * Serves the clients of the direct port whose slot map is stale. While a node restarts, the other
+ * masters share its slots, so a map of that time lacks a master. Only commands on keys get MOVED;
+ * nothing makes a client that scans or subscribes refresh its map.
+ *
+ * <p>In doubt a listing covers more slots, because a duplicate key is better than a missing one.
+ * Thread-safe; one thread calls {@link #tick}, and a session is passed on its event loop.
+ */
+public final class StaleSlotMaps {
+  private static final int MAX_APPLICATIONS = 10_000;
+
+  /** All that the connections of one client have in common. A library's name may be of any length. */
+  private record Application(String host, int libraryHash) {
+    static Application of(Session session) {
+      String address = session.connection().remoteAddress();
+      return new Application(address.substring(0, address.lastIndexOf(':') + 1), session.libraryName().hashCode());
+    }
+  }
+
+  private final SlotMasters masters;
+  private final Sessions sessions;
+
+  /** For each slot, the id of the newest client at the last time that this node was its master. */
+  private final AtomicLongArray ownUntilSession = new AtomicLongArray(Slots.COUNT);
+
+  /** The masters in the last map that each application got here; least recently used first. */
+  @GuardedBy("this")
+  private final Map<Application, Set<NodeId>> sentMasters = new LinkedHashMap<>(16, 0.75f, true);
+
+  public StaleSlotMaps(SlotMasters masters, Sessions sessions) {
+    this.masters = masters;
+    this.sessions = sessions;
+  }
+
+  SlotMasters masters() {
+    return masters;
+  }
+
+  /** To be called four times per second. */
+  public void tick() {
+    boolean hasSettled = masters.tick();
+    long newest = sessions.lastId();
+    masters.recentlyOwn().stream().forEach(slot -> ownUntilSession.lazySet(slot, newest));
+    if (hasSettled) {
+      for (Session session : sessions.all()) {
+        if (session.connection().isDirect() && session.subscriptions().shardChannels() > 0) {
+          session.connection().execute(() -> checkShardChannels(session));
+        }
+      }
+    }
+  }
+
+  private void checkShardChannels(Session session) {
+    checkSubscriber(session, session.subscriptions().names(SubscriptionKind.SHARD_CHANNEL).stream().map(Bytes::of));
+  }
+
+  /**
+   * Disconnects a subscriber of a shard channel that has moved away from this node. It would get
+   * each message twice after subscribing at the new master. Redis pushes {@code sunsubscribe}, after
+   * which most clients silently get nothing; after a disconnect they subscribe again. A client that
+   * does so here is served, because its new connection is younger than the move.
+   */
+  void checkSubscriber(Session session, Stream<byte[]> channels) {
+    if (channels.mapToInt(Slots::of).anyMatch(slot -> wasOwn(session, slot) && masters.stableOther(slot) != null)) {
+      session.connection().executeLater(session.connection()::closeAfterReplies);
+    }
+  }
+
+  private boolean wasOwn(Session session, int slot) {
+    return session.id() <= ownUntilSession.get(slot);
+  }
+
+  /** Notes that a client gets the slot map. */
+  void mapSent(Session session) {
+    Set<NodeId> all = masters.all();
+    synchronized (this) {
+      sentMasters.put(Application.of(session), all);
+      if (sentMasters.size() > MAX_APPLICATIONS) {
+        sentMasters.remove(sentMasters.keySet().iterator().next());
+      }
+    }
+  }
+
+  private synchronized @Nullable Set<NodeId> mastersSentTo(Session session) {
+    return sentMasters.get(Application.of(session));
+  }
+
+  /** Notes that a client has sent a command on a slot to this node. */
+  void routed(Session session, int slot) {
+    session.slotMap().routed(slot, masters.recentlyOwn().get(slot), masters.version());
+  }
+
+  /** The slots of KEYS, whose callers expect no duplicates. */
+  BitSet ofKeys(Session session) {
+    return session.slotMap().knows(masters.version()) ? masters.own() : possiblyExpected(session);
+  }
+
+  /** The slots of SCAN. Even a client with a current map may have chosen its nodes with an old one. */
+  BitSet ofScan(Session session) {
+    BitSet slots = possiblyExpected(session);
+    session.slotMap().widenScan(slots);
+    return slots;
+  }
+
+  /** The slots that the client may get from no other node. */
+  private BitSet possiblyExpected(Session session) {
+    BitSet slots = masters.ownOrPreferred();
+    for (int slot = 0; slot < Slots.COUNT; slot++) {
+      if (wasOwn(session, slot)) {
+        slots.set(slot);
+      }
+    }
+    // clients connect on demand, so a map may be older than all its connections
+    Set<NodeId> known = mastersSentTo(session);
+    if (known != null && !known.containsAll(masters.all())) {
+      slots.or(masters.notOf(known));
+    }
+    return slots;
+  }
+}
