@@ -1,5 +1,6 @@
 package dev.rondo.compat.differential;
 
+import java.util.stream.Collectors;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -18,6 +19,10 @@ import java.util.stream.Stream;
 record Grammar(List<Row> rows) {
 
   private static final String RESOURCE = "grammar.txt";
+
+/** A key that is followed by another one, or is in a repeated group. */
+private static final Pattern SEVERAL_KEYS = Pattern.compile("(key|stream)>(.*(key|stream)>|[^(]*\\)[+*])");
+
   private static final Pattern ROW =
       Pattern.compile(
           "(?<weight>\\d+)(?<strict>!?)\\s+(?:@(?<since>\\d+\\.\\d+)\\s+)?"
@@ -44,12 +49,18 @@ record Grammar(List<Row> rows) {
   }
 
   /** Reads the rows that a reference of version {@code redisVersion}, such as 7.0, understands. */
-  static Grammar load(double redisVersion) {
-    try (InputStream in = Grammar.class.getResourceAsStream(RESOURCE)) {
-      if (in == null) {
-        throw new IllegalStateException(RESOURCE + " is missing");
-      }
-      return parse(new String(in.readAllBytes(), UTF_8), redisVersion);
+  static Grammar load(double redisVersion) { return parse(read(RESOURCE), redisVersion); }
+
+/** The blocking commands, and every row that names several keys. */
+static Grammar ofSeveralKeys(double redisVersion) {
+String multiKey = read(RESOURCE).lines().filter(SEVERAL_KEYS.asPredicate()).collect(Collectors.joining("\n"));
+return parse(read("cross-slot.txt") + multiKey, redisVersion);
+}
+
+private static String read(String resource) {
+try (InputStream in = Grammar.class.getResourceAsStream(resource)) {
+if (in == null) { throw new IllegalStateException(resource + " is missing"); }
+return new String(in.readAllBytes(), UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

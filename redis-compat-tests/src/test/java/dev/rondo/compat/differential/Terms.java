@@ -24,7 +24,11 @@ record Terms(Grammar grammar, Normalization normalization, boolean sharesSlots) 
         true);
   }
 
-  /** The generator of such sequences. */
+  /** For a cluster, with only blocking and multi-key commands on keys of different slots. */
+static Terms ofCrossSlot(double redisVersion) {
+return new Terms(Grammar.ofSeveralKeys(redisVersion).forCluster(), Normalization.OF_CLUSTER.against(redisVersion), false); }
+
+/** The generator of such sequences. */
   SequenceGenerator generator() {
     return new SequenceGenerator(grammar, seed -> sharesSlots && seed % 2 == 0 ? TAG : "");
   }

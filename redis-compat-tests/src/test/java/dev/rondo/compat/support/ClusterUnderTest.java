@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
  * A cluster of Rondo, seen as the one server that its clients are to take it for: each client is
  * sent to the next node. What is asked of a process is asked of all of them.
  */
-final class ClusterUnderTest implements RedisUnderTest {
-  private static final int NODES = 3;
+public final class ClusterUnderTest implements RedisUnderTest {
+  
 
   private final RondoCluster cluster;
   private int next;
@@ -18,10 +18,8 @@ final class ClusterUnderTest implements RedisUnderTest {
     this.cluster = cluster;
   }
 
-  /** Starts three nodes. */
-  static ClusterUnderTest start(String... options) {
-    return new ClusterUnderTest(RondoCluster.startPatient(NODES, options));
-  }
+  /** Starts the nodes. */
+public static ClusterUnderTest start(int nodes, String... options) { return new ClusterUnderTest(RondoCluster.startPatient(nodes, options)); }
 
   @Override
   public String name() {
@@ -31,7 +29,7 @@ final class ClusterUnderTest implements RedisUnderTest {
   /** The port of the node whose turn it is: another with each call. */
   @Override
   public int port() {
-    next = (next + 1) % NODES;
+    next = (next + 1) % cluster.nodes().size();
     return cluster.node(next).port();
   }
 
@@ -59,7 +57,7 @@ final class ClusterUnderTest implements RedisUnderTest {
   @Override
   public String outputTail(int maxBytes) {
     return cluster.nodes().stream()
-        .map(node -> node + "\n" + node.outputTail(maxBytes / NODES))
+        .map(node -> node + "\n" + node.outputTail(maxBytes / cluster.nodes().size()))
         .collect(Collectors.joining("\n"));
   }
 

@@ -16,7 +16,7 @@ public enum ServerKind {
     @Override
     public RedisUnderTest start(String... options) {
       RondoProcess.requirePackaged();
-      return ClusterUnderTest.start(options);
+      return ClusterUnderTest.start(3, options);
     }
   },
 

@@ -35,14 +35,7 @@ record ReadWaiting(boolean ofGroup) implements Waiting {
     return ReadOptions.parse(arguments, ofGroup).timeoutMillis();
   }
 
-  /** The ids follow the keys, in the same order. */
-  @Override
-  public byte[][] part(byte[][] arguments, Set<Integer> kept, Set<Integer> left) {
-    int streams = kept.size() + left.size();
-    Set<Integer> keysAndIds = new HashSet<>(left);
-    left.forEach(key -> keysAndIds.add(key + streams));
-    return Bytes.without(arguments, keysAndIds);
-  }
+  
 
   /**
    * A client with CLAIM may be served when the clients before it are not, so it has its own queue.

@@ -26,13 +26,7 @@ public interface Waiting {
    */
   long timeoutMillis(byte[][] arguments);
 
-  /**
-   * The arguments of a call, restricted to some of its keys.
-   *
-   * @param kept the positions of the keys to keep
-   * @param left the positions of the keys to drop
-   */
-  byte[][] part(byte[][] arguments, Set<Integer> kept, Set<Integer> left);
+  
 
   /**
    * The name of the client's queue: clients with the same name are served one after the other. Null
@@ -51,7 +45,7 @@ public interface Waiting {
   }
 
   /**
-   * For a command whose timeout is one argument.
+   * For a command that pops from the first non-empty key, and whose timeout is one argument.
    *
    * @param timeoutAt its position; -1 for the last
    */
@@ -65,8 +59,13 @@ public interface Waiting {
           arguments[timeoutAt < 0 ? arguments.length + timeoutAt : timeoutAt]);
     }
 
-    @Override
-    public byte[][] part(byte[][] arguments, Set<Integer> kept, Set<Integer> left) {
+    /**
+ * The arguments of a call, restricted to some of its keys.
+ *
+ * @param kept the positions of the keys to keep
+ * @param left the positions of the keys to drop
+ */
+public byte[][] part(byte[][] arguments, Set<Integer> kept, Set<Integer> left) {
       byte[][] part = Bytes.without(arguments, left);
       if (timeoutAt == 1) {
         part[COUNT_AT] = Bytes.of(Integer.toString(kept.size()));

@@ -10,18 +10,18 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Splits a blocking command on keys of several slots into commands on keys of one slot each. */
+/** Splits a blocking pop on keys of several slots into commands on keys of one slot each. */
 final class BlockingParts {
   private BlockingParts() {}
 
   /**
    * The parts, in key order. A call is not split if its keys share a slot, if it has keys that it
-   * does not wait for, or if it is read-only and so can run on any node.
+   * does not wait for, or if it reads streams: that reply has the entries of all keys.
    */
   static List<Command> of(Command command, Waiting waiting) {
     CommandSpec spec = command.spec();
     byte[][] arguments = command.arguments();
-    if (!spec.changesData()) {
+    if (!(waiting instanceof Waiting.ForTimeout pop)) {
       return List.of(command);
     }
     List<KeyUse> uses = spec.keyUses(arguments);
@@ -40,17 +40,17 @@ final class BlockingParts {
     }
     return runs.size() <= 1
         ? List.of(command)
-        : runs.stream().map(run -> new Command(spec, part(uses, run, waiting, arguments))).toList();
+        : runs.stream().map(run -> new Command(spec, part(uses, run, pop, arguments))).toList();
   }
 
   private static byte[][] part(
-      List<KeyUse> uses, Set<Integer> run, Waiting waiting, byte[][] arguments) {
+      List<KeyUse> uses, Set<Integer> run, Waiting.ForTimeout pop, byte[][] arguments) {
     Set<Integer> left = new HashSet<>();
     for (KeyUse use : uses) {
       if (!run.contains(use.position())) {
         left.add(use.position());
       }
     }
-    return waiting.part(arguments, run, left);
+    return pop.part(arguments, run, left);
   }
 }
