@@ -1,5 +1,6 @@
 package dev.rondo.cluster.gossip;
 
+import java.util.function.Supplier;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.GossipPacket.Delta;
 import dev.rondo.cluster.gossip.GossipPacket.Digest;
@@ -47,7 +48,7 @@ final class Gossiper {
   Gossiper(
       MembershipConfig config,
       Member self,
-      List<NodeAddress> seeds,
+      Supplier<List<NodeAddress>> seeds,
       RandomGenerator random,
       IntSupplier clusterVersion,
       long nowNanos) {

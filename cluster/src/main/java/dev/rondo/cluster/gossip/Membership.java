@@ -1,5 +1,6 @@
 package dev.rondo.cluster.gossip;
 
+import java.util.stream.Stream;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.gossip.GossipPacket.State;
@@ -68,10 +69,13 @@ public final class Membership {
     this.nanoClock = nanoClock;
     this.random = random;
     this.shared = shared;
-    this.gossiper =
-        new Gossiper(config, self, seeds, random, shared::clusterVersion, nanoClock.getAsLong());
+    seeds.forEach(transport::machinesOf); // the first lookup may block, which gossip must not
+this.gossiper = new Gossiper(config, self, () -> withMachines(seeds, transport), random, shared::clusterVersion, nanoClock.getAsLong());
     this.view = gossiper.view();
   }
+
+private static List<NodeAddress> withMachines(List<NodeAddress> seeds, Transport transport) {
+return Stream.concat(seeds.stream(), seeds.stream().flatMap(seed -> transport.machinesOf(seed).stream())).distinct().toList(); }
 
   /** Starts to gossip, at a random moment within one interval. */
   public void start() {

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.gossip;
 
+import java.util.function.Supplier;
 import dev.rondo.cluster.transport.NodeAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,19 +18,19 @@ final class PeerChoice {
 
   private final MemberTable table;
   private final FailureDetector detector;
-  private final List<NodeAddress> seeds;
+  private final Supplier<List<NodeAddress>> seeds;
   private final int fanout;
   private final RandomGenerator random;
 
   PeerChoice(
       MemberTable table,
       FailureDetector detector,
-      List<NodeAddress> seeds,
+      Supplier<List<NodeAddress>> seeds,
       int fanout,
       RandomGenerator random) {
     this.table = table;
     this.detector = detector;
-    this.seeds = List.copyOf(seeds);
+    this.seeds = seeds;
     this.fanout = fanout;
     this.random = random;
   }
@@ -56,15 +57,12 @@ final class PeerChoice {
 
   /** At most one seed, if no trusted member has its address. */
   List<NodeAddress> seed() {
-    List<NodeAddress> unknown = new ArrayList<>(seeds);
-    unknown.removeAll(addresses(false));
-    unknown.removeIf(table.self().member().busAddress()::equals);
-    boolean few = table.others().size() < FEW_MEMBERS - 1;
-    if (unknown.isEmpty() || !(few || random.nextInt(ROUNDS_PER_SEED) == 0)) {
-      return List.of();
-    }
-    return some(unknown, 1);
-  }
+    List<NodeAddress> unknown = new ArrayList<>(seeds.get());
+unknown.removeAll(addresses(false));
+unknown.removeIf(table.self().member().busAddress()::equals);
+boolean few = table.others().size() < FEW_MEMBERS - 1;
+if (unknown.isEmpty() || !(few || random.nextInt(ROUNDS_PER_SEED) == 0)) { return List.of(); }
+return some(unknown, 1); }
 
   /** Some random elements of a list; shuffles the list. */
   private List<NodeAddress> some(List<NodeAddress> from, int most) {

@@ -1,5 +1,7 @@
 package dev.rondo.cluster.netty;
 
+import java.util.ArrayList;
+import java.util.List;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Inbox;
 import io.netty.bootstrap.ServerBootstrap;
@@ -42,7 +44,7 @@ public final class BusListener implements AutoCloseable {
   private final ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
   private final Set<ServedConnection> connections = ConcurrentHashMap.newKeySet();
   private volatile @Nullable Service service;
-  private @Nullable Channel listening;
+  private final List<Channel> listening = new ArrayList<>();
 
   /** The arguments of {@link #start}. */
   private record Service(BusContext context, Inbox inbox, CommitGates gates, Sockets sockets) {}
@@ -57,7 +59,7 @@ public final class BusListener implements AutoCloseable {
   }
 
   /**
-   * Opens a port.
+   * Opens a port on one more address.
    *
    * @param port 0 for a free one
    * @return the address with the port
@@ -83,8 +85,8 @@ public final class BusListener implements AutoCloseable {
       throw new BindException(
           "cannot listen on %s port %d: %s".formatted(host, port, bound.cause().getMessage()));
     }
-    listening = bound.channel();
-    return (InetSocketAddress) listening.localAddress();
+    listening.add(bound.channel());
+    return (InetSocketAddress) bound.channel().localAddress();
   }
 
   /**
@@ -94,12 +96,12 @@ public final class BusListener implements AutoCloseable {
    * @param gates commit before replies are sent
    */
   public void start(BusContext context, CommitGates gates, Inbox inbox) {
-    if (listening == null || service != null) {
+    if (listening.isEmpty() || service != null) {
       throw new IllegalStateException("must be bound first, and started once");
     }
 
     service = new Service(context, inbox, gates, new Sockets(loops, context.limits()));
-    listening.config().setAutoRead(true);
+    listening.forEach(socket -> socket.config().setAutoRead(true));
   }
 
   private void admit(Channel channel) {
@@ -195,9 +197,7 @@ public final class BusListener implements AutoCloseable {
    */
   @Override
   public void close() {
-    if (listening != null && listening.isOpen()) {
-      listening.close().syncUninterruptibly();
-    }
+    listening.stream().filter(Channel::isOpen).forEach(socket -> socket.close().syncUninterruptibly());
     for (Channel channel : channels) {
       if (channel.pipeline().get(HandshakeHandler.class) != null) {
         var unused = channel.close();

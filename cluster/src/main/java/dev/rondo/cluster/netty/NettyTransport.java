@@ -1,5 +1,6 @@
 package dev.rondo.cluster.netty;
 
+import java.net.InetAddress;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Contact;
 import dev.rondo.cluster.transport.Frame;
@@ -41,7 +42,7 @@ public final class NettyTransport implements Transport, AutoCloseable {
   private final List<EventLoop> loops = new ArrayList<>();
   private final EventLoop gossipLoop;
   private final Sockets sockets;
-  private final NameResolver names = new NameResolver();
+  private final NameResolver names = new NameResolver(InetAddress::getAllByName);
   private final Map<NodeAddress, Peer> peers = new ConcurrentHashMap<>();
   private volatile Link.@Nullable Shared shared;
   private volatile boolean closed;
@@ -127,7 +128,9 @@ public final class NettyTransport implements Transport, AutoCloseable {
     return peer == null ? null : peer.link(ConnectionClass.GOSSIP).contact();
   }
 
-  @Override
+  @Override public List<NodeAddress> machinesOf(NodeAddress name) { return names.machinesOf(name); }
+
+@Override
   public void forget(NodeAddress node) {
     Peer peer = peers.remove(node);
     if (peer != null) {

@@ -195,7 +195,9 @@ public final class RelayingTransport implements Transport {
     direct.reset(node);
   }
 
-  @Override
+  @Override public List<NodeAddress> machinesOf(NodeAddress name) { return direct.machinesOf(name); }
+
+@Override
   public void forget(NodeAddress node) {
     direct.forget(node);
   }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The configured seeds, and which nodes answer at their addresses. For one thread at a time. */
 public final class Seeds {
   private final NodeId self;
-  private final List<NodeAddress> addresses;
+  private final List<NodeAddress> configured;
   private final Transport transport;
   private boolean hasSelf;
 
@@ -22,13 +22,18 @@ public final class Seeds {
    */
   public Seeds(NodeId self, List<NodeAddress> addresses, boolean hasSelf, Transport transport) {
     this.self = self;
-    this.addresses = addresses;
+    this.configured = addresses;
     this.hasSelf = hasSelf;
     this.transport = transport;
   }
 
-  int size() {
-    return addresses.size();
+  /**
+ * A sole name stands for all its machines, as that of a headless service does. In a list, each name
+ * is one seed, because a host may have further addresses at which no node listens.
+ */
+private List<NodeAddress> addresses() { return configured.size() == 1 ? transport.machinesOf(configured.get(0)) : configured; }
+
+int size() { return addresses().size();
   }
 
   /**
@@ -37,20 +42,21 @@ public final class Seeds {
    * itself.
    */
   boolean hasSelf() {
-    hasSelf |= addresses.stream().map(transport::contact).anyMatch(Contact.with(self)::equals);
+    hasSelf |= addresses().stream().map(transport::contact).anyMatch(Contact.with(self)::equals);
     return hasSelf;
   }
 
   /** The seeds that do not resolve or answer. */
   List<NodeAddress> silent(MembershipView view) {
-    return addresses.stream()
+    return addresses().stream()
         .filter(seed -> transport.contact(seed) == null && nodeAt(seed, view) == null)
         .toList();
   }
 
   /** Whether a majority of the seeds meets a condition, which this node does; true for no seeds. */
   boolean haveMajority(MembershipView view, Predicate<NodeId> condition) {
-    int selves = 0;
+    List<NodeAddress> addresses = addresses();
+int selves = 0;
     int others = 0;
     for (NodeAddress seed : addresses) {
       NodeId node = nodeAt(seed, view);
@@ -60,7 +66,7 @@ public final class Seeds {
         others++;
       }
     }
-    return addresses.isEmpty() || 2 * (others + Math.max(selves, hasSelf ? 1 : 0)) > size();
+    return addresses.isEmpty() || 2 * (others + Math.max(selves, hasSelf ? 1 : 0)) > addresses.size();
   }
 
   private @Nullable NodeId nodeAt(NodeAddress seed, MembershipView view) {
@@ -79,7 +85,7 @@ public final class Seeds {
 
   /** Describes a seed that answers but is not a member; null if there is none. */
   @Nullable String stranger(MembershipView view) {
-    for (NodeAddress seed : addresses) {
+    for (NodeAddress seed : addresses()) {
       Contact contact = transport.contact(seed);
       NodeId node = contact == null ? null : contact.node();
       if (contact != null

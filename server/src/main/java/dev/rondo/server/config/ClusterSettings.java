@@ -68,8 +68,16 @@ public final class ClusterSettings {
           "cluster-announce-ip",
           text(),
           "",
-          "Address at which other nodes and cluster clients reach this node; empty to use"
-              + " the bind address.");
+          "Address or host name at which other nodes and cluster clients reach this node; empty"
++ " to use a bind address.");
+
+public static final Setting<String> ANNOUNCE_HOSTNAME = changeable("cluster-announce-hostname", text(), "",
+"Host name that clients are given if cluster-preferred-endpoint-type is hostname. A"
++ " change takes effect at the next start.");
+
+public static final Setting<String> PREFERRED_ENDPOINT = changeable("cluster-preferred-endpoint-type", choice("ip", "hostname", "unknown-endpoint"), "ip",
+"With hostname, clients are given cluster-announce-hostname; otherwise the announced"
++ " address. A change takes effect at the next start.");
 
   public static final Setting<Integer> ANNOUNCE_PORT = announcing("cluster-announce-port", "port");
 
@@ -358,7 +366,7 @@ public static final Setting<Boolean> NODES_REPLICAS = fixed("cluster-nodes-repli
           BOOTSTRAP_QUORUM,
           BUS_PORT,
           DIRECT_PORT,
-          ANNOUNCE_IP,
+          ANNOUNCE_IP, ANNOUNCE_HOSTNAME, PREFERRED_ENDPOINT,
           ANNOUNCE_PORT,
           ANNOUNCE_TLS_PORT,
           ANNOUNCE_DIRECT_PORT,

@@ -1,5 +1,6 @@
 package dev.rondo.server.config;
 
+import java.util.Optional;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -45,4 +46,8 @@ public record ConfigSources(Map<String, String> environment, List<String> flags)
     values = Assignment.applyAll(Includes.resolve(fromFlags.assignments()), values);
     return new Config(values, file == null ? null : file.path());
   }
+
+/** The value of a variable, unless it is missing or Kubernetes has set it for a service. */
+public static Optional<String> variable(Map<String, String> environment, String name) {
+return Optional.ofNullable(environment.get(name)).filter(value -> Environment.isSetting(name, value)); }
 }

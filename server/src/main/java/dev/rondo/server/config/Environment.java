@@ -50,7 +50,7 @@ record Environment(@Nullable Path file, List<Assignment> assignments) {
     return new Environment(file == null || file.isEmpty() ? null : Path.of(file), assignments);
   }
 
-  private static boolean isSetting(String name, String value) {
+  static boolean isSetting(String name, String value) {
     return name.startsWith(PREFIX)
         && !name.equals(CONFIG)
         && !OF_SCRIPTS.contains(name)

@@ -17,7 +17,7 @@ import java.util.List;
 final class ReplicationSettings {
   private static final String NO_REPLICAS = "nodes do not replicate as Redis does";
   private static final String EQUALS = "each node is the primary of some slots";
-  private static final String ADDRESSES = "nodes announce addresses to clients";
+  
   private static final String REPLACED_BY_LEVELS =
       "consistency-read and consistency-write replace it";
   private static final long NO_LIMIT = Long.MAX_VALUE;
@@ -86,13 +86,7 @@ final class ReplicationSettings {
               memory(0, NO_LIMIT),
               0L,
               "cluster-max-request-bytes-per-node limits the send buffer"),
-          ignored("cluster-announce-hostname", text(), "", ADDRESSES),
-          ignored("cluster-announce-human-nodename", text(), "", ADDRESSES),
-          ignored(
-              "cluster-preferred-endpoint-type",
-              choice("ip", "hostname", "unknown-endpoint"),
-              "ip",
-              ADDRESSES));
+          ignored("cluster-announce-human-nodename", text(), "", "node-name names a node"));
 
   private ReplicationSettings() {}
 

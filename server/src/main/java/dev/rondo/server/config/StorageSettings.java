@@ -1,5 +1,7 @@
 package dev.rondo.server.config;
 
+import java.util.Objects;
+import java.util.stream.Stream;
 import static dev.rondo.server.config.Setting.changeable;
 import static dev.rondo.server.config.Setting.fixed;
 import static dev.rondo.server.config.Setting.ignored;
@@ -142,7 +144,8 @@ public final class StorageSettings {
           memory(0, Long.MAX_VALUE),
           1L << 30,
           "Minimum free disk space, in bytes. Below it, commands that add data are"
-              + " rejected; reads and deletions still work.");
+              + " rejected; reads and deletions still work."
++ " The default is lowered to a tenth of a volume below 10 GB.");
 
   public static final Setting<Integer> FLUSH_UNDO_TIME =
       changeable(
@@ -315,4 +318,14 @@ public final class StorageSettings {
   public static int minReplicas(Config config) {
     return config.get(MIN_REPLICAS_MAX_LAG) == 0 ? 0 : config.get(MIN_REPLICAS_TO_WRITE);
   }
+
+/** The effective {@code min-free-disk}: the default would leave a small volume no room for data. */
+public static long minFreeDisk(Config config) {
+long bytes = config.get(MIN_FREE_DISK);
+if (bytes != MIN_FREE_DISK.defaultValue()) { return bytes; }
+// the data directory may not exist yet
+return Stream.iterate(config.get(DIR).toAbsolutePath(), Objects::nonNull, Path::getParent)
+.map(path -> path.toFile().getTotalSpace()).filter(volume -> volume > 0).findFirst()
+.map(volume -> Math.min(bytes, volume / 10)).orElse(bytes);
+}
 }

@@ -65,7 +65,7 @@ final class ClientPorts {
         new Listener(
             network,
             base.loops(),
-            () -> config.get(NetworkSettings.MAXCLIENTS),
+            base.clientLimit()::ofDataPorts,
             this::isProtected,
             () -> config.get(NetworkSettings.TCP_KEEPALIVE));
     base.resources().add(listener, Listener::close);

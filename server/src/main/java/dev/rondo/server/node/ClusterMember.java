@@ -213,7 +213,7 @@ private ClusterBus openBus(NodeId self, NodeAddresses addresses) throws IOExcept
     Tls tls = base.tls();
     return new ClusterBus(
         base.loops(),
-        addresses.bindHost(),
+        addresses.bindHosts(),
         addresses.bindPort(),
         new Identity(
             self,

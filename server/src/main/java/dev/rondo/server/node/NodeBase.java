@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 record NodeBase(
     Config config,
-    MemoryPlan memory,
+    MemoryPlan memory, ClientLimit clientLimit,
     InstantSource clock,
     NodeData data,
     AuditLog audit,
@@ -65,13 +65,13 @@ record NodeBase(
     }
 
     boolean isCluster = ClusterSettings.isCluster(config);
-    ClientLimit.enforce(config, ProcessProbe.maxOpenFiles(), isCluster);
+    ClientLimit clientLimit = ClientLimit.enforce(config, ProcessProbe.maxOpenFiles(), isCluster);
 
     InstantSource clock = isCluster ? new ClusterClock(machine, System::nanoTime) : machine;
     NodeData data = NodeData.open(config, memory, clock, resources);
     return new NodeBase(
         config,
-        memory,
+        memory, clientLimit,
         clock,
         data,
         auditLog(config, clock),

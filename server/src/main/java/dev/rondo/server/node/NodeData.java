@@ -131,7 +131,7 @@ record NodeData(
         memory.keptRowBytes(),
         memory.lentRowBytes(),
         memory.blockCacheBytes(),
-        config.get(StorageSettings.MIN_FREE_DISK),
+        StorageSettings.minFreeDisk(config),
         ThreadPlan.readThreads(config, Runtime.getRuntime().availableProcessors(), memory),
         HintLimits.DEFAULT);
   }

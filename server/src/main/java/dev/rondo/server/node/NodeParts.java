@@ -164,7 +164,7 @@ record NodeParts(
 
   /** Whether new clients are refused. */
   boolean isAtMaxClients() {
-    return clients.sessions().count() >= base.config().get(NetworkSettings.MAXCLIENTS);
+    return clients.sessions().count() >= base.clientLimit().ofDataPorts();
   }
 
   /** The version of Redis that clients see now. */

@@ -51,7 +51,7 @@ final class SentinelPort implements SentinelDuty.Ports {
         new SentinelListener(
             sentinel,
             base.loops(),
-            () -> config.get(NetworkSettings.MAXCLIENTS),
+            base.clientLimit(), parts.clients().sessions()::count,
             clients::isProtected,
             () -> config.get(NetworkSettings.TCP_KEEPALIVE));
     this.duty =

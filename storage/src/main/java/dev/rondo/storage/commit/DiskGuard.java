@@ -43,7 +43,7 @@ public final class DiskGuard {
     if (isFull != full) {
       LOG.warn(
           isFull
-              ? "the disk has {} bytes left: writes that add data are refused until it has {}"
+              ? "the disk has {} bytes left: writes that add data are refused until it has {} (min-free-disk)"
               : "the disk has {} bytes left: writes that add data are accepted again, down to {}",
           free,
           neededBytes());
@@ -98,7 +98,7 @@ public final class DiskGuard {
   /** Fails with DISK_FULL unless data may be added. */
   public void requireRoom() {
     if (full) {
-      throw StoreException.diskFull("new data needs a disk with " + neededBytes() + " free bytes");
+      throw StoreException.diskFull("new data needs a disk with " + neededBytes() + " free bytes (min-free-disk)");
     }
   }
 }

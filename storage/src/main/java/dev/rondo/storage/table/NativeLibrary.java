@@ -1,5 +1,6 @@
 package dev.rondo.storage.table;
 
+import java.util.Objects;
 import dev.rondo.storage.StoreException;
 import org.rocksdb.RocksDB;
 
@@ -19,6 +20,8 @@ final class NativeLibrary {
               + " directory from which libraries may be loaded (-Djava.io.tmpdir=DIR in"
               + " JAVA_TOOL_OPTIONS names another one).",
           e);
-    }
+    } catch (RuntimeException e) { // how RocksDB wraps an IOException
+throw StoreException.io("RocksDB cannot be unpacked to %s: %s. -Djava.io.tmpdir=DIR in JAVA_TOOL_OPTIONS names another directory."
+.formatted(System.getProperty("java.io.tmpdir"), Objects.requireNonNullElse(e.getCause(), e).getMessage()), e); }
   }
 }

@@ -69,7 +69,7 @@ public final class NodeCapacity {
 
   private double disk(StoreStatistics statistics) {
     long free = config.get(StorageSettings.DIR).toFile().getUsableSpace();
-    double left = Math.max(0, free - config.get(StorageSettings.MIN_FREE_DISK));
+    double left = Math.max(0, free - StorageSettings.minFreeDisk(config));
     double data = statistics.diskBytes();
     return left == 0 ? 1 : data / (data + left);
   }

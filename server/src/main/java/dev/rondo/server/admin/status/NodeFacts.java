@@ -147,7 +147,7 @@ public final class NodeFacts implements Supplier<Facts> {
     return new Facts.Disk(
         statistics.diskBytes(),
         config.get(StorageSettings.DIR).toAbsolutePath().toFile().getUsableSpace(),
-        config.get(StorageSettings.MIN_FREE_DISK),
+        StorageSettings.minFreeDisk(config),
         store.isDiskFull(),
         statistics.writable(),
         Math.round(100 * statistics.compression().ratio()));

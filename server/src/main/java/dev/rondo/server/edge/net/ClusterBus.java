@@ -1,5 +1,6 @@
 package dev.rondo.server.edge.net;
 
+import java.util.List;
 import dev.rondo.cluster.netty.BusContext;
 import dev.rondo.cluster.netty.BusLimits;
 import dev.rondo.cluster.netty.BusListener;
@@ -25,15 +26,15 @@ public final class ClusterBus implements AutoCloseable {
   /**
    * Opens the port; connections are accepted after {@link #start}.
    *
-   * @param host the address to listen on
+   * @param hosts the addresses to listen on
    * @param port the port to listen on
    * @param self this node
    * @throws BindException when the address is not available
    */
-  public ClusterBus(EventLoops loops, String host, int port, Identity self, Encryption encryption)
+  public ClusterBus(EventLoops loops, List<BindAddress> hosts, int port, Identity self, Encryption encryption)
       throws BindException {
     this.listener = new BusListener(loops.group(), loops.gossip());
-    var unused = listener.bind(host, port);
+    try { var unused = BindAddress.bindAll(hosts, port, listener::bind); } catch (BindException e) { listener.close(); throw e; }
     this.gates = loops.gates();
     this.context =
         new BusContext(

@@ -29,12 +29,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Where a member of a cluster listens, and under which addresses others reach it.
  *
- * @param bindHost where its bus listens
+ * @param bindHosts where its bus listens
  * @param bindPort where its bus listens
  * @param bus where other nodes reach it
  * @param client where clients reach it
  */
-public record NodeAddresses(String bindHost, int bindPort, NodeAddress bus, NodeAddress client) {
+public record NodeAddresses(List<BindAddress> bindHosts, int bindPort, NodeAddress bus, NodeAddress client) {
   private static final Logger LOG = LoggerFactory.getLogger(NodeAddresses.class);
   private static final int MAX_PORT = 65_535;
   private static final String LOOPBACK = "127.0.0.1";
@@ -65,22 +65,45 @@ public record NodeAddresses(String bindHost, int bindPort, NodeAddress bus, Node
               + (MAX_PORT - ClusterSettings.BUS_OFFSET)
               + " cluster-port must be set");
     }
-    BindAddress first = BindAddress.parse(config.get(NetworkSettings.BIND)).get(0);
-    String announced = config.get(ClusterSettings.ANNOUNCE_IP);
-    if (announced.isEmpty()) {
-      announced =
-          first.isWildcard() ? ofThisMachine(config.get(ClusterSettings.SEEDS)) : first.host();
-    }
+    List<BindAddress> bound = BindAddress.parse(config.get(NetworkSettings.BIND));
+String announced = config.get(ClusterSettings.ANNOUNCE_IP);
+if (announced.isEmpty()) {
+announced = among(bound, config.get(ClusterSettings.SEEDS));
+}
     Setting<Integer> mapped =
         plainPort == 0 ? ClusterSettings.ANNOUNCE_TLS_PORT : ClusterSettings.ANNOUNCE_PORT;
     return new NodeAddresses(
-        first.host(),
+        bound,
         busPort,
         new NodeAddress(
             announced,
             ClusterSettings.announced(config, ClusterSettings.ANNOUNCE_BUS_PORT, busPort)),
-        new NodeAddress(announced, ClusterSettings.announced(config, mapped, port)));
-  }
+        new NodeAddress(forClients(config, announced), ClusterSettings.announced(config, mapped, port))); }
+
+private static String forClients(Config config, String announced) {
+if (!config.get(ClusterSettings.PREFERRED_ENDPOINT).equals("hostname")) { return announced; }
+String name = config.get(ClusterSettings.ANNOUNCE_HOSTNAME);
+if (!name.matches("[A-Za-z0-9._-]{1,255}")) {
+LOG.warn("clients are given {}, because cluster-announce-hostname is not a host name", announced);
+return announced; }
+return name;
+}
+
+/** The bound address to announce: one that is a seed, or else the first that other machines reach. */
+private static String among(List<BindAddress> bound, List<NodeAddress> seeds) {
+List<InetAddress> known = seeds.stream().flatMap(seed -> resolve(seed.host())).toList();
+if (bound.get(0).isWildcard()) { return ofThisMachine(known); }
+boolean isLocalCluster = !seeds.isEmpty() && seeds.stream().allMatch(seed -> isLoopback(seed.host()));
+List<String> usable = bound.stream().map(BindAddress::host)
+.filter(host -> isThisMachine(host) && isLoopback(host) == isLocalCluster).toList();
+if (usable.isEmpty() && !known.stream().allMatch(NodeAddresses::isThisMachine)) {
+LOG.warn("the seeds on other machines cannot reach this node: add a network address of this machine to bind");
+}
+return usable.stream().filter(host -> resolve(host).anyMatch(known::contains)).findFirst()
+.orElse(usable.isEmpty() ? bound.get(0).host() : usable.get(0));
+}
+
+private static boolean isLoopback(String host) { return resolve(host).limit(1).anyMatch(InetAddress::isLoopbackAddress); }
 
   /** Whether the list contains this node's bus, under any of this machine's addresses. */
   public boolean isAmong(List<NodeAddress> buses) {
@@ -93,8 +116,7 @@ public record NodeAddresses(String bindHost, int bindPort, NodeAddress bus, Node
   }
 
   private static boolean isThisMachine(String host) {
-    InetAddress address = resolve(host);
-    return address != null && isThisMachine(address);
+    return resolve(host).anyMatch(NodeAddresses::isThisMachine);
   }
 
   private static boolean isThisMachine(InetAddress address) {
@@ -106,12 +128,11 @@ public record NodeAddresses(String bindHost, int bindPort, NodeAddress bus, Node
     }
   }
 
-  private static @Nullable InetAddress resolve(String host) {
+  private static Stream<InetAddress> resolve(String host) {
     try {
-      return InetAddress.getByName(host);
+      return Stream.of(InetAddress.getAllByName(host));
     } catch (UnknownHostException e) {
-      LOG.debug("{} is not known yet", host, e);
-      return null;
+      LOG.debug("{} is not known yet", host, e); return Stream.empty();
     }
   }
 
@@ -119,9 +140,7 @@ public record NodeAddresses(String bindHost, int bindPort, NodeAddress bus, Node
    * The address at which other nodes most likely reach this machine. Not every local address works:
    * those of container bridges are private to a machine, and the same on every machine.
    */
-  private static String ofThisMachine(List<NodeAddress> seeds) {
-    List<InetAddress> known =
-        seeds.stream().map(seed -> resolve(seed.host())).filter(Objects::nonNull).toList();
+  private static String ofThisMachine(List<InetAddress> known) {
     return Stream.of(
             known.stream().filter(seed -> !isThisMachine(seed)).map(NodeAddresses::towards),
             known.stream().filter(NodeAddresses::isThisMachine),

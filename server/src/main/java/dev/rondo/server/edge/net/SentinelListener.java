@@ -17,22 +17,25 @@ import org.jspecify.annotations.Nullable;
 public final class SentinelListener {
   private final Sentinel sentinel;
   private final ServerSockets sockets;
-  private final IntSupplier maxClients;
+  private final ClientLimit limit;
+private final IntSupplier dataClients;
   private final BooleanSupplier isProtected;
   private final IntSupplier keepAliveSeconds;
   private final Map<Channel, SentinelConnection> connections = new ConcurrentHashMap<>();
   private volatile boolean isOpen;
 
-  /** The parameters are those of {@link Listener}; the clients are counted separately. */
+  /**
+ * @param dataClients counts the clients of the other ports
+ */
   public SentinelListener(
       Sentinel sentinel,
       EventLoops loops,
-      IntSupplier maxClients,
+      ClientLimit limit, IntSupplier dataClients,
       BooleanSupplier isProtected,
       IntSupplier keepAliveSeconds) {
     this.sentinel = sentinel;
     this.sockets = new ServerSockets(loops.group());
-    this.maxClients = maxClients;
+    this.limit = limit; this.dataClients = dataClients;
     this.isProtected = isProtected;
     this.keepAliveSeconds = keepAliveSeconds;
   }
@@ -62,11 +65,12 @@ public final class SentinelListener {
       Listener.refuse(channel, tls, Listener.PROTECTED);
       return;
     }
-    if (connections.size() >= maxClients.getAsInt()) {
+    if (!limit.tryConnectSentinel(dataClients.getAsInt())) {
       Listener.refuse(channel, tls, Listener.TOO_MANY);
       return;
     }
-    KeepAlive.configure(channel, keepAliveSeconds.getAsInt());
+    channel.closeFuture().addListener(closed -> limit.sentinelDisconnected());
+KeepAlive.configure(channel, keepAliveSeconds.getAsInt());
     if (tls != null) {
       tls.acceptClient(channel, user -> {});
     }

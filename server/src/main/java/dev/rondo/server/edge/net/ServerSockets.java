@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 
 /** Sockets that listen. One thread at a time may use it, and never an event loop. */
 final class ServerSockets {
-  private static final Logger LOG = LoggerFactory.getLogger(ServerSockets.class);
+  
 
   static final WriteBufferWaterMark WATER_MARKS = new WriteBufferWaterMark(128 << 10, 256 << 10);
 
@@ -54,23 +54,7 @@ final class ServerSockets {
   InetSocketAddress listen(
       List<BindAddress> addresses, int port, int backlog, Consumer<Channel> admit)
       throws BindException {
-    List<InetSocketAddress> bound = new ArrayList<>();
-    for (BindAddress address : addresses) {
-      boolean served =
-          address.isWildcard()
-              && bound.stream().anyMatch(other -> other.getAddress().isAnyLocalAddress());
-      if (!served) {
-        int chosenPort = bound.isEmpty() ? port : bound.get(0).getPort();
-        InetSocketAddress here = tryListen(address, chosenPort, backlog, admit);
-        if (here != null) {
-          bound.add(here);
-        }
-      }
-    }
-    if (bound.isEmpty()) {
-      throw new BindException("cannot listen on port " + port + " of any address of 'bind'");
-    }
-    return bound.get(0);
+    return BindAddress.bindAll(addresses, port, (host, chosen) -> bind(host, chosen, backlog, admit));
   }
 
   /**
@@ -118,28 +102,23 @@ final class ServerSockets {
     return permissions;
   }
 
-  /** The address with its port; null when it is optional and not available. */
-  private @Nullable InetSocketAddress tryListen(
-      BindAddress address, int port, int backlog, Consumer<Channel> admit) throws BindException {
+  private InetSocketAddress bind(String host, int port, int backlog, Consumer<Channel> admit) throws BindException {
     ChannelFuture bound =
         bootstrap(backlog, admit)
             .channel(
                 Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
-            .bind(new InetSocketAddress(address.host(), port))
+            .bind(new InetSocketAddress(host, port))
             .awaitUninterruptibly();
     if (bound.isSuccess()) {
       listening.add(bound.channel());
       return (InetSocketAddress) bound.channel().localAddress();
     }
-    if (address.optional()) {
-      LOG.debug("not listening on {}: {}", address.host(), bound.cause().getMessage());
-      return null;
-    }
+    
     throw new BindException(
         "cannot listen on %s port %d: %s"
-            .formatted(address.host(), port, bound.cause().getMessage()));
+            .formatted(host, port, bound.cause().getMessage()));
   }
 
   /** What sockets of all kinds have in common. */

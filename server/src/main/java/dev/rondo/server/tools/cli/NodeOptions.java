@@ -1,5 +1,9 @@
 package dev.rondo.server.tools.cli;
 
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.IDefaultValueProvider;
+import dev.rondo.server.config.ConfigSources;
+import java.util.Map;
 import dev.rondo.server.edge.tls.TlsContexts;
 import dev.rondo.server.redis.client.NoAnswerException;
 import dev.rondo.server.redis.client.RedisConnection;
@@ -33,7 +37,7 @@ final class NodeOptions {
   @Option(
       names = "--port",
       paramLabel = "PORT",
-      defaultValue = "${env:RONDO_PORT:-6379}",
+      defaultValue = "6379",
       description = "Client port of the node. Default: RONDO_PORT, or 6379")
   private int port;
 
@@ -171,4 +175,9 @@ final class NodeOptions {
   IOException unexpected(String answer) {
     return new IOException(host + ":" + port + ": unexpected answer: " + answer);
   }
+
+/** Takes the default of {@code --port} from the environment, as a node does. */
+static IDefaultValueProvider defaults(Map<String, String> environment) {
+return argument -> argument instanceof OptionSpec option && option.longestName().equals("--port")
+? ConfigSources.variable(environment, "RONDO_PORT").orElse(null) : null; }
 }

@@ -54,4 +54,12 @@ final class ClientLimitTest {
                             + " clients, try with 2816"));
     assertThat(config.get(NetworkSettings.MAXCLIENTS)).isEqualTo(100);
   }
+
+@Test void theSentinelPortSharesTheDescriptorsOfTheClients() {
+ClientLimit limit = ClientLimit.enforce(config, 1024, false);
+assertThat(limit.tryConnectSentinel(511)).isTrue();
+assertThat(limit.tryConnectSentinel(511)).isFalse();
+assertThat(limit.ofDataPorts()).isEqualTo(511);
+limit.sentinelDisconnected();
+assertThat(limit.ofDataPorts()).isEqualTo(512); }
 }

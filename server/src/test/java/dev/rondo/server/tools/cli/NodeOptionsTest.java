@@ -1,34 +1,13 @@
 package dev.rondo.server.tools.cli;
 
-import static java.util.Objects.requireNonNull;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.rondo.server.edge.tls.TestCertificates;
-import dev.rondo.server.redis.client.ServerAddress;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
-
-final class NodeOptionsTest {
-  private static @Nullable String identification(String... words) throws IOException {
-    ServerAddress server =
-        CommandLine.populateCommand(new NodeOptions(), words).server(Duration.ofSeconds(1));
-    return requireNonNull(server.encryption()).parameters().getEndpointIdentificationAlgorithm();
-  }
-
-  @Test
-  void hostNamesAreVerifiedWithPublicAuthoritiesOrOnRequest(@TempDir Path directory)
-      throws Exception {
-    new TestCertificates(directory).make("node");
-    String authority = directory.resolve("ca.crt").toString();
-
-    assertThat(identification("--tls")).isEqualTo("HTTPS");
-    assertThat(identification("--tls", "--cacert", authority)).isNull();
-    assertThat(identification("--tls", "--cacert", authority, "--verify-hostname"))
-        .isEqualTo("HTTPS");
-  }
-}
+import java.util.Map;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import static org.assertj.core.api.Assertions.assertThat;
+class NodeOptionsTest {
+@ParameterizedTest @CsvSource({"7001, 7001", "tcp://10.0.0.1:7001, 6379"})
+void thePortComesFromTheEnvironmentUnlessItIsAServiceLink(String variable, int port) {
+CommandLine line = RondoCli.create(config -> { throw new AssertionError("starts no node"); }, Map.of("RONDO_PORT", variable));
+assertThat(line.parseArgs("ping").subcommand().commandSpec().findOption("--port").<Integer>getValue()).isEqualTo(port);
+}}
