@@ -111,22 +111,24 @@ class BlockingTest extends AgainstEachServer {
     }
   }
 
-  @Test void aConsumerOfTwoStreamsGetsTheNewAndPendingEntriesOfBoth() {
-try (RedisClients clients = new RedisClients()) {
-RawClient other = clients.other();
-List.of("a", "b").forEach(key -> other.call("XGROUP", "CREATE", key, "g", "$", "MKSTREAM"));
-String read = "XREADGROUP GROUP g c BLOCK 0 STREAMS a b ";
-Waiter waiter = clients.start(read + "> >");
-other.call("XADD", "b", "1", "f", "v");
-assertThat(waiter.read()).isEqualTo("*1 *2 $1 b *1 *2 $3 1-0 *2 $1 f $1 v");
+  @Test
+  void aConsumerOfTwoStreamsGetsTheNewAndPendingEntriesOfBoth() {
+    try (RedisClients clients = new RedisClients()) {
+      RawClient other = clients.other();
+      List.of("a", "b").forEach(key -> other.call("XGROUP", "CREATE", key, "g", "$", "MKSTREAM"));
+      String read = "XREADGROUP GROUP g c BLOCK 0 STREAMS a b ";
+      Waiter waiter = clients.start(read + "> >");
+      other.call("XADD", "b", "1", "f", "v");
+      assertThat(waiter.read()).isEqualTo("*1 *2 $1 b *1 *2 $3 1-0 *2 $1 f $1 v");
 
-other.call("XADD", "a", "2", "f", "v");
-other.call("XADD", "b", "3", "f", "v");
-assertThat(other.call((read + "> >").split(" ")).encode()).contains("2-0", "3-0");
-assertThat(other.call((read + "0 0").split(" ")).encode()).contains("1-0", "2-0", "3-0");
-}}
+      other.call("XADD", "a", "2", "f", "v");
+      other.call("XADD", "b", "3", "f", "v");
+      assertThat(other.call((read + "> >").split(" ")).encode()).contains("2-0", "3-0");
+      assertThat(other.call((read + "0 0").split(" ")).encode()).contains("1-0", "2-0", "3-0");
+    }
+  }
 
-/** Redis 7.0 and 7.2 say it in different words, and so with different codes. */
+  /** Redis 7.0 and 7.2 say it in different words, and so with different codes. */
   @ParameterizedTest
   @CsvSource({
     "XGROUP DESTROY k g, -NOGROUP",

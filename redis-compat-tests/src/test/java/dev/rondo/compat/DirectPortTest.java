@@ -18,6 +18,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -145,6 +146,23 @@ class DirectPortTest {
         }
       }
     }
+  }
+
+  @Test
+  void eachAddressHasOneRoleAndItsOwnId() {
+    Map<String, Integer> masters = new HashMap<>();
+    Map<String, Integer> replicas = new HashMap<>();
+    for (Reply range : plain(0, "CLUSTER", "SLOTS").children()) {
+      for (int i = 2; i < range.children().size(); i++) {
+        List<Reply> node = range.children().get(i).children();
+        (i == 2 ? masters : replicas).put(node.get(2).string(), (int) node.get(1).integer());
+      }
+    }
+    assertThat(masters.values()).containsExactlyInAnyOrderElementsOf(directPorts);
+    assertThat(replicas.values())
+        .containsExactlyInAnyOrderElementsOf(
+            cluster.nodes().stream().map(RondoProcess::port).toList());
+    assertThat(replicas.keySet()).doesNotContainAnyElementsOf(masters.keySet());
   }
 
   @Test

@@ -89,40 +89,72 @@ class HostLimitsTest {
   }
 
   /** Runs a command while a directory is a volume of its own, with these mount options. */
-private static List<String> withVolume(Path directory, String options) {
-Prerequisites.requireProgram("unshare");
-Prerequisites.requireProgram("mount");
-Prerequisites.require(Program.run(Duration.ofSeconds(60), "", List.of("unshare", "-rm", "true")).exitCode() == 0, "this user may not create mount namespaces");
-return List.of("unshare", "-rm", "sh", "-c", "mount -t tmpfs -o " + options + " none \"$0\" && exec \"$@\"", directory.toString());
-}
+  private static List<String> withVolume(Path directory, String options) {
+    Prerequisites.requireProgram("unshare");
+    Prerequisites.requireProgram("mount");
+    Prerequisites.require(
+        Program.run(Duration.ofSeconds(60), "", List.of("unshare", "-rm", "true")).exitCode() == 0,
+        "this user may not create mount namespaces");
+    return List.of(
+        "unshare",
+        "-rm",
+        "sh",
+        "-c",
+        "mount -t tmpfs -o " + options + " none \"$0\" && exec \"$@\"",
+        directory.toString());
+  }
 
-private static Program.Result launch(String command, Path temporary, String options, Path data) {
-List<String> line = new ArrayList<>(withVolume(temporary, options));
-line.addAll(List.of("env", "JAVA_TOOL_OPTIONS=-Djava.io.tmpdir=" + temporary, "../scripts/rondo", command));
-line.addAll(List.of("--port", "0", "--dir", data.toString()));
-return Program.run(Duration.ofSeconds(60), "", line);
-}
+  private static Program.Result launch(String command, Path temporary, String options, Path data) {
+    List<String> line = new ArrayList<>(withVolume(temporary, options));
+    line.addAll(
+        List.of(
+            "env", "JAVA_TOOL_OPTIONS=-Djava.io.tmpdir=" + temporary, "../scripts/rondo", command));
+    line.addAll(List.of("--port", "0", "--dir", data.toString()));
+    return Program.run(Duration.ofSeconds(60), "", line);
+  }
 
-@Test void saysWhatIsMissingWhenNoLibraryCanBeLoaded(@TempDir Path temporary) {
-Program.Result result = launch("server", temporary, "noexec", temporary);
-assertThat(result.output()).contains("rondo: RocksDB cannot be loaded: ", "a temporary directory from which");
-assertThat(result.exitCode()).isEqualTo(1); }
+  @Test
+  void saysWhatIsMissingWhenNoLibraryCanBeLoaded(@TempDir Path temporary) {
+    Program.Result result = launch("server", temporary, "noexec", temporary);
+    assertThat(result.output())
+        .contains("rondo: RocksDB cannot be loaded: ", "a temporary directory from which");
+    assertThat(result.exitCode()).isEqualTo(1);
+  }
 
-@Test void aFullTemporaryDirectoryIsAvoidedOrNamed(@TempDir Path temporary, @TempDir Path data) {
-assertThat(launch("jvm-options", temporary, "size=8m", data).output()).contains("-Djava.io.tmpdir=" + data);
-assertThat(launch("server", temporary, "size=8m", temporary).output())
-.contains("rondo: RocksDB cannot be unpacked to " + temporary).doesNotContain("\tat "); }
+  @Test
+  void aFullTemporaryDirectoryIsAvoidedOrNamed(@TempDir Path temporary, @TempDir Path data) {
+    assertThat(launch("jvm-options", temporary, "size=8m", data).output())
+        .contains("-Djava.io.tmpdir=" + data);
+    assertThat(launch("server", temporary, "size=8m", temporary).output())
+        .contains("rondo: RocksDB cannot be unpacked to " + temporary)
+        .doesNotContain("\tat ");
+  }
 
-@Test void aSmallVolumeTakesDataUntilTheReplyNamesTheSetting(@TempDir Path volume) {
-try (RondoProcess node = RondoProcess.startIn(withVolume(volume, "size=200m"), RondoProcess.jvmOptions("256m"), "--dir", volume + "/data", "--min-free-disk", "1gb");
-RawClient client = node.connect()) {
-assertThat(client.call("SET", "k", "v")).isEqualTo(Reply.line("+OK"));
+  @Test
+  void aSmallVolumeTakesDataUntilTheReplyNamesTheSetting(@TempDir Path volume) {
+    try (RondoProcess node =
+            RondoProcess.startIn(
+                withVolume(volume, "size=200m"),
+                RondoProcess.jvmOptions("256m"),
+                "--dir",
+                volume + "/data",
+                "--min-free-disk",
+                "1gb");
+        RawClient client = node.connect()) {
+      assertThat(client.call("SET", "k", "v")).isEqualTo(Reply.line("+OK"));
 
-Path inside = Path.of("/proc/" + node.pid() + "/root" + volume);
-long bytes = inside.toFile().getUsableSpace() - (10 << 20);
-Program.run(Duration.ofMinutes(1), "", List.of("fallocate", "-l", "" + bytes, inside + "/other"));
-Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(client.call("SET", "k", "v").encode()).contains("MISCONF", "min-free-disk"));
-}}
+      Path inside = Path.of("/proc/" + node.pid() + "/root" + volume);
+      long bytes = inside.toFile().getUsableSpace() - (10 << 20);
+      Program.run(
+          Duration.ofMinutes(1), "", List.of("fallocate", "-l", "" + bytes, inside + "/other"));
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(
+              () ->
+                  assertThat(client.call("SET", "k", "v").encode())
+                      .contains("MISCONF", "min-free-disk"));
+    }
+  }
 
   /** Java warns on standard output, for instance of a container's limits. */
   @Test

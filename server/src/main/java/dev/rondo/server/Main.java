@@ -21,8 +21,8 @@ public final class Main {
   static int run(NodeStarter starter, String[] arguments) {
     // Java remembers for ten seconds that a name is unknown: as long as a node waits for its seeds
     Security.setProperty("networkaddress.cache.negative.ttl", "1");
-// and an address for 30 seconds, but a restarted container keeps only its name
-Security.setProperty("networkaddress.cache.ttl", "1");
+    // and an address for 30 seconds, but a restarted container keeps only its name
+    Security.setProperty("networkaddress.cache.ttl", "1");
     // by default, Java's HTTP server gives a thread to an incomplete request forever
     System.setProperty("sun.net.httpserver.maxReqTime", "10");
     return RondoCli.execute(starter, System.getenv(), arguments);

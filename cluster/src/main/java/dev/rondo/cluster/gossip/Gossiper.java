@@ -1,6 +1,5 @@
 package dev.rondo.cluster.gossip;
 
-import java.util.function.Supplier;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.GossipPacket.Delta;
 import dev.rondo.cluster.gossip.GossipPacket.Digest;
@@ -11,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 

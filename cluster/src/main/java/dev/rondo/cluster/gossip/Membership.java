@@ -1,6 +1,5 @@
 package dev.rondo.cluster.gossip;
 
-import java.util.stream.Stream;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.gossip.GossipPacket.State;
@@ -17,6 +16,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,12 +70,23 @@ public final class Membership {
     this.random = random;
     this.shared = shared;
     seeds.forEach(transport::machinesOf); // the first lookup may block, which gossip must not
-this.gossiper = new Gossiper(config, self, () -> withMachines(seeds, transport), random, shared::clusterVersion, nanoClock.getAsLong());
+    this.gossiper =
+        new Gossiper(
+            config,
+            self,
+            () -> withMachines(seeds, transport),
+            random,
+            shared::clusterVersion,
+            nanoClock.getAsLong());
     this.view = gossiper.view();
   }
 
-private static List<NodeAddress> withMachines(List<NodeAddress> seeds, Transport transport) {
-return Stream.concat(seeds.stream(), seeds.stream().flatMap(seed -> transport.machinesOf(seed).stream())).distinct().toList(); }
+  private static List<NodeAddress> withMachines(List<NodeAddress> seeds, Transport transport) {
+    return Stream.concat(
+            seeds.stream(), seeds.stream().flatMap(seed -> transport.machinesOf(seed).stream()))
+        .distinct()
+        .toList();
+  }
 
   /** Starts to gossip, at a random moment within one interval. */
   public void start() {

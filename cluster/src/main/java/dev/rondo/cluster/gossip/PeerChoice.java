@@ -1,9 +1,9 @@
 package dev.rondo.cluster.gossip;
 
-import java.util.function.Supplier;
 import dev.rondo.cluster.transport.NodeAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** Chooses the members for a round of gossip. */
@@ -58,11 +58,14 @@ final class PeerChoice {
   /** At most one seed, if no trusted member has its address. */
   List<NodeAddress> seed() {
     List<NodeAddress> unknown = new ArrayList<>(seeds.get());
-unknown.removeAll(addresses(false));
-unknown.removeIf(table.self().member().busAddress()::equals);
-boolean few = table.others().size() < FEW_MEMBERS - 1;
-if (unknown.isEmpty() || !(few || random.nextInt(ROUNDS_PER_SEED) == 0)) { return List.of(); }
-return some(unknown, 1); }
+    unknown.removeAll(addresses(false));
+    unknown.removeIf(table.self().member().busAddress()::equals);
+    boolean few = table.others().size() < FEW_MEMBERS - 1;
+    if (unknown.isEmpty() || !(few || random.nextInt(ROUNDS_PER_SEED) == 0)) {
+      return List.of();
+    }
+    return some(unknown, 1);
+  }
 
   /** Some random elements of a list; shuffles the list. */
   private List<NodeAddress> some(List<NodeAddress> from, int most) {

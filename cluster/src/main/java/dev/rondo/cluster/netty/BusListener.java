@@ -1,7 +1,5 @@
 package dev.rondo.cluster.netty;
 
-import java.util.ArrayList;
-import java.util.List;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Inbox;
 import io.netty.bootstrap.ServerBootstrap;
@@ -20,6 +18,8 @@ import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -197,7 +197,9 @@ public final class BusListener implements AutoCloseable {
    */
   @Override
   public void close() {
-    listening.stream().filter(Channel::isOpen).forEach(socket -> socket.close().syncUninterruptibly());
+    listening.stream()
+        .filter(Channel::isOpen)
+        .forEach(socket -> socket.close().syncUninterruptibly());
     for (Channel channel : channels) {
       if (channel.pipeline().get(HandshakeHandler.class) != null) {
         var unused = channel.close();

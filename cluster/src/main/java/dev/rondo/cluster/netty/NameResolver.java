@@ -1,18 +1,18 @@
 package dev.rondo.cluster.netty;
 
-import java.net.SocketException;
-import java.net.NetworkInterface;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Objects;
-import java.util.Set;
-import java.util.Map;
-import java.util.List;
 import dev.rondo.cluster.transport.NodeAddress;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -37,17 +37,19 @@ final class NameResolver implements AutoCloseable {
           new DefaultThreadFactory("rondo-bus-names", true));
 
   /** The system's name service. */
-interface Names { InetAddress[] lookUp(String host) throws UnknownHostException; }
+  interface Names {
+    InetAddress[] lookUp(String host) throws UnknownHostException;
+  }
 
-private final Names names;
+  private final Names names;
 
-/** Has only the names of seeds. */
-private final Map<NodeAddress, List<NodeAddress>> machines = new ConcurrentHashMap<>();
+  /** Has only the names of seeds. */
+  private final Map<NodeAddress, List<NodeAddress>> machines = new ConcurrentHashMap<>();
 
-private final Set<NodeAddress> refreshing = ConcurrentHashMap.newKeySet();
+  private final Set<NodeAddress> refreshing = ConcurrentHashMap.newKeySet();
 
-NameResolver(Names names) {
-this.names = names;
+  NameResolver(Names names) {
+    this.names = names;
     thread.allowCoreThreadTimeOut(true);
   }
 
@@ -70,35 +72,49 @@ this.names = names;
     }
   }
 
-  /** See {@link dev.rondo.cluster.transport.Transport#machinesOf}. Refreshes the answer in the background. */
-List<NodeAddress> machinesOf(NodeAddress name) {
-if (machines.putIfAbsent(name, List.of(name)) == null) { var unused = lookUp(name); }
-else if (refreshing.add(name)) { resolve(name, found -> refreshing.remove(name)); }
-return Objects.requireNonNull(machines.get(name));
-}
+  /**
+   * See {@link dev.rondo.cluster.transport.Transport#machinesOf}. Refreshes the answer in the
+   * background.
+   */
+  List<NodeAddress> machinesOf(NodeAddress name) {
+    if (machines.putIfAbsent(name, List.of(name)) == null) {
+      var unused = lookUp(name);
+    } else if (refreshing.add(name)) {
+      resolve(name, found -> refreshing.remove(name));
+    }
+    return Objects.requireNonNull(machines.get(name));
+  }
 
-private @Nullable InetSocketAddress lookUp(NodeAddress address) {
-try {
-List<InetAddress> all = List.of(names.lookUp(address.host()));
-// before the connection, so a node never reaches itself by a name without knowing of the others
-machines.computeIfPresent(address, (name, old) -> machines(name, all));
-return new InetSocketAddress(all.get(0), address.port());
-} catch (UnknownHostException e) { return null; }
-}
+  private @Nullable InetSocketAddress lookUp(NodeAddress address) {
+    try {
+      List<InetAddress> all = List.of(names.lookUp(address.host()));
+      // before the connection, so a node never reaches itself by a name without knowing of the
+      // others
+      machines.computeIfPresent(address, (name, old) -> machines(name, all));
+      return new InetSocketAddress(all.get(0), address.port());
+    } catch (UnknownHostException e) {
+      return null;
+    }
+  }
 
-/** Counts the addresses of one protocol, because a machine may have one of each. */
-private static List<NodeAddress> machines(NodeAddress name, List<InetAddress> all) {
-List<InetAddress> alike = all.stream().filter(all.get(0).getClass()::isInstance).distinct().toList();
-return alike.size() == 1 || alike.stream().allMatch(NameResolver::isOfOwnInterface) ? List.of(name)
-: alike.stream().map(each -> new NodeAddress(each.getHostAddress(), name.port())).toList();
-}
+  /** Counts the addresses of one protocol, because a machine may have one of each. */
+  private static List<NodeAddress> machines(NodeAddress name, List<InetAddress> all) {
+    List<InetAddress> alike =
+        all.stream().filter(all.get(0).getClass()::isInstance).distinct().toList();
+    return alike.size() == 1 || alike.stream().allMatch(NameResolver::isOfOwnInterface)
+        ? List.of(name)
+        : alike.stream().map(each -> new NodeAddress(each.getHostAddress(), name.port())).toList();
+  }
 
   private static boolean isOfOwnInterface(InetAddress address) {
-try { return NetworkInterface.getByInetAddress(address) != null; }
-catch (SocketException unknown) { return false; // one seed too many only delays a bootstrap
-}}
+    try {
+      return NetworkInterface.getByInetAddress(address) != null;
+    } catch (SocketException unknown) {
+      return false; // one seed too many only delays a bootstrap
+    }
+  }
 
-@Override
+  @Override
   public void close() {
     thread.shutdownNow();
   }

@@ -1,6 +1,5 @@
 package dev.rondo.cluster.netty;
 
-import java.net.InetAddress;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Contact;
 import dev.rondo.cluster.transport.Frame;
@@ -12,6 +11,7 @@ import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.Transport;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -128,9 +128,12 @@ public final class NettyTransport implements Transport, AutoCloseable {
     return peer == null ? null : peer.link(ConnectionClass.GOSSIP).contact();
   }
 
-  @Override public List<NodeAddress> machinesOf(NodeAddress name) { return names.machinesOf(name); }
+  @Override
+  public List<NodeAddress> machinesOf(NodeAddress name) {
+    return names.machinesOf(name);
+  }
 
-@Override
+  @Override
   public void forget(NodeAddress node) {
     Peer peer = peers.remove(node);
     if (peer != null) {

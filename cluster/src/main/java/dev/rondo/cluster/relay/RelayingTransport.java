@@ -195,9 +195,12 @@ public final class RelayingTransport implements Transport {
     direct.reset(node);
   }
 
-  @Override public List<NodeAddress> machinesOf(NodeAddress name) { return direct.machinesOf(name); }
+  @Override
+  public List<NodeAddress> machinesOf(NodeAddress name) {
+    return direct.machinesOf(name);
+  }
 
-@Override
+  @Override
   public void forget(NodeAddress node) {
     direct.forget(node);
   }

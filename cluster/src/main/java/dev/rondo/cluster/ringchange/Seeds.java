@@ -28,12 +28,15 @@ public final class Seeds {
   }
 
   /**
- * A sole name stands for all its machines, as that of a headless service does. In a list, each name
- * is one seed, because a host may have further addresses at which no node listens.
- */
-private List<NodeAddress> addresses() { return configured.size() == 1 ? transport.machinesOf(configured.get(0)) : configured; }
+   * A sole name stands for all its machines, as that of a headless service does. In a list, each
+   * name is one seed, because a host may have further addresses at which no node listens.
+   */
+  private List<NodeAddress> addresses() {
+    return configured.size() == 1 ? transport.machinesOf(configured.get(0)) : configured;
+  }
 
-int size() { return addresses().size();
+  int size() {
+    return addresses().size();
   }
 
   /**
@@ -56,7 +59,7 @@ int size() { return addresses().size();
   /** Whether a majority of the seeds meets a condition, which this node does; true for no seeds. */
   boolean haveMajority(MembershipView view, Predicate<NodeId> condition) {
     List<NodeAddress> addresses = addresses();
-int selves = 0;
+    int selves = 0;
     int others = 0;
     for (NodeAddress seed : addresses) {
       NodeId node = nodeAt(seed, view);
@@ -66,7 +69,8 @@ int selves = 0;
         others++;
       }
     }
-    return addresses.isEmpty() || 2 * (others + Math.max(selves, hasSelf ? 1 : 0)) > addresses.size();
+    return addresses.isEmpty()
+        || 2 * (others + Math.max(selves, hasSelf ? 1 : 0)) > addresses.size();
   }
 
   private @Nullable NodeId nodeAt(NodeAddress seed, MembershipView view) {

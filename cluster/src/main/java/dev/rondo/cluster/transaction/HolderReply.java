@@ -62,7 +62,8 @@ record HolderReply(Status status, byte[] bytes) {
           switch (reply.status) {
             case DONE -> done.success(Done.DONE);
             case DISK_FULL ->
-                done.failure(StoreException.diskFull("a node has no room for new data (min-free-disk)"));
+                done.failure(
+                    StoreException.diskFull("a node has no room for new data (min-free-disk)"));
             case GIVE_WAY, CONFLICT -> done.failure(new ConflictException(null));
           }
         });

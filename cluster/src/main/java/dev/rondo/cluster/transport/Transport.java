@@ -26,12 +26,14 @@ public interface Transport {
   default void connect(NodeAddress node) {}
 
   /**
- * The addresses of a host name that stands for several machines, as last resolved; otherwise only
- * the address itself. The first call for a name may block.
- */
-default List<NodeAddress> machinesOf(NodeAddress name) { return List.of(name); }
+   * The addresses of a host name that stands for several machines, as last resolved; otherwise only
+   * the address itself. The first call for a name may block.
+   */
+  default List<NodeAddress> machinesOf(NodeAddress name) {
+    return List.of(name);
+  }
 
-/** The node that answered the latest gossip sent to an address; null if none did. */
+  /** The node that answered the latest gossip sent to an address; null if none did. */
   default @Nullable Contact contact(NodeAddress address) {
     return null;
   }

@@ -23,7 +23,8 @@ final class GossiperTest {
       new Gossiper(
           MembershipConfig.DEFAULTS,
           Members.member(1, 1, 0),
-          List::of, new SplittableRandom(1),
+          List::of,
+          new SplittableRandom(1),
           () -> clusterVersion,
           0);
 

@@ -24,6 +24,7 @@ public final class ExpressApplication implements AutoCloseable {
           "package-lock.json",
           "application.js",
           "browser.js",
+          "cluster.js",
           "queues.js",
           "servers.js",
           "sessions.js");

@@ -1,12 +1,12 @@
 package dev.rondo.compat.differential;
 
-import dev.rondo.compat.support.ClusterUnderTest;
-import dev.rondo.compat.support.RondoProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import dev.rondo.compat.support.ClusterUnderTest;
 import dev.rondo.compat.support.RedisProcess;
 import dev.rondo.compat.support.RedisUnderTest;
+import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.compat.support.ServerKind;
 import dev.rondo.compat.support.SharedServers;
 import dev.rondo.compat.support.SharesServers;
@@ -64,15 +64,20 @@ class DifferentialTest {
     }
   }
 
-  /** No node has all keys. Redis checks the timeouts of blocked clients {@code hz} times per second. */
-@Test void fiveNodesAnswerBlockingAndMultiKeyCommandsLikeRedis8(TestReporter reporter) {
-RondoProcess.requirePackaged();
-try (RedisUnderTest redis = RedisProcess.startVersion8("--hz", "500"); RedisUnderTest cluster = ClusterUnderTest.start(5)) {
-Terms terms = Terms.ofCrossSlot(version(redis, reporter));
-run(new Campaign(terms, redis, cluster), Effort.of(80, 1000), reporter);
-}}
+  /**
+   * No node has all keys. Redis checks the timeouts of blocked clients {@code hz} times per second.
+   */
+  @Test
+  void fiveNodesAnswerBlockingAndMultiKeyCommandsLikeRedis8(TestReporter reporter) {
+    RondoProcess.requirePackaged();
+    try (RedisUnderTest redis = RedisProcess.startVersion8("--hz", "500");
+        RedisUnderTest cluster = ClusterUnderTest.start(5)) {
+      Terms terms = Terms.ofCrossSlot(version(redis, reporter));
+      run(new Campaign(terms, redis, cluster), Effort.of(80, 1000), reporter);
+    }
+  }
 
-private static void compareOneNode(
+  private static void compareOneNode(
       RedisUnderTest redis, SharedServers servers, TestReporter reporter) {
     Terms terms = Terms.ofOneNode(version(redis, reporter));
     run(new Campaign(terms, redis, servers.get(ServerKind.RONDO)), ORDINARY_SEQUENCES, reporter);

@@ -1,6 +1,5 @@
 package dev.rondo.compat.differential;
 
-import java.util.stream.Collectors;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -10,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -20,8 +20,9 @@ record Grammar(List<Row> rows) {
 
   private static final String RESOURCE = "grammar.txt";
 
-/** A key that is followed by another one, or is in a repeated group. */
-private static final Pattern SEVERAL_KEYS = Pattern.compile("(key|stream)>(.*(key|stream)>|[^(]*\\)[+*])");
+  /** A key that is followed by another one, or is in a repeated group. */
+  private static final Pattern SEVERAL_KEYS =
+      Pattern.compile("(key|stream)>(.*(key|stream)>|[^(]*\\)[+*])");
 
   private static final Pattern ROW =
       Pattern.compile(
@@ -49,18 +50,23 @@ private static final Pattern SEVERAL_KEYS = Pattern.compile("(key|stream)>(.*(ke
   }
 
   /** Reads the rows that a reference of version {@code redisVersion}, such as 7.0, understands. */
-  static Grammar load(double redisVersion) { return parse(read(RESOURCE), redisVersion); }
+  static Grammar load(double redisVersion) {
+    return parse(read(RESOURCE), redisVersion);
+  }
 
-/** The blocking commands, and every row that names several keys. */
-static Grammar ofSeveralKeys(double redisVersion) {
-String multiKey = read(RESOURCE).lines().filter(SEVERAL_KEYS.asPredicate()).collect(Collectors.joining("\n"));
-return parse(read("cross-slot.txt") + multiKey, redisVersion);
-}
+  /** The blocking commands, and every row that names several keys. */
+  static Grammar ofSeveralKeys(double redisVersion) {
+    String multiKey =
+        read(RESOURCE).lines().filter(SEVERAL_KEYS.asPredicate()).collect(Collectors.joining("\n"));
+    return parse(read("cross-slot.txt") + multiKey, redisVersion);
+  }
 
-private static String read(String resource) {
-try (InputStream in = Grammar.class.getResourceAsStream(resource)) {
-if (in == null) { throw new IllegalStateException(resource + " is missing"); }
-return new String(in.readAllBytes(), UTF_8);
+  private static String read(String resource) {
+    try (InputStream in = Grammar.class.getResourceAsStream(resource)) {
+      if (in == null) {
+        throw new IllegalStateException(resource + " is missing");
+      }
+      return new String(in.readAllBytes(), UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

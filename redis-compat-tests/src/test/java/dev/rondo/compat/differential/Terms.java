@@ -25,10 +25,14 @@ record Terms(Grammar grammar, Normalization normalization, boolean sharesSlots) 
   }
 
   /** For a cluster, with only blocking and multi-key commands on keys of different slots. */
-static Terms ofCrossSlot(double redisVersion) {
-return new Terms(Grammar.ofSeveralKeys(redisVersion).forCluster(), Normalization.OF_CLUSTER.against(redisVersion), false); }
+  static Terms ofCrossSlot(double redisVersion) {
+    return new Terms(
+        Grammar.ofSeveralKeys(redisVersion).forCluster(),
+        Normalization.OF_CLUSTER.against(redisVersion),
+        false);
+  }
 
-/** The generator of such sequences. */
+  /** The generator of such sequences. */
   SequenceGenerator generator() {
     return new SequenceGenerator(grammar, seed -> sharesSlots && seed % 2 == 0 ? TAG : "");
   }

@@ -1,26 +1,27 @@
 package dev.rondo.compat.faults;
 
-import java.io.UncheckedIOException;
-import java.io.IOException;
-import java.util.stream.IntStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import static dev.rondo.compat.faults.Drill.check;
 
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.storage.Effort;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
 /**
  * Machines on which containers run: each has, beside its own address, that of a bridge, the same on
  * all. Nodes that are bound to every address must announce the right one, and with the wrong one
- * they must not say that all is well. Nodes also find each other by one name for all, with loopback first in {@code bind}.
+ * they must not say that all is well. Nodes also find each other by one name for all, with loopback
+ * first in {@code bind}.
  */
 final class AddressDrill implements AutoCloseable {
   private static final int NODES = Effort.of(2, 3);
@@ -42,9 +43,9 @@ final class AddressDrill implements AutoCloseable {
       drill.stop();
       drill.start();
       drill.allAreOne();
-drill.stop();
-drill.startByOneName();
-drill.allAreOne();
+      drill.stop();
+      drill.startByOneName();
+      drill.allAreOne();
     }
   }
 
@@ -61,18 +62,37 @@ drill.allAreOne();
   }
 
   private void start(String... options) {
-    nodes.addAll(RondoProcess.startAll(NODES, i -> startNode(i, List.of(), options))); }
+    nodes.addAll(RondoProcess.startAll(NODES, i -> startNode(i, List.of(), options)));
+  }
 
-/** As with the system's resolver, each machine gets its own address first. */
-private void startByOneName() {
-nodes.addAll(RondoProcess.startAll(NODES, i -> startNode(i, List.of("-Djdk.net.hosts.file=" + hostsFile(i)),
-"--seeds", "nodes.test:" + PORT, "--cluster-bootstrap-quorum", "yes",
-"--bind", "127.0.0.1 " + Namespaces.clientHost(i) + " " + Namespaces.busHost(i)))); }
+  /** As with the system's resolver, each machine gets its own address first. */
+  private void startByOneName() {
+    nodes.addAll(
+        RondoProcess.startAll(
+            NODES,
+            i ->
+                startNode(
+                    i,
+                    List.of("-Djdk.net.hosts.file=" + hostsFile(i)),
+                    "--seeds",
+                    "nodes.test:" + PORT,
+                    "--cluster-bootstrap-quorum",
+                    "yes",
+                    "--bind",
+                    "127.0.0.1 " + Namespaces.clientHost(i) + " " + Namespaces.busHost(i))));
+  }
 
-private static Path hostsFile(int first) {
-try { return Files.write(Path.of("target", "hosts" + first).toAbsolutePath(),
-IntStream.range(first, first + NODES).mapToObj(i -> Namespaces.busHost(i % NODES) + " nodes.test").toList());
-} catch (IOException e) { throw new UncheckedIOException(e); } }
+  private static Path hostsFile(int first) {
+    try {
+      return Files.write(
+          Path.of("target", "hosts" + first).toAbsolutePath(),
+          IntStream.range(first, first + NODES)
+              .mapToObj(i -> Namespaces.busHost(i % NODES) + " nodes.test")
+              .toList());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
 
   private RondoProcess startNode(int i, List<String> properties, String... options) {
     List<String> all =
@@ -88,8 +108,8 @@ IntStream.range(first, first + NODES).mapToObj(i -> Namespaces.busHost(i % NODES
                 Namespaces.seeds(NODES, PORT)));
     all.addAll(List.of(options));
     List<String> jvm = new ArrayList<>(RondoProcess.jvmOptions("256m"));
-jvm.addAll(properties);
-return RondoProcess.startIn(namespaces.prefix(i), jvm, all.toArray(String[]::new));
+    jvm.addAll(properties);
+    return RondoProcess.startIn(namespaces.prefix(i), jvm, all.toArray(String[]::new));
   }
 
   /** The first one may have founded a ring before the others answered. */

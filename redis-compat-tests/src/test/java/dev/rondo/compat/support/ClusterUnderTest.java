@@ -9,7 +9,6 @@ import java.util.stream.Collectors;
  * sent to the next node. What is asked of a process is asked of all of them.
  */
 public final class ClusterUnderTest implements RedisUnderTest {
-  
 
   private final RondoCluster cluster;
   private int next;
@@ -19,7 +18,9 @@ public final class ClusterUnderTest implements RedisUnderTest {
   }
 
   /** Starts the nodes. */
-public static ClusterUnderTest start(int nodes, String... options) { return new ClusterUnderTest(RondoCluster.startPatient(nodes, options)); }
+  public static ClusterUnderTest start(int nodes, String... options) {
+    return new ClusterUnderTest(RondoCluster.startPatient(nodes, options));
+  }
 
   @Override
   public String name() {

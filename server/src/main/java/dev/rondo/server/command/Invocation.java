@@ -113,7 +113,9 @@ public final class Invocation {
    * combine the replies. Transactions and scripts may run on any node, so they see all slots.
    */
   public @Nullable BitSet coveredSlots() {
-    return session.connection().isDirect() && mayWait() ? context.coveredSlots(command, session) : null;
+    return session.connection().isDirect() && mayWait()
+        ? context.coveredSlots(command, session)
+        : null;
   }
 
   /** How many arguments there are, the command's name included. */

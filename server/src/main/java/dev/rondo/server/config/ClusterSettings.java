@@ -69,15 +69,23 @@ public final class ClusterSettings {
           text(),
           "",
           "Address or host name at which other nodes and cluster clients reach this node; empty"
-+ " to use a bind address.");
+              + " to use a bind address.");
 
-public static final Setting<String> ANNOUNCE_HOSTNAME = changeable("cluster-announce-hostname", text(), "",
-"Host name that clients are given if cluster-preferred-endpoint-type is hostname. A"
-+ " change takes effect at the next start.");
+  public static final Setting<String> ANNOUNCE_HOSTNAME =
+      changeable(
+          "cluster-announce-hostname",
+          text(),
+          "",
+          "Host name that clients are given if cluster-preferred-endpoint-type is hostname. A"
+              + " change takes effect at the next start.");
 
-public static final Setting<String> PREFERRED_ENDPOINT = changeable("cluster-preferred-endpoint-type", choice("ip", "hostname", "unknown-endpoint"), "ip",
-"With hostname, clients are given cluster-announce-hostname; otherwise the announced"
-+ " address. A change takes effect at the next start.");
+  public static final Setting<String> PREFERRED_ENDPOINT =
+      changeable(
+          "cluster-preferred-endpoint-type",
+          choice("ip", "hostname", "unknown-endpoint"),
+          "ip",
+          "With hostname, clients are given cluster-announce-hostname; otherwise the announced"
+              + " address. A change takes effect at the next start.");
 
   public static final Setting<Integer> ANNOUNCE_PORT = announcing("cluster-announce-port", "port");
 
@@ -353,11 +361,15 @@ public static final Setting<String> PREFERRED_ENDPOINT = changeable("cluster-pre
           yesNo(),
           true,
           "List replicas in CLUSTER SLOTS and CLUSTER SHARDS. Without direct-port, use no for"
-+ " clients that allow only one role per address, such as valkey-glide.");
+              + " clients that allow only one role per address, such as valkey-glide.");
 
-public static final Setting<Boolean> NODES_REPLICAS = fixed("cluster-nodes-replicas", yesNo(), false,
-"List replicas in CLUSTER NODES too, as Lettuce's ReadFrom.REPLICA requires. Needs"
-+ " direct-port and cluster-slots-replicas. Redisson must then use ReadMode.MASTER.");
+  public static final Setting<Boolean> NODES_REPLICAS =
+      fixed(
+          "cluster-nodes-replicas",
+          yesNo(),
+          false,
+          "List replicas in CLUSTER NODES too, as Lettuce's ReadFrom.REPLICA requires. Needs"
+              + " direct-port and cluster-slots-replicas. Redisson must then use ReadMode.MASTER.");
 
   static final List<Setting<?>> ALL =
       List.of(
@@ -366,7 +378,9 @@ public static final Setting<Boolean> NODES_REPLICAS = fixed("cluster-nodes-repli
           BOOTSTRAP_QUORUM,
           BUS_PORT,
           DIRECT_PORT,
-          ANNOUNCE_IP, ANNOUNCE_HOSTNAME, PREFERRED_ENDPOINT,
+          ANNOUNCE_IP,
+          ANNOUNCE_HOSTNAME,
+          PREFERRED_ENDPOINT,
           ANNOUNCE_PORT,
           ANNOUNCE_TLS_PORT,
           ANNOUNCE_DIRECT_PORT,
@@ -404,7 +418,8 @@ public static final Setting<Boolean> NODES_REPLICAS = fixed("cluster-nodes-repli
           SETTLE_AGE,
           PUBSUB_COUNTS,
           AS_ONE_SERVER,
-          SLOTS_REPLICAS, NODES_REPLICAS);
+          SLOTS_REPLICAS,
+          NODES_REPLICAS);
 
   private ClusterSettings() {}
 

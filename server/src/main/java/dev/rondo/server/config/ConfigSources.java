@@ -1,9 +1,9 @@
 package dev.rondo.server.config;
 
-import java.util.Optional;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +47,9 @@ public record ConfigSources(Map<String, String> environment, List<String> flags)
     return new Config(values, file == null ? null : file.path());
   }
 
-/** The value of a variable, unless it is missing or Kubernetes has set it for a service. */
-public static Optional<String> variable(Map<String, String> environment, String name) {
-return Optional.ofNullable(environment.get(name)).filter(value -> Environment.isSetting(name, value)); }
+  /** The value of a variable, unless it is missing or Kubernetes has set it for a service. */
+  public static Optional<String> variable(Map<String, String> environment, String name) {
+    return Optional.ofNullable(environment.get(name))
+        .filter(value -> Environment.isSetting(name, value));
+  }
 }

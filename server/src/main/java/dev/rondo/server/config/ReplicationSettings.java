@@ -17,7 +17,7 @@ import java.util.List;
 final class ReplicationSettings {
   private static final String NO_REPLICAS = "nodes do not replicate as Redis does";
   private static final String EQUALS = "each node is the primary of some slots";
-  
+
   private static final String REPLACED_BY_LEVELS =
       "consistency-read and consistency-write replace it";
   private static final long NO_LIMIT = Long.MAX_VALUE;

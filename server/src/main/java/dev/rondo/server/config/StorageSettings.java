@@ -1,7 +1,5 @@
 package dev.rondo.server.config;
 
-import java.util.Objects;
-import java.util.stream.Stream;
 import static dev.rondo.server.config.Setting.changeable;
 import static dev.rondo.server.config.Setting.fixed;
 import static dev.rondo.server.config.Setting.ignored;
@@ -20,6 +18,8 @@ import dev.rondo.server.config.consistency.ConsistencyRule;
 import dev.rondo.storage.store.StoreSettings.Fsync;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * The settings of the data directory, durability, memory, and the encodings that OBJECT ENCODING
@@ -145,7 +145,7 @@ public final class StorageSettings {
           1L << 30,
           "Minimum free disk space, in bytes. Below it, commands that add data are"
               + " rejected; reads and deletions still work."
-+ " The default is lowered to a tenth of a volume below 10 GB.");
+              + " The default is lowered to a tenth of a volume below 10 GB.");
 
   public static final Setting<Integer> FLUSH_UNDO_TIME =
       changeable(
@@ -319,13 +319,20 @@ public final class StorageSettings {
     return config.get(MIN_REPLICAS_MAX_LAG) == 0 ? 0 : config.get(MIN_REPLICAS_TO_WRITE);
   }
 
-/** The effective {@code min-free-disk}: the default would leave a small volume no room for data. */
-public static long minFreeDisk(Config config) {
-long bytes = config.get(MIN_FREE_DISK);
-if (bytes != MIN_FREE_DISK.defaultValue()) { return bytes; }
-// the data directory may not exist yet
-return Stream.iterate(config.get(DIR).toAbsolutePath(), Objects::nonNull, Path::getParent)
-.map(path -> path.toFile().getTotalSpace()).filter(volume -> volume > 0).findFirst()
-.map(volume -> Math.min(bytes, volume / 10)).orElse(bytes);
-}
+  /**
+   * The effective {@code min-free-disk}: the default would leave a small volume no room for data.
+   */
+  public static long minFreeDisk(Config config) {
+    long bytes = config.get(MIN_FREE_DISK);
+    if (bytes != MIN_FREE_DISK.defaultValue()) {
+      return bytes;
+    }
+    // the data directory may not exist yet
+    return Stream.iterate(config.get(DIR).toAbsolutePath(), Objects::nonNull, Path::getParent)
+        .map(path -> path.toFile().getTotalSpace())
+        .filter(volume -> volume > 0)
+        .findFirst()
+        .map(volume -> Math.min(bytes, volume / 10))
+        .orElse(bytes);
+  }
 }

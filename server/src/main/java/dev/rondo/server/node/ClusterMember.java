@@ -1,6 +1,5 @@
 package dev.rondo.server.node;
 
-import dev.rondo.server.routing.StaleSlotMaps;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
@@ -78,6 +77,7 @@ import dev.rondo.server.routing.RemoteKeys;
 import dev.rondo.server.routing.RemoteTracking;
 import dev.rondo.server.routing.RoutingSettings;
 import dev.rondo.server.routing.SlotMasters;
+import dev.rondo.server.routing.StaleSlotMaps;
 import dev.rondo.server.routing.SubscriberService;
 import dev.rondo.server.session.tracking.TrackedKeys;
 import dev.rondo.server.support.metadata.Exchange;
@@ -160,7 +160,8 @@ final class ClusterMember implements OtherNodes {
     this.commands =
         new ClusterRouting(peers, replica, this::needsOneSlot, node.keyspace()::awaitEffects);
     this.forwardedShare = new ForwardedShare(commands::localCommands, commands::forwardedCommands);
-    this.slotMaps = config.get(ClusterSettings.DIRECT_PORT) == 0 ? null : followMasters(state, clients);
+    this.slotMaps =
+        config.get(ClusterSettings.DIRECT_PORT) == 0 ? null : followMasters(state, clients);
     this.keyspace = new FanOutKeyspace(peers, node.keyspace(), replica, node.flushes()::flush);
     Metadata metadata = base.data().metadata();
     node.beforeJoining(ring -> metadata.yieldToCluster(ring.epoch()));
@@ -201,15 +202,13 @@ final class ClusterMember implements OtherNodes {
     clients.pause().awaitUsers(true);
   }
 
-
-
   private static StaleSlotMaps followMasters(ClusterState state, Clients clients) {
-SlotMasters masters = new SlotMasters(state);
-clients.subscriptions().ownSlots(masters::isOrWasOwn);
-return new StaleSlotMaps(masters, clients.sessions());
-}
+    SlotMasters masters = new SlotMasters(state);
+    clients.subscriptions().ownSlots(masters::isOrWasOwn);
+    return new StaleSlotMaps(masters, clients.sessions());
+  }
 
-private ClusterBus openBus(NodeId self, NodeAddresses addresses) throws IOException {
+  private ClusterBus openBus(NodeId self, NodeAddresses addresses) throws IOException {
     Tls tls = base.tls();
     return new ClusterBus(
         base.loops(),

@@ -166,7 +166,8 @@ final class CommandCatalog {
                 clients.subscriptions(),
                 others.broadcast(),
                 () -> config.get(ClusterSettings.PUBSUB_COUNTS) == PubSubCounts.CLUSTER,
-config.get(ClusterSettings.DIRECT_PORT) != 0 && config.get(ClusterSettings.SLOTS_REPLICAS))
+                config.get(ClusterSettings.DIRECT_PORT) != 0
+                    && config.get(ClusterSettings.SLOTS_REPLICAS))
             .rows(),
         new TransactionCommands().rows(),
         scripting().rows(),
@@ -201,11 +202,11 @@ config.get(ClusterSettings.DIRECT_PORT) != 0 && config.get(ClusterSettings.SLOTS
     if (!ClusterSettings.showsCluster(config)) {
       return SlotsView.NONE;
     }
-    if (!config.get(ClusterSettings.SLOTS_REPLICAS)) { return SlotsView.MASTERS; }
-return config.get(ClusterSettings.NODES_REPLICAS) ? SlotsView.ALL_IN_NODES : SlotsView.ALL;
-}
-
-
+    if (!config.get(ClusterSettings.SLOTS_REPLICAS)) {
+      return SlotsView.MASTERS;
+    }
+    return config.get(ClusterSettings.NODES_REPLICAS) ? SlotsView.ALL_IN_NODES : SlotsView.ALL;
+  }
 
   private void resetStatistics() {
     parts.metrics().reset(base.store().statistics().expiredRows());

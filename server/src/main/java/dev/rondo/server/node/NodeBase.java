@@ -40,7 +40,8 @@ import org.slf4j.LoggerFactory;
  */
 record NodeBase(
     Config config,
-    MemoryPlan memory, ClientLimit clientLimit,
+    MemoryPlan memory,
+    ClientLimit clientLimit,
     InstantSource clock,
     NodeData data,
     AuditLog audit,
@@ -71,7 +72,8 @@ record NodeBase(
     NodeData data = NodeData.open(config, memory, clock, resources);
     return new NodeBase(
         config,
-        memory, clientLimit,
+        memory,
+        clientLimit,
         clock,
         data,
         auditLog(config, clock),

@@ -51,7 +51,8 @@ final class SentinelPort implements SentinelDuty.Ports {
         new SentinelListener(
             sentinel,
             base.loops(),
-            base.clientLimit(), parts.clients().sessions()::count,
+            base.clientLimit(),
+            parts.clients().sessions()::count,
             clients::isProtected,
             () -> config.get(NetworkSettings.TCP_KEEPALIVE));
     this.duty =

@@ -1,6 +1,5 @@
 package dev.rondo.server.routing;
 
-import java.util.Arrays;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
@@ -13,6 +12,7 @@ import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.session.Session;
 import dev.rondo.storage.key.Key;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +45,7 @@ public record DirectRouting(
     }
     int slot = first.slot();
     maps.routed(session, slot);
-NodeId master = maps.masters().stableOther(slot);
+    NodeId master = maps.masters().stableOther(slot);
     if (master == null
         || staysHere(command, session, slot)
         || !master.equals(state.writeCoordinator(slot, consistency.write()))) {
@@ -75,11 +75,12 @@ NodeId master = maps.masters().stableOther(slot);
 
   @Override
   public BitSet coveredSlots(Command command, Session session) {
-return switch (command.spec().name()) {
-case "scan" -> maps.ofScan(session);
-case "keys" -> maps.ofKeys(session);
-default -> maps.masters().own();
-};}
+    return switch (command.spec().name()) {
+      case "scan" -> maps.ofScan(session);
+      case "keys" -> maps.ofKeys(session);
+      default -> maps.masters().own();
+    };
+  }
 
   @Override
   public void route(
@@ -89,11 +90,16 @@ default -> maps.masters().own();
       Consistency consistency,
       ReplyTarget target) {
     usual.route(dispatcher, command, session, consistency, target);
-switch (command.spec().name()) {
-case "cluster|slots", "cluster|shards", "cluster|nodes" -> maps.mapSent(session);
-case "ssubscribe" -> { if (session.connection().isDirect()) { maps.checkSubscriber(session, Arrays.stream(command.arguments()).skip(1)); } }
-default -> {}
-}}
+    switch (command.spec().name()) {
+      case "cluster|slots", "cluster|shards", "cluster|nodes" -> maps.mapSent(session);
+      case "ssubscribe" -> {
+        if (session.connection().isDirect()) {
+          maps.checkSubscriber(session, Arrays.stream(command.arguments()).skip(1));
+        }
+      }
+      default -> {}
+    }
+  }
 
   @Override
   public boolean missesMajority(List<Key> keys, Level level) {

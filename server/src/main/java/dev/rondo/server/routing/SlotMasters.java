@@ -1,18 +1,18 @@
 package dev.rondo.server.routing;
 
-import java.util.stream.Collectors;
-import java.util.function.Predicate;
-import java.util.Set;
-import java.util.ArrayList;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.server.command.cluster.MasterRank;
 import dev.rondo.storage.key.Slots;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,8 +47,8 @@ public final class SlotMasters {
 
   private volatile BitSet recentlyOwn = new BitSet();
   private volatile List<Run> lastRuns = List.of();
-private volatile long version;
-private long ticks;
+  private volatile long version;
+  private long ticks;
 
   public SlotMasters(ClusterState state) {
     this.state = state;
@@ -56,23 +56,29 @@ private long ticks;
   }
 
   /** To be called four times per second. Returns whether another master has become stable. */
-boolean tick() {
-ticks++;
-List<Run> runs = runs();
-if (!runs.equals(lastRuns)) { lastRuns = runs; version = ticks; }
-boolean hasSettled = false;
+  boolean tick() {
+    ticks++;
+    List<Run> runs = runs();
+    if (!runs.equals(lastRuns)) {
+      lastRuns = runs;
+      version = ticks;
+    }
+    boolean hasSettled = false;
     BitSet own = new BitSet(Slots.COUNT);
     for (Run run : runs) {
-NodeId master = run.master();
-boolean isOwn = state.self().equals(master);
-own.set(run.from(), run.to(), isOwn);
-NodeId candidate = master == null || isOwn || state.isLagging(master) ? null : master;
-for (int slot = run.from(); slot < run.to(); slot++) { hasSettled |= observe(slot, candidate); }
-}
+      NodeId master = run.master();
+      boolean isOwn = state.self().equals(master);
+      own.set(run.from(), run.to(), isOwn);
+      NodeId candidate = master == null || isOwn || state.isLagging(master) ? null : master;
+      for (int slot = run.from(); slot < run.to(); slot++) {
+        hasSettled |= observe(slot, candidate);
+      }
+    }
     ownAtTick[(int) (ticks % OVERLAP_TICKS)] = own;
     BitSet recent = new BitSet(Slots.COUNT);
     Arrays.stream(ownAtTick).forEach(recent::or);
-    recentlyOwn = recent; return hasSettled;
+    recentlyOwn = recent;
+    return hasSettled;
   }
 
   private boolean observe(int slot, @Nullable NodeId candidate) {
@@ -81,7 +87,10 @@ for (int slot = run.from(); slot < run.to(); slot++) { hasSettled |= observe(slo
       candidateSince[slot] = ticks;
       stable.set(slot, null);
     } else if (ticks - candidateSince[slot] == STABLE_TICKS) {
-      stable.set(slot, candidate); return candidate != null; } return false;
+      stable.set(slot, candidate);
+      return candidate != null;
+    }
+    return false;
   }
 
   /**
@@ -97,36 +106,50 @@ for (int slot = run.from(); slot < run.to(); slot++) { hasSettled |= observe(slo
   }
 
   /** The slots of which this node is the master; the set belongs to the caller. */
-  BitSet own() { return slots(run -> state.self().equals(run.master())); }
+  BitSet own() {
+    return slots(run -> state.self().equals(run.master()));
+  }
 
-/** The slots of which this node was the master at one of the last ticks; not to be changed. */
-BitSet recentlyOwn() { return recentlyOwn; }
+  /** The slots of which this node was the master at one of the last ticks; not to be changed. */
+  BitSet recentlyOwn() {
+    return recentlyOwn;
+  }
 
-/** The slots of which this node is the master now, or whenever it is in full service. */
-BitSet ownOrPreferred() {
-return slots(run -> state.self().equals(run.master()) || state.self().equals(preferredMasterOf(run.from())));
-}
+  /** The slots of which this node is the master now, or whenever it is in full service. */
+  BitSet ownOrPreferred() {
+    return slots(
+        run ->
+            state.self().equals(run.master())
+                || state.self().equals(preferredMasterOf(run.from())));
+  }
 
-private @Nullable NodeId preferredMasterOf(int slot) {
-return state.replicas(slot).stream().filter(state::isNear).findFirst().orElse(null);
-}
+  private @Nullable NodeId preferredMasterOf(int slot) {
+    return state.replicas(slot).stream().filter(state::isNear).findFirst().orElse(null);
+  }
 
-/** The slots whose master is none of some nodes. */
-BitSet notOf(Set<NodeId> nodes) { return slots(run -> run.master() != null && !nodes.contains(run.master())); }
+  /** The slots whose master is none of some nodes. */
+  BitSet notOf(Set<NodeId> nodes) {
+    return slots(run -> run.master() != null && !nodes.contains(run.master()));
+  }
 
-/** The nodes that are masters. */
-Set<NodeId> all() {
-return lastRuns.stream().map(run -> masterOf(run.from())).filter(Objects::nonNull).collect(Collectors.toSet());
-}
+  /** The nodes that are masters. */
+  Set<NodeId> all() {
+    return lastRuns.stream()
+        .map(run -> masterOf(run.from()))
+        .filter(Objects::nonNull)
+        .collect(Collectors.toSet());
+  }
 
-/** A number that changes with the slot map. */
-long version() { return version; }
+  /** A number that changes with the slot map. */
+  long version() {
+    return version;
+  }
 
-private BitSet slots(Predicate<Run> isChosen) {
-BitSet slots = new BitSet(Slots.COUNT);
-runs().stream().filter(isChosen).forEach(run -> slots.set(run.from(), run.to()));
-return slots;
-}
+  private BitSet slots(Predicate<Run> isChosen) {
+    BitSet slots = new BitSet(Slots.COUNT);
+    runs().stream().filter(isChosen).forEach(run -> slots.set(run.from(), run.to()));
+    return slots;
+  }
 
   /**
    * Whether this node is the master of a slot, or was until a moment ago. Nodes learn of a change
@@ -150,16 +173,18 @@ return slots;
   }
 
   /** Neighbouring slots with the same replicas; {@code to} is excluded. */
-private record Run(int from, int to, @Nullable NodeId master) {}
+  private record Run(int from, int to, @Nullable NodeId master) {}
 
-private List<Run> runs() {
-List<Run> runs = new ArrayList<>();
+  private List<Run> runs() {
+    List<Run> runs = new ArrayList<>();
     for (int from = 0, to; from < Slots.COUNT; from = to) {
       List<NodeId> replicas = state.replicas(from);
       to = from + 1;
       while (to < Slots.COUNT && state.replicas(to).equals(replicas)) {
         to++;
       }
-      runs.add(new Run(from, to, masterOf(from))); } return runs;
+      runs.add(new Run(from, to, masterOf(from)));
+    }
+    return runs;
   }
 }

@@ -1,19 +1,19 @@
 package dev.rondo.server.routing;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.server.command.Bytes;
+import dev.rondo.server.session.Session;
+import dev.rondo.server.session.Sessions;
+import dev.rondo.server.session.SubscriptionKind;
+import dev.rondo.storage.key.Slots;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import com.google.errorprone.annotations.concurrent.GuardedBy;
-import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.LinkedHashMap;
-import java.util.Set;
-import java.util.Map;
-import java.util.BitSet;
-import dev.rondo.server.session.SubscriptionKind;
-import dev.rondo.server.command.Bytes;
-import dev.rondo.storage.key.Slots;
-import dev.rondo.server.session.Sessions;
-import dev.rondo.server.session.Session;
-import dev.rondo.cluster.NodeId;
 
 /**
  * Serves the clients of the direct port whose slot map is stale. While a node restarts, the other
@@ -26,11 +26,14 @@ import dev.rondo.cluster.NodeId;
 public final class StaleSlotMaps {
   private static final int MAX_APPLICATIONS = 10_000;
 
-  /** All that the connections of one client have in common. A library's name may be of any length. */
+  /**
+   * All that the connections of one client have in common. A library's name may be of any length.
+   */
   private record Application(String host, int libraryHash) {
     static Application of(Session session) {
       String address = session.connection().remoteAddress();
-      return new Application(address.substring(0, address.lastIndexOf(':') + 1), session.libraryName().hashCode());
+      return new Application(
+          address.substring(0, address.lastIndexOf(':') + 1), session.libraryName().hashCode());
     }
   }
 
@@ -68,17 +71,21 @@ public final class StaleSlotMaps {
   }
 
   private void checkShardChannels(Session session) {
-    checkSubscriber(session, session.subscriptions().names(SubscriptionKind.SHARD_CHANNEL).stream().map(Bytes::of));
+    checkSubscriber(
+        session,
+        session.subscriptions().names(SubscriptionKind.SHARD_CHANNEL).stream().map(Bytes::of));
   }
 
   /**
    * Disconnects a subscriber of a shard channel that has moved away from this node. It would get
-   * each message twice after subscribing at the new master. Redis pushes {@code sunsubscribe}, after
-   * which most clients silently get nothing; after a disconnect they subscribe again. A client that
-   * does so here is served, because its new connection is younger than the move.
+   * each message twice after subscribing at the new master. Redis pushes {@code sunsubscribe},
+   * after which most clients silently get nothing; after a disconnect they subscribe again. A
+   * client that does so here is served, because its new connection is younger than the move.
    */
   void checkSubscriber(Session session, Stream<byte[]> channels) {
-    if (channels.mapToInt(Slots::of).anyMatch(slot -> wasOwn(session, slot) && masters.stableOther(slot) != null)) {
+    if (channels
+        .mapToInt(Slots::of)
+        .anyMatch(slot -> wasOwn(session, slot) && masters.stableOther(slot) != null)) {
       session.connection().executeLater(session.connection()::closeAfterReplies);
     }
   }
@@ -112,7 +119,9 @@ public final class StaleSlotMaps {
     return session.slotMap().knows(masters.version()) ? masters.own() : possiblyExpected(session);
   }
 
-  /** The slots of SCAN. Even a client with a current map may have chosen its nodes with an old one. */
+  /**
+   * The slots of SCAN. Even a client with a current map may have chosen its nodes with an old one.
+   */
   BitSet ofScan(Session session) {
     BitSet slots = possiblyExpected(session);
     session.slotMap().widenScan(slots);

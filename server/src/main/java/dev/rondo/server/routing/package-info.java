@@ -7,7 +7,8 @@
  * nothing. {@link dev.rondo.server.routing.Peers} sends all other requests: for scans, counts,
  * flushes, published messages and metadata. {@code server/FORWARD.md} specifies them.
  *
- * <p>On the direct port, {@code DirectRouting} may answer MOVED before the first attempt. {@code StaleSlotMaps} serves the clients that no MOVED reaches.
+ * <p>On the direct port, {@code DirectRouting} may answer MOVED before the first attempt. {@code
+ * StaleSlotMaps} serves the clients that no MOVED reaches.
  *
  * <p>The package has no sockets, threads or clocks of its own.
  *

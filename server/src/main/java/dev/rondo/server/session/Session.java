@@ -38,7 +38,7 @@ public final class Session {
   private final ChosenLevels levels = new ChosenLevels();
   private final Caching caching = new Caching(this);
   private final OwnCommits ownCommits = new OwnCommits();
-private @Nullable SlotMapEvidence slotMap;
+  private @Nullable SlotMapEvidence slotMap;
 
   private volatile int database;
   private volatile RespVersion respVersion = RespVersion.RESP2;
@@ -116,7 +116,12 @@ private @Nullable SlotMapEvidence slotMap;
     return ownCommits;
   }
 
-public SlotMapEvidence slotMap() { if (slotMap == null) { slotMap = new SlotMapEvidence(); } return slotMap; }
+  public SlotMapEvidence slotMap() {
+    if (slotMap == null) {
+      slotMap = new SlotMapEvidence();
+    }
+    return slotMap;
+  }
 
   /** The selected database. */
   public int database() {

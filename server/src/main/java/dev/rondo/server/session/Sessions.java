@@ -19,8 +19,10 @@ public final class Sessions {
     return lastId.incrementAndGet();
   }
 
-/** The id of the newest client. Later clients get higher ones. */
-public long lastId() { return lastId.get(); }
+  /** The id of the newest client. Later clients get higher ones. */
+  public long lastId() {
+    return lastId.get();
+  }
 
   /**
    * Counts a new client.

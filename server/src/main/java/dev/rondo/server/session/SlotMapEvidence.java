@@ -1,7 +1,7 @@
 package dev.rondo.server.session;
 
-import org.jspecify.annotations.Nullable;
 import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
 
 /** What a connection to the direct port has shown of its client's slot map. */
 public final class SlotMapEvidence {

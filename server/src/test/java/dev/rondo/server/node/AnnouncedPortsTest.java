@@ -100,10 +100,18 @@ class AnnouncedPortsTest {
         .isPresent();
   }
 
-@Test void clientsAreGivenTheHostNameIfThatIsPreferred(@TempDir Path directory) throws IOException {
-try (LocalNode node = new LocalNode(directory)) {
-node.start("--cluster-enabled", "yes", "--cluster-announce-hostname", "localhost", "--cluster-preferred-endpoint-type", "hostname");
-assertThat(node.send("CLUSTER NODES")).contains(" localhost:" + node.port + "@");
-assertThat(node.send("CLUSTER MEMBERS")).as("the bus").contains("127.0.0.1");
-}}
+  @Test
+  void clientsAreGivenTheHostNameIfThatIsPreferred(@TempDir Path directory) throws IOException {
+    try (LocalNode node = new LocalNode(directory)) {
+      node.start(
+          "--cluster-enabled",
+          "yes",
+          "--cluster-announce-hostname",
+          "localhost",
+          "--cluster-preferred-endpoint-type",
+          "hostname");
+      assertThat(node.send("CLUSTER NODES")).contains(" localhost:" + node.port + "@");
+      assertThat(node.send("CLUSTER MEMBERS")).as("the bus").contains("127.0.0.1");
+    }
+  }
 }

@@ -38,9 +38,15 @@ final class DirectRoutingTest {
   }
 
   private Session direct(List<String> pushed) {
-Session session = new Session(here.directClients.nextId(), new RecordingConnection(pushed, true), 0, Account.unrestricted());
-here.directClients.add(session);
-return session; }
+    Session session =
+        new Session(
+            here.directClients.nextId(),
+            new RecordingConnection(pushed, true),
+            0,
+            Account.unrestricted());
+    here.directClients.add(session);
+    return session;
+  }
 
   private String run(String line) {
     return here.runAs(client, line.replace("THEIRS", theirs).replace("OURS", ours));
@@ -160,11 +166,11 @@ return session; }
     assertThat(run("randomkey")).isEqualTo("$-1\r\n");
     assertThat(cluster.nodes.stream().skip(1).flatMap(node -> scan(node).stream()))
         .containsExactlyInAnyOrderElementsOf(keys);
-assertThat(scan(here)).as("a scan may have passed the new master already").isNotEmpty();
+    assertThat(scan(here)).as("a scan may have passed the new master already").isNotEmpty();
   }
 
   private List<String> scan(FrontEnd node) {
-Session scanning = direct(new ArrayList<>());
+    Session scanning = direct(new ArrayList<>());
     List<String> found = new ArrayList<>();
     String cursor = "0";
     do {
@@ -206,56 +212,65 @@ Session scanning = direct(new ArrayList<>());
     there.runAs(direct(new ArrayList<>()), "subscribe news");
     assertThat(run("pubsub numsub news")).endsWith(":0\r\n");
     assertThat(here.run("pubsub numsub news")).endsWith(":1\r\n");
-Session ofReplica = new Session(9, new RecordingConnection(new ArrayList<>()), 0, Account.unrestricted());
-ofReplica.levels().readOnly(true);
-assertThat(there.runAs(ofReplica, "pubsub numsub news")).endsWith(":0\r\n");
+    Session ofReplica =
+        new Session(9, new RecordingConnection(new ArrayList<>()), 0, Account.unrestricted());
+    ofReplica.levels().readOnly(true);
+    assertThat(there.runAs(ofReplica, "pubsub numsub news")).endsWith(":0\r\n");
   }
 
-/** This node is the master of the other's slots for a while. */
-private void duringRestart(Runnable action) {
-here.run("set " + theirs + " v");
-cluster.ring.dead.add(there.id); tick(1); action.run(); cluster.ring.dead.clear(); settle(); }
+  /** This node is the master of the other's slots for a while. */
+  private void duringRestart(Runnable action) {
+    here.run("set " + theirs + " v");
+    cluster.ring.dead.add(there.id);
+    tick(1);
+    action.run();
+    cluster.ring.dead.clear();
+    settle();
+  }
 
-@Test void listingsCoverLostSlotsUntilTheClientRoutesByTheNewMap() {
-duringRestart(() -> {});
-assertThat(run("keys *")).contains(theirs);
-assertThat(here.runAs(direct(new ArrayList<>()), "keys *")).doesNotContain(theirs);
+  @Test
+  void listingsCoverLostSlotsUntilTheClientRoutesByTheNewMap() {
+    duringRestart(() -> {});
+    assertThat(run("keys *")).contains(theirs);
+    assertThat(here.runAs(direct(new ArrayList<>()), "keys *")).doesNotContain(theirs);
 
-IntStream.range(0, 200).forEach(i -> run("get OURS"));
-assertThat(run("keys *")).as("one slot proves nothing").contains(theirs);
-IntStream.range(0, 200).forEach(i -> run("get " + cluster.keyOf(here, i + "-")));
-assertThat(run("keys *")).doesNotContain(theirs);
-assertThat(run("scan 0 count 100000")).contains(theirs);
+    IntStream.range(0, 200).forEach(i -> run("get OURS"));
+    assertThat(run("keys *")).as("one slot proves nothing").contains(theirs);
+    IntStream.range(0, 200).forEach(i -> run("get " + cluster.keyOf(here, i + "-")));
+    assertThat(run("keys *")).doesNotContain(theirs);
+    assertThat(run("scan 0 count 100000")).contains(theirs);
 
-duringRestart(() -> {});
-assertThat(run("keys *")).contains(theirs);
-}
+    duringRestart(() -> {});
+    assertThat(run("keys *")).contains(theirs);
+  }
 
-@Test void aNewConnectionCoversTheMastersThatItsApplicationWasNotToldOf() {
-duringRestart(() -> here.slotMaps.mapSent(client));
-Session later = direct(new ArrayList<>());
-assertThat(here.runAs(later, "keys *")).contains(theirs);
-assertThat(here.runAs(later, "scan 0 count 100000")).contains(theirs);
+  @Test
+  void aNewConnectionCoversTheMastersThatItsApplicationWasNotToldOf() {
+    duringRestart(() -> here.slotMaps.mapSent(client));
+    Session later = direct(new ArrayList<>());
+    assertThat(here.runAs(later, "keys *")).contains(theirs);
+    assertThat(here.runAs(later, "scan 0 count 100000")).contains(theirs);
 
-here.slotMaps.mapSent(client);
-assertThat(here.runAs(later, "keys *")).doesNotContain(theirs);
-assertThat(here.runAs(later, "scan 0 count 100000")).as("a scan in progress").contains(theirs);
-}
+    here.slotMaps.mapSent(client);
+    assertThat(here.runAs(later, "keys *")).doesNotContain(theirs);
+    assertThat(here.runAs(later, "scan 0 count 100000")).as("a scan in progress").contains(theirs);
+  }
 
-@Test void onlySubscribersOfAShardChannelThatMovedAwayAreDisconnected() {
-List<String> ofMoved = new ArrayList<>();
-List<String> ofLate = new ArrayList<>();
-List<String> ofOthers = new ArrayList<>();
-Session late = direct(ofLate);
-here.runAs(direct(ofOthers), "ssubscribe " + ours);
-here.runAs(direct(ofOthers), "subscribe " + theirs);
-duringRestart(() -> here.runAs(direct(ofMoved), "ssubscribe " + theirs));
-here.runAs(late, "ssubscribe " + theirs);
-here.runAs(direct(ofOthers), "ssubscribe " + theirs);
-settle();
+  @Test
+  void onlySubscribersOfAShardChannelThatMovedAwayAreDisconnected() {
+    List<String> ofMoved = new ArrayList<>();
+    List<String> ofLate = new ArrayList<>();
+    List<String> ofOthers = new ArrayList<>();
+    Session late = direct(ofLate);
+    here.runAs(direct(ofOthers), "ssubscribe " + ours);
+    here.runAs(direct(ofOthers), "subscribe " + theirs);
+    duringRestart(() -> here.runAs(direct(ofMoved), "ssubscribe " + theirs));
+    here.runAs(late, "ssubscribe " + theirs);
+    here.runAs(direct(ofOthers), "ssubscribe " + theirs);
+    settle();
 
-assertThat(ofMoved).contains(RecordingConnection.CLOSED);
-assertThat(ofLate).contains(RecordingConnection.CLOSED);
-assertThat(ofOthers).isEmpty();
-}
+    assertThat(ofMoved).contains(RecordingConnection.CLOSED);
+    assertThat(ofLate).contains(RecordingConnection.CLOSED);
+    assertThat(ofOthers).isEmpty();
+  }
 }

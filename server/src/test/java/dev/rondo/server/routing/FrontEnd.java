@@ -1,7 +1,6 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.Loop;
-import dev.rondo.server.session.Sessions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.keyspace.Keyspace;
@@ -38,6 +37,7 @@ import dev.rondo.server.feature.blocking.AwaitedKeys;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Monitors;
 import dev.rondo.server.session.Session;
+import dev.rondo.server.session.Sessions;
 import dev.rondo.server.session.Subscriptions;
 import dev.rondo.server.support.metadata.MemoryDisk;
 import dev.rondo.server.support.metadata.Metadata;
@@ -72,7 +72,7 @@ final class FrontEnd implements AutoCloseable {
   final WriteService writes;
   final ClusterRouting routing;
   final StaleSlotMaps slotMaps;
-final Sessions directClients = new Sessions();
+  final Sessions directClients = new Sessions();
   final Limit limit = new Limit();
 
   private final FrontEnds cluster;
@@ -132,7 +132,7 @@ final Sessions directClients = new Sessions();
     routing =
         new ClusterRouting(peers, replica, () -> true, coordinator.transactions()::awaitEffects);
     SlotMasters masters = new SlotMasters(state);
-slotMaps = new StaleSlotMaps(masters, directClients);
+    slotMaps = new StaleSlotMaps(masters, directClients);
     subscriptions.ownSlots(masters::isOrWasOwn);
     dispatcher = routingDispatcher(FrontEndCommands.rows(cluster, this));
     forwardService = newForwardService(number);

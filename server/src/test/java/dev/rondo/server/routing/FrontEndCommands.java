@@ -29,7 +29,10 @@ final class FrontEndCommands {
     rows.addAll(new ConsistencyCommands().rows());
     rows.addAll(
         new PubSubCommands(
-                node.subscriptions, new ClusterBroadcast(node.peers), () -> cluster.countsAllNodes, true)
+                node.subscriptions,
+                new ClusterBroadcast(node.peers),
+                () -> cluster.countsAllNodes,
+                true)
             .rows());
     rows.addAll(
         new ConnectionCommands(

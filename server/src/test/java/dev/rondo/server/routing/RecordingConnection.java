@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 /** A connection that keeps what is pushed to it, in RESP2. */
 public record RecordingConnection(List<String> pushed, boolean isDirect)
     implements ClientConnection {
-static final String CLOSED = "closed";
+  static final String CLOSED = "closed";
 
   public RecordingConnection(List<String> pushed) {
     this(pushed, false);
@@ -30,7 +30,9 @@ static final String CLOSED = "closed";
   }
 
   @Override
-  public void closeAfterReplies() { pushed.add(CLOSED); }
+  public void closeAfterReplies() {
+    pushed.add(CLOSED);
+  }
 
   @Override
   public void closeNow() {}

@@ -98,7 +98,8 @@ public final class DiskGuard {
   /** Fails with DISK_FULL unless data may be added. */
   public void requireRoom() {
     if (full) {
-      throw StoreException.diskFull("new data needs a disk with " + neededBytes() + " free bytes (min-free-disk)");
+      throw StoreException.diskFull(
+          "new data needs a disk with " + neededBytes() + " free bytes (min-free-disk)");
     }
   }
 }

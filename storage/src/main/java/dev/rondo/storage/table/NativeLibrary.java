@@ -1,7 +1,7 @@
 package dev.rondo.storage.table;
 
-import java.util.Objects;
 import dev.rondo.storage.StoreException;
+import java.util.Objects;
 import org.rocksdb.RocksDB;
 
 /** RocksDB's native library. Its jar unpacks it to the temporary directory. */
@@ -21,7 +21,12 @@ final class NativeLibrary {
               + " JAVA_TOOL_OPTIONS names another one).",
           e);
     } catch (RuntimeException e) { // how RocksDB wraps an IOException
-throw StoreException.io("RocksDB cannot be unpacked to %s: %s. -Djava.io.tmpdir=DIR in JAVA_TOOL_OPTIONS names another directory."
-.formatted(System.getProperty("java.io.tmpdir"), Objects.requireNonNullElse(e.getCause(), e).getMessage()), e); }
+      throw StoreException.io(
+          "RocksDB cannot be unpacked to %s: %s. -Djava.io.tmpdir=DIR in JAVA_TOOL_OPTIONS names another directory."
+              .formatted(
+                  System.getProperty("java.io.tmpdir"),
+                  Objects.requireNonNullElse(e.getCause(), e).getMessage()),
+          e);
+    }
   }
 }

@@ -159,12 +159,7 @@ public final class ClusterCommands {
           .summary("Shows each range of slots with the nodes that hold it."),
       of("myid", 2, this::myId, "Returns this node's ID.").flags(STALE),
       varying("myshardid", 2, this::myId, "Returns the ID of this node's shard.").since("7.2.0"),
-      varying(
-              "nodes",
-              2,
-              ifShown(this::nodes),
-              "Shows a line for each node.")
-          .complexity(OF_NODES),
+      varying("nodes", 2, ifShown(this::nodes), "Shows a line for each node.").complexity(OF_NODES),
       varying("shards", 2, ifShown(this::shards), "Shows slots with their nodes.")
           .complexity(OF_NODES)
           .since("7.0.0"),
@@ -293,7 +288,9 @@ public final class ClusterCommands {
   }
 
   /** The same with the direct ports. Rondo's own subcommands serve tools, which need the others. */
-  private SlotMap slotMap(Invocation call) { return new SlotMap(now(), call.session().connection().isEncrypted()); }
+  private SlotMap slotMap(Invocation call) {
+    return new SlotMap(now(), call.session().connection().isEncrypted());
+  }
 
   private static void replyText(Invocation call, String text) {
     call.reply(out -> out.verbatim("txt", text));
@@ -303,9 +300,13 @@ public final class ClusterCommands {
     return call -> call.reply(reply.apply(now(call)));
   }
 
-  private void nodes(Invocation call) { replyText(call, new NodesText(slotMap(call)).nodes(view == SlotsView.ALL_IN_NODES)); }
+  private void nodes(Invocation call) {
+    replyText(call, new NodesText(slotMap(call)).nodes(view == SlotsView.ALL_IN_NODES));
+  }
 
-private void slots(Invocation call) { call.reply(slots.of(slotMap(call))); }
+  private void slots(Invocation call) {
+    call.reply(slots.of(slotMap(call)));
+  }
 
   private void shards(Invocation call) {
     call.reply(TopologyReplies.shards(slotMap(call), view.listsReplicas()));

@@ -1,7 +1,7 @@
 package dev.rondo.server.command.cluster;
 
-import java.util.HexFormat;
 import dev.rondo.cluster.NodeId;
+import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -29,8 +29,8 @@ final class ClusterIds {
     return id.toString().repeat(3).substring(0, DIGITS);
   }
 
-/** The id of a node's replica address. Clients expect each address to have its own. */
-static String ofReplica(NodeId id) {
-return (id.toString().repeat(2) + HexFormat.of().toHexDigits(~id.actor())).substring(0, DIGITS);
-}
+  /** The id of a node's replica address. Clients expect each address to have its own. */
+  static String ofReplica(NodeId id) {
+    return (id.toString().repeat(2) + HexFormat.of().toHexDigits(~id.actor())).substring(0, DIGITS);
+  }
 }

@@ -1,13 +1,13 @@
 package dev.rondo.server.command.cluster;
 
-import java.util.stream.Stream;
-import dev.rondo.server.command.cluster.SlotMap.Endpoint;
 import dev.rondo.server.command.cluster.ClusterReport.KnownNode;
+import dev.rondo.server.command.cluster.SlotMap.Endpoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The lines of CLUSTER NODES and CLUSTER REPLICAS (Redis command page CLUSTER NODES): {@code <id>
@@ -17,21 +17,22 @@ import java.util.stream.Collectors;
  */
 final class NodesText {
   private final SlotMap map;
-private final ClusterReport report;
+  private final ClusterReport report;
   private final List<ServedRange> served;
 
   NodesText(SlotMap map) {
-this.map = map;this.report = map.report();
+    this.map = map;
+    this.report = map.report();
     this.served = ServedRange.of(report);
   }
 
   /**
- * A line for each node: a master with the slots that it coordinates.
- *
- * @param listsReplicas whether a node's client port follows as the replica of its own direct port;
- *     a line can name only one master
- */
-String nodes(boolean listsReplicas) {
+   * A line for each node: a master with the slots that it coordinates.
+   *
+   * @param listsReplicas whether a node's client port follows as the replica of its own direct
+   *     port; a line can name only one master
+   */
+  String nodes(boolean listsReplicas) {
     Map<String, List<int[]>> slots = new TreeMap<>();
     for (ServedRange range : served) {
       append(slots.computeIfAbsent(idOf(range.master()), id -> new ArrayList<>()), range);
@@ -43,8 +44,10 @@ String nodes(boolean listsReplicas) {
         text.append(' ').append(run[0] == run[1] ? "" + run[0] : run[0] + "-" + run[1]);
       }
       text.append('\n');
-for (Endpoint replica : map.replicas(Stream.of(node).filter(it -> listsReplicas && map.hasDirectPort(it)))) {
-text.append(line(replica, "slave", idOf(node))).append('\n');}
+      for (Endpoint replica :
+          map.replicas(Stream.of(node).filter(it -> listsReplicas && map.hasDirectPort(it)))) {
+        text.append(line(replica, "slave", idOf(node))).append('\n');
+      }
     }
     return text.toString();
   }
@@ -61,17 +64,21 @@ text.append(line(replica, "slave", idOf(node))).append('\n');}
 
   /** A line for each replica of the slots that the given node coordinates. */
   List<String> replicasOf(KnownNode master) {
-    return map.replicasOf(served.stream().filter(range -> range.master().equals(master)).toList()).stream()
+    return map
+        .replicasOf(served.stream().filter(range -> range.master().equals(master)).toList())
+        .stream()
         .map(replica -> line(replica, "slave", idOf(master)))
         .collect(Collectors.toList());
   }
 
   private String line(Endpoint endpoint, String role, String masterId) {
-KnownNode node = endpoint.node();
-boolean isSelf = endpoint.id().equals(ClusterIds.of(report.self()));
+    KnownNode node = endpoint.node();
+    boolean isSelf = endpoint.id().equals(ClusterIds.of(report.self()));
     return "%s %s:%d@%d %s%s%s %s 0 0 %d %s"
         .formatted(
-            endpoint.id(), endpoint.address().host(), endpoint.address().port(),
+            endpoint.id(),
+            endpoint.address().host(),
+            endpoint.address().port(),
             node.member().busAddress().port(),
             isSelf ? "myself," : "",
             role,

@@ -1,20 +1,17 @@
 package dev.rondo.server.command.cluster;
 
-import dev.rondo.cluster.gossip.Member;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
-import java.util.Objects;
-import java.util.List;
-import dev.rondo.server.command.cluster.ClusterReport.KnownNode;
 import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.server.command.cluster.ClusterReport.KnownNode;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The addresses and ids under which cluster clients see the nodes.
  *
  * <p>A node is the master of some slots and a replica of others, but clients keep one role per
- * address. One that takes a direct port for a replica omits it from its scans. So a node is a master
- * at its direct port, and a replica at its client port, which answers for all keys. Without direct
- * ports every address answers for all keys, so the roles do not matter.
+ * address. One that takes a direct port for a replica omits it from its scans. So a node is a
+ * master at its direct port, and a replica at its client port, which answers for all keys. Without
+ * direct ports every address answers for all keys, so the roles do not matter.
  */
 final class SlotMap {
   /** A node in one of its roles. */
@@ -60,8 +57,11 @@ final class SlotMap {
     if (!hasDirectPorts) {
       return nodes.map(Endpoint::of).toList();
     }
-    return nodes.filter(this::hasDirectPort)
-        .map(node -> new Endpoint(node, ClusterIds.ofReplica(node.id()), node.member().clientAddress()))
+    return nodes
+        .filter(this::hasDirectPort)
+        .map(
+            node ->
+                new Endpoint(node, ClusterIds.ofReplica(node.id()), node.member().clientAddress()))
         .toList();
   }
 

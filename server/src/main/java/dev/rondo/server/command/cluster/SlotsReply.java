@@ -32,10 +32,12 @@ final class SlotsReply {
   }
 
   /** The reply for a client. */
-Reply of(SlotMap map) { return out -> out.encoded(bytes(map, new Kind(map.isEncrypted(), out.version()))); }
+  Reply of(SlotMap map) {
+    return out -> out.encoded(bytes(map, new Kind(map.isEncrypted(), out.version())));
+  }
 
-private byte[] bytes(SlotMap map, Kind kind) {
-ClusterReport report = map.report();
+  private byte[] bytes(SlotMap map, Kind kind) {
+    ClusterReport report = map.report();
     Source source =
         new Source(
             report.ranges(),

@@ -4,12 +4,14 @@ package dev.rondo.server.command.cluster;
 public enum SlotsView {
   /** CLUSTER SLOTS and SHARDS list masters and replicas. */
   ALL,
-/** CLUSTER NODES lists replicas, too, if the nodes have direct ports. */
-ALL_IN_NODES,
+  /** CLUSTER NODES lists replicas, too, if the nodes have direct ports. */
+  ALL_IN_NODES,
   /** They list no replicas, because some clients allow a node only one role. */
   MASTERS,
   /** CLUSTER SLOTS, SHARDS and NODES are refused, because clients detect a cluster by them. */
   NONE;
 
-boolean listsReplicas() { return this == ALL || this == ALL_IN_NODES; }
+  boolean listsReplicas() {
+    return this == ALL || this == ALL_IN_NODES;
+  }
 }

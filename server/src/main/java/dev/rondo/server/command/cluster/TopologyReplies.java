@@ -1,12 +1,12 @@
 package dev.rondo.server.command.cluster;
 
-import dev.rondo.server.command.cluster.SlotMap.Endpoint;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.ring.Ring.SlotRange;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.cluster.ClusterReport.KnownNode;
+import dev.rondo.server.command.cluster.SlotMap.Endpoint;
 import dev.rondo.server.command.replies.Reply;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -26,12 +26,19 @@ final class TopologyReplies {
    * because clients refresh their slot map from any node listed here.
    */
   static Reply slots(SlotMap map, boolean listsReplicas) {
-List<ServedRange> ranges = ServedRange.of(map.report());
+    List<ServedRange> ranges = ServedRange.of(map.report());
     return out -> {
       out.array(ranges.size());
       for (ServedRange range : ranges) {
         String dataCentre = range.master().dataCentre();
-        List<Endpoint> replicas = map.replicas(range.replicas().stream().filter(node -> listsReplicas && node.isLive() && node.dataCentre().equals(dataCentre)));
+        List<Endpoint> replicas =
+            map.replicas(
+                range.replicas().stream()
+                    .filter(
+                        node ->
+                            listsReplicas
+                                && node.isLive()
+                                && node.dataCentre().equals(dataCentre)));
         out.array(3 + replicas.size());
         out.integer(range.first());
         out.integer(range.last());
@@ -42,7 +49,11 @@ List<ServedRange> ranges = ServedRange.of(map.report());
   }
 
   private static void slotNode(Endpoint node, ReplyWriter out) {
-out.array(4);out.bulk(node.address().host());out.integer(node.address().port());out.bulk(node.id());out.map(0);
+    out.array(4);
+    out.bulk(node.address().host());
+    out.integer(node.address().port());
+    out.bulk(node.id());
+    out.map(0);
   }
 
   /**
@@ -51,7 +62,7 @@ out.array(4);out.bulk(node.address().host());out.integer(node.address().port());
    * replicas of all its ranges.
    */
   static Reply shards(SlotMap map, boolean listsReplicas) {
-ClusterReport report = map.report();
+    ClusterReport report = map.report();
     Map<NodeId, List<ServedRange>> shards = new LinkedHashMap<>();
     for (ServedRange range : ServedRange.of(report)) {
       shards.computeIfAbsent(range.master().id(), id -> new ArrayList<>()).add(range);
@@ -64,8 +75,10 @@ ClusterReport report = map.report();
         KnownNode master = shard.get(0).master();
         shardHead(shard, 1 + replicas.size(), out);
         // clients drop the slots of a master that is not online
-        shardNode(map.master(master), "master", master.isLive() ? "online" : health(master), report, out);
-        replicas.forEach(replica -> shardNode(replica, "replica", health(replica.node()), report, out));
+        shardNode(
+            map.master(master), "master", master.isLive() ? "online" : health(master), report, out);
+        replicas.forEach(
+            replica -> shardNode(replica, "replica", health(replica.node()), report, out));
       }
       for (KnownNode node : idle) {
         shardHead(List.of(), 1, out);
@@ -82,7 +95,9 @@ ClusterReport report = map.report();
       for (ServedRange range : ranges) {
         shardHead(List.of(range), 1 + range.replicas().size(), out);
         shardNode(Endpoint.of(range.master()), "master", health(range.master()), report, out);
-        range.replicas().forEach(each -> shardNode(Endpoint.of(each), "replica", health(each), report, out));
+        range
+            .replicas()
+            .forEach(each -> shardNode(Endpoint.of(each), "replica", health(each), report, out));
       }
     };
   }

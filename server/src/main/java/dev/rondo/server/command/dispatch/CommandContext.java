@@ -30,7 +30,8 @@ public interface CommandContext {
   ConsistencyPolicy consistencyPolicy();
 
   /**
-   * The slots that a scan or count on the direct port covers; null for all. The set belongs to the caller.
+   * The slots that a scan or count on the direct port covers; null for all. The set belongs to the
+   * caller.
    */
   @Nullable BitSet coveredSlots(Command command, Session session);
 

@@ -28,7 +28,8 @@ public interface CommandRouting {
   }
 
   /**
-   * The slots that a scan or count on the direct port covers; null for all. The set belongs to the caller.
+   * The slots that a scan or count on the direct port covers; null for all. The set belongs to the
+   * caller.
    */
   default @Nullable BitSet coveredSlots(Command command, Session session) {
     return null;

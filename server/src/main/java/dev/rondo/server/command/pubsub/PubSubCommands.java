@@ -57,17 +57,21 @@ public final class PubSubCommands {
   private final Subscriptions subscriptions;
   private final Broadcast broadcast;
   private final BooleanSupplier countsAllNodes;
-private final boolean isClientPortReplica;
+  private final boolean isClientPortReplica;
 
   /**
    * @param subscriptions the subscriptions on this node
    * @param broadcast reaches the other nodes' clients
    * @param countsAllNodes whether PUBSUB counts the clients of all nodes
-   * @param isClientPortReplica whether the slot map lists the client port as a replica beside the direct port
+   * @param isClientPortReplica whether the slot map lists the client port as a replica beside the
+   *     direct port
    */
   public PubSubCommands(
-      Subscriptions subscriptions, Broadcast broadcast, BooleanSupplier countsAllNodes, boolean isClientPortReplica) {
-this.isClientPortReplica = isClientPortReplica;
+      Subscriptions subscriptions,
+      Broadcast broadcast,
+      BooleanSupplier countsAllNodes,
+      boolean isClientPortReplica) {
+    this.isClientPortReplica = isClientPortReplica;
     this.subscriptions = subscriptions;
     this.broadcast = broadcast;
     this.countsAllNodes = countsAllNodes;
@@ -317,7 +321,8 @@ this.isClientPortReplica = isClientPortReplica;
 
   /**
    * Counts subscribers and replies. Inside EXEC and scripts, which do not query other nodes, only
-   * local subscribers are counted. The same holds on the direct port, whose clients add up all addresses. They send READONLY to the replica address, which must not count the node again.
+   * local subscribers are counted. The same holds on the direct port, whose clients add up all
+   * addresses. They send READONLY to the replica address, which must not count the node again.
    */
   private void count(
       SubscriptionKind kind,
@@ -325,9 +330,11 @@ this.isClientPortReplica = isClientPortReplica;
       Invocation call,
       Function<Map<String, Long>, Reply> reply) {
     boolean isDirect = call.session().connection().isDirect();
-if (isClientPortReplica && !isDirect && call.session().levels().readOnly()) { call.reply(reply.apply(Map.of())); return; }
-if (!call.mayWait() || isDirect
-        || !countsAllNodes.getAsBoolean()) {
+    if (isClientPortReplica && !isDirect && call.session().levels().readOnly()) {
+      call.reply(reply.apply(Map.of()));
+      return;
+    }
+    if (!call.mayWait() || isDirect || !countsAllNodes.getAsBoolean()) {
       call.reply(reply.apply(subscriptions.subscribers(kind, names)));
       return;
     }

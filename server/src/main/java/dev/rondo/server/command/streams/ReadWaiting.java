@@ -5,8 +5,6 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.waiting.Waiting;
 import dev.rondo.server.redis.syntax.InvalidValueException;
 import dev.rondo.storage.entry.DataType;
-import java.util.HashSet;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,8 +32,6 @@ record ReadWaiting(boolean ofGroup) implements Waiting {
   public long timeoutMillis(byte[][] arguments) {
     return ReadOptions.parse(arguments, ofGroup).timeoutMillis();
   }
-
-  
 
   /**
    * A client with CLAIM may be served when the clients before it are not, so it has its own queue.

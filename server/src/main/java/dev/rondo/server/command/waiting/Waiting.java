@@ -26,8 +26,6 @@ public interface Waiting {
    */
   long timeoutMillis(byte[][] arguments);
 
-  
-
   /**
    * The name of the client's queue: clients with the same name are served one after the other. Null
    * if the command consumes nothing, so that all clients are served.
@@ -60,12 +58,12 @@ public interface Waiting {
     }
 
     /**
- * The arguments of a call, restricted to some of its keys.
- *
- * @param kept the positions of the keys to keep
- * @param left the positions of the keys to drop
- */
-public byte[][] part(byte[][] arguments, Set<Integer> kept, Set<Integer> left) {
+     * The arguments of a call, restricted to some of its keys.
+     *
+     * @param kept the positions of the keys to keep
+     * @param left the positions of the keys to drop
+     */
+    public byte[][] part(byte[][] arguments, Set<Integer> kept, Set<Integer> left) {
       byte[][] part = Bytes.without(arguments, left);
       if (timeoutAt == 1) {
         part[COUNT_AT] = Bytes.of(Integer.toString(kept.size()));

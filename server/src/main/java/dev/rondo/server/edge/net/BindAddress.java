@@ -1,11 +1,11 @@
 package dev.rondo.server.edge.net;
 
-import java.net.InetSocketAddress;
 import java.net.BindException;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An address to listen on, as in Redis's setting {@code bind}.
@@ -15,7 +15,7 @@ import java.util.List;
  */
 public record BindAddress(String host, boolean optional) {
   private static final Logger LOG = LoggerFactory.getLogger(BindAddress.class);
-private static final String ALL_IPV4 = "0.0.0.0";
+  private static final String ALL_IPV4 = "0.0.0.0";
   private static final String ALL_IPV6 = "::";
 
   /**
@@ -44,26 +44,40 @@ private static final String ALL_IPV4 = "0.0.0.0";
   }
 
   /** Opens a listening socket, and returns its address. */
-interface Binder { InetSocketAddress bind(String host, int port) throws BindException; }
+  interface Binder {
+    InetSocketAddress bind(String host, int port) throws BindException;
+  }
 
-/**
- * Opens a port on each address, and returns the first one.
- *
- * @param port 0 takes a free one, the same for all
- * @throws BindException if a required address is unavailable, or all are
- */
-static InetSocketAddress bindAll(List<BindAddress> addresses, int port, Binder binder) throws BindException {
-List<InetSocketAddress> bound = new ArrayList<>();
-for (BindAddress address : addresses) {
-if (address.isWildcard() && bound.stream().anyMatch(other -> other.getAddress().isAnyLocalAddress())) { continue; }
-try { bound.add(binder.bind(address.host(), bound.isEmpty() ? port : bound.get(0).getPort())); }
-catch (BindException e) { if (!address.optional()) { throw e; } LOG.debug("skipped an optional address: {}", e.getMessage()); }
-}
-if (bound.isEmpty()) { throw new BindException("cannot listen on port " + port + " of any address of 'bind'"); }
-return bound.get(0);
-}
+  /**
+   * Opens a port on each address, and returns the first one.
+   *
+   * @param port 0 takes a free one, the same for all
+   * @throws BindException if a required address is unavailable, or all are
+   */
+  static InetSocketAddress bindAll(List<BindAddress> addresses, int port, Binder binder)
+      throws BindException {
+    List<InetSocketAddress> bound = new ArrayList<>();
+    for (BindAddress address : addresses) {
+      if (address.isWildcard()
+          && bound.stream().anyMatch(other -> other.getAddress().isAnyLocalAddress())) {
+        continue;
+      }
+      try {
+        bound.add(binder.bind(address.host(), bound.isEmpty() ? port : bound.get(0).getPort()));
+      } catch (BindException e) {
+        if (!address.optional()) {
+          throw e;
+        }
+        LOG.debug("skipped an optional address: {}", e.getMessage());
+      }
+    }
+    if (bound.isEmpty()) {
+      throw new BindException("cannot listen on port " + port + " of any address of 'bind'");
+    }
+    return bound.get(0);
+  }
 
-/** Whether this is all addresses of a protocol. */
+  /** Whether this is all addresses of a protocol. */
   public boolean isWildcard() {
     return host.equals(ALL_IPV4) || host.equals(ALL_IPV6);
   }

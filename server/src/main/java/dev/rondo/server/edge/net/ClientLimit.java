@@ -1,10 +1,10 @@
 package dev.rondo.server.edge.net;
 
-import dev.rondo.server.config.FailoverSettings;
-import java.util.concurrent.atomic.AtomicInteger;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
+import dev.rondo.server.config.FailoverSettings;
 import dev.rondo.server.config.NetworkSettings;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,12 +28,15 @@ public final class ClientLimit {
 
   private final Config config;
 
-/** The descriptors that the clients of all ports share. */
-private final int most;
+  /** The descriptors that the clients of all ports share. */
+  private final int most;
 
-private final AtomicInteger sentinelClients = new AtomicInteger();
+  private final AtomicInteger sentinelClients = new AtomicInteger();
 
-private ClientLimit(Config config, int most) { this.config = config; this.most = most; }
+  private ClientLimit(Config config, int most) {
+    this.config = config;
+    this.most = most;
+  }
 
   /**
    * Lowers {@code maxclients} if it is too high, and rejects later values that are too high.
@@ -55,19 +58,28 @@ private ClientLimit(Config config, int most) { this.config = config; this.most =
           most);
     }
     config.onChange(NetworkSettings.MAXCLIENTS, value -> check(value, most));
-if (config.get(FailoverSettings.SENTINEL_PORT) != 0 && 2L * wanted > most) {
-LOG.warn("the limit on open files allows {} clients in all, including those of sentinel-port; raise 'ulimit -n' for maxclients on each port", most); }
-return new ClientLimit(config, most); }
+    if (config.get(FailoverSettings.SENTINEL_PORT) != 0 && 2L * wanted > most) {
+      LOG.warn(
+          "the limit on open files allows {} clients in all, including those of sentinel-port; raise 'ulimit -n' for maxclients on each port",
+          most);
+    }
+    return new ClientLimit(config, most);
+  }
 
-/** {@code maxclients}, or the descriptors that the Sentinel port leaves if those are fewer. */
-public int ofDataPorts() { return Math.min(config.get(NetworkSettings.MAXCLIENTS), most - sentinelClients.get()); }
+  /** {@code maxclients}, or the descriptors that the Sentinel port leaves if those are fewer. */
+  public int ofDataPorts() {
+    return Math.min(config.get(NetworkSettings.MAXCLIENTS), most - sentinelClients.get());
+  }
 
-/** Counts a client of the Sentinel port, unless there is no room for it beside the others. */
-boolean tryConnectSentinel(int dataClients) {
-int limit = Math.min(config.get(NetworkSettings.MAXCLIENTS), most - dataClients);
-return sentinelClients.getAndUpdate(count -> count < limit ? count + 1 : count) < limit; }
+  /** Counts a client of the Sentinel port, unless there is no room for it beside the others. */
+  boolean tryConnectSentinel(int dataClients) {
+    int limit = Math.min(config.get(NetworkSettings.MAXCLIENTS), most - dataClients);
+    return sentinelClients.getAndUpdate(count -> count < limit ? count + 1 : count) < limit;
+  }
 
-void sentinelDisconnected() { sentinelClients.decrementAndGet(); }
+  void sentinelDisconnected() {
+    sentinelClients.decrementAndGet();
+  }
 
   private static void check(int wanted, int most) {
     if (wanted > most) {

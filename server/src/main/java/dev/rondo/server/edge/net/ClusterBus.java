@@ -1,6 +1,5 @@
 package dev.rondo.server.edge.net;
 
-import java.util.List;
 import dev.rondo.cluster.netty.BusContext;
 import dev.rondo.cluster.netty.BusLimits;
 import dev.rondo.cluster.netty.BusListener;
@@ -12,6 +11,7 @@ import dev.rondo.cluster.transport.Inbox;
 import dev.rondo.cluster.transport.Transport;
 import java.net.BindException;
 import java.security.SecureRandom;
+import java.util.List;
 
 /**
  * This node's connections to other nodes. They use the event loops of the clients, except those for
@@ -31,10 +31,16 @@ public final class ClusterBus implements AutoCloseable {
    * @param self this node
    * @throws BindException when the address is not available
    */
-  public ClusterBus(EventLoops loops, List<BindAddress> hosts, int port, Identity self, Encryption encryption)
+  public ClusterBus(
+      EventLoops loops, List<BindAddress> hosts, int port, Identity self, Encryption encryption)
       throws BindException {
     this.listener = new BusListener(loops.group(), loops.gossip());
-    try { var unused = BindAddress.bindAll(hosts, port, listener::bind); } catch (BindException e) { listener.close(); throw e; }
+    try {
+      var unused = BindAddress.bindAll(hosts, port, listener::bind);
+    } catch (BindException e) {
+      listener.close();
+      throw e;
+    }
     this.gates = loops.gates();
     this.context =
         new BusContext(

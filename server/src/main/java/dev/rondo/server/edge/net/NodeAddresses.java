@@ -19,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +33,8 @@ import org.slf4j.LoggerFactory;
  * @param bus where other nodes reach it
  * @param client where clients reach it
  */
-public record NodeAddresses(List<BindAddress> bindHosts, int bindPort, NodeAddress bus, NodeAddress client) {
+public record NodeAddresses(
+    List<BindAddress> bindHosts, int bindPort, NodeAddress bus, NodeAddress client) {
   private static final Logger LOG = LoggerFactory.getLogger(NodeAddresses.class);
   private static final int MAX_PORT = 65_535;
   private static final String LOOPBACK = "127.0.0.1";
@@ -66,10 +66,10 @@ public record NodeAddresses(List<BindAddress> bindHosts, int bindPort, NodeAddre
               + " cluster-port must be set");
     }
     List<BindAddress> bound = BindAddress.parse(config.get(NetworkSettings.BIND));
-String announced = config.get(ClusterSettings.ANNOUNCE_IP);
-if (announced.isEmpty()) {
-announced = among(bound, config.get(ClusterSettings.SEEDS));
-}
+    String announced = config.get(ClusterSettings.ANNOUNCE_IP);
+    if (announced.isEmpty()) {
+      announced = among(bound, config.get(ClusterSettings.SEEDS));
+    }
     Setting<Integer> mapped =
         plainPort == 0 ? ClusterSettings.ANNOUNCE_TLS_PORT : ClusterSettings.ANNOUNCE_PORT;
     return new NodeAddresses(
@@ -78,32 +78,51 @@ announced = among(bound, config.get(ClusterSettings.SEEDS));
         new NodeAddress(
             announced,
             ClusterSettings.announced(config, ClusterSettings.ANNOUNCE_BUS_PORT, busPort)),
-        new NodeAddress(forClients(config, announced), ClusterSettings.announced(config, mapped, port))); }
+        new NodeAddress(
+            forClients(config, announced), ClusterSettings.announced(config, mapped, port)));
+  }
 
-private static String forClients(Config config, String announced) {
-if (!config.get(ClusterSettings.PREFERRED_ENDPOINT).equals("hostname")) { return announced; }
-String name = config.get(ClusterSettings.ANNOUNCE_HOSTNAME);
-if (!name.matches("[A-Za-z0-9._-]{1,255}")) {
-LOG.warn("clients are given {}, because cluster-announce-hostname is not a host name", announced);
-return announced; }
-return name;
-}
+  private static String forClients(Config config, String announced) {
+    if (!config.get(ClusterSettings.PREFERRED_ENDPOINT).equals("hostname")) {
+      return announced;
+    }
+    String name = config.get(ClusterSettings.ANNOUNCE_HOSTNAME);
+    if (!name.matches("[A-Za-z0-9._-]{1,255}")) {
+      LOG.warn(
+          "clients are given {}, because cluster-announce-hostname is not a host name", announced);
+      return announced;
+    }
+    return name;
+  }
 
-/** The bound address to announce: one that is a seed, or else the first that other machines reach. */
-private static String among(List<BindAddress> bound, List<NodeAddress> seeds) {
-List<InetAddress> known = seeds.stream().flatMap(seed -> resolve(seed.host())).toList();
-if (bound.get(0).isWildcard()) { return ofThisMachine(known); }
-boolean isLocalCluster = !seeds.isEmpty() && seeds.stream().allMatch(seed -> isLoopback(seed.host()));
-List<String> usable = bound.stream().map(BindAddress::host)
-.filter(host -> isThisMachine(host) && isLoopback(host) == isLocalCluster).toList();
-if (usable.isEmpty() && !known.stream().allMatch(NodeAddresses::isThisMachine)) {
-LOG.warn("the seeds on other machines cannot reach this node: add a network address of this machine to bind");
-}
-return usable.stream().filter(host -> resolve(host).anyMatch(known::contains)).findFirst()
-.orElse(usable.isEmpty() ? bound.get(0).host() : usable.get(0));
-}
+  /**
+   * The bound address to announce: one that is a seed, or else the first that other machines reach.
+   */
+  private static String among(List<BindAddress> bound, List<NodeAddress> seeds) {
+    List<InetAddress> known = seeds.stream().flatMap(seed -> resolve(seed.host())).toList();
+    if (bound.get(0).isWildcard()) {
+      return ofThisMachine(known);
+    }
+    boolean isLocalCluster =
+        !seeds.isEmpty() && seeds.stream().allMatch(seed -> isLoopback(seed.host()));
+    List<String> usable =
+        bound.stream()
+            .map(BindAddress::host)
+            .filter(host -> isThisMachine(host) && isLoopback(host) == isLocalCluster)
+            .toList();
+    if (usable.isEmpty() && !known.stream().allMatch(NodeAddresses::isThisMachine)) {
+      LOG.warn(
+          "the seeds on other machines cannot reach this node: add a network address of this machine to bind");
+    }
+    return usable.stream()
+        .filter(host -> resolve(host).anyMatch(known::contains))
+        .findFirst()
+        .orElse(usable.isEmpty() ? bound.get(0).host() : usable.get(0));
+  }
 
-private static boolean isLoopback(String host) { return resolve(host).limit(1).anyMatch(InetAddress::isLoopbackAddress); }
+  private static boolean isLoopback(String host) {
+    return resolve(host).limit(1).anyMatch(InetAddress::isLoopbackAddress);
+  }
 
   /** Whether the list contains this node's bus, under any of this machine's addresses. */
   public boolean isAmong(List<NodeAddress> buses) {
@@ -132,7 +151,8 @@ private static boolean isLoopback(String host) { return resolve(host).limit(1).a
     try {
       return Stream.of(InetAddress.getAllByName(host));
     } catch (UnknownHostException e) {
-      LOG.debug("{} is not known yet", host, e); return Stream.empty();
+      LOG.debug("{} is not known yet", host, e);
+      return Stream.empty();
     }
   }
 

@@ -18,24 +18,26 @@ public final class SentinelListener {
   private final Sentinel sentinel;
   private final ServerSockets sockets;
   private final ClientLimit limit;
-private final IntSupplier dataClients;
+  private final IntSupplier dataClients;
   private final BooleanSupplier isProtected;
   private final IntSupplier keepAliveSeconds;
   private final Map<Channel, SentinelConnection> connections = new ConcurrentHashMap<>();
   private volatile boolean isOpen;
 
   /**
- * @param dataClients counts the clients of the other ports
- */
+   * @param dataClients counts the clients of the other ports
+   */
   public SentinelListener(
       Sentinel sentinel,
       EventLoops loops,
-      ClientLimit limit, IntSupplier dataClients,
+      ClientLimit limit,
+      IntSupplier dataClients,
       BooleanSupplier isProtected,
       IntSupplier keepAliveSeconds) {
     this.sentinel = sentinel;
     this.sockets = new ServerSockets(loops.group());
-    this.limit = limit; this.dataClients = dataClients;
+    this.limit = limit;
+    this.dataClients = dataClients;
     this.isProtected = isProtected;
     this.keepAliveSeconds = keepAliveSeconds;
   }
@@ -70,7 +72,7 @@ private final IntSupplier dataClients;
       return;
     }
     channel.closeFuture().addListener(closed -> limit.sentinelDisconnected());
-KeepAlive.configure(channel, keepAliveSeconds.getAsInt());
+    KeepAlive.configure(channel, keepAliveSeconds.getAsInt());
     if (tls != null) {
       tls.acceptClient(channel, user -> {});
     }

@@ -26,13 +26,9 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Sockets that listen. One thread at a time may use it, and never an event loop. */
 final class ServerSockets {
-  
 
   static final WriteBufferWaterMark WATER_MARKS = new WriteBufferWaterMark(128 << 10, 256 << 10);
 
@@ -54,7 +50,8 @@ final class ServerSockets {
   InetSocketAddress listen(
       List<BindAddress> addresses, int port, int backlog, Consumer<Channel> admit)
       throws BindException {
-    return BindAddress.bindAll(addresses, port, (host, chosen) -> bind(host, chosen, backlog, admit));
+    return BindAddress.bindAll(
+        addresses, port, (host, chosen) -> bind(host, chosen, backlog, admit));
   }
 
   /**
@@ -102,7 +99,8 @@ final class ServerSockets {
     return permissions;
   }
 
-  private InetSocketAddress bind(String host, int port, int backlog, Consumer<Channel> admit) throws BindException {
+  private InetSocketAddress bind(String host, int port, int backlog, Consumer<Channel> admit)
+      throws BindException {
     ChannelFuture bound =
         bootstrap(backlog, admit)
             .channel(
@@ -115,10 +113,9 @@ final class ServerSockets {
       listening.add(bound.channel());
       return (InetSocketAddress) bound.channel().localAddress();
     }
-    
+
     throw new BindException(
-        "cannot listen on %s port %d: %s"
-            .formatted(host, port, bound.cause().getMessage()));
+        "cannot listen on %s port %d: %s".formatted(host, port, bound.cause().getMessage()));
   }
 
   /** What sockets of all kinds have in common. */

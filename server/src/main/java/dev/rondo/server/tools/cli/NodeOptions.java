@@ -1,9 +1,6 @@
 package dev.rondo.server.tools.cli;
 
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.IDefaultValueProvider;
 import dev.rondo.server.config.ConfigSources;
-import java.util.Map;
 import dev.rondo.server.edge.tls.TlsContexts;
 import dev.rondo.server.redis.client.NoAnswerException;
 import dev.rondo.server.redis.client.RedisConnection;
@@ -14,7 +11,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.IDefaultValueProvider;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
 /** The options for connecting to a node, and the methods that send it requests. */
@@ -176,8 +176,11 @@ final class NodeOptions {
     return new IOException(host + ":" + port + ": unexpected answer: " + answer);
   }
 
-/** Takes the default of {@code --port} from the environment, as a node does. */
-static IDefaultValueProvider defaults(Map<String, String> environment) {
-return argument -> argument instanceof OptionSpec option && option.longestName().equals("--port")
-? ConfigSources.variable(environment, "RONDO_PORT").orElse(null) : null; }
+  /** Takes the default of {@code --port} from the environment, as a node does. */
+  static IDefaultValueProvider defaults(Map<String, String> environment) {
+    return argument ->
+        argument instanceof OptionSpec option && option.longestName().equals("--port")
+            ? ConfigSources.variable(environment, "RONDO_PORT").orElse(null)
+            : null;
+  }
 }

@@ -64,7 +64,8 @@ public final class RondoCli implements Runnable {
             new ConfigCommand(),
             new VersionCommand())
         .forEach(command -> line.addSubcommand(withHelp(new CommandLine(command))));
-    return configured(line.addSubcommand(new HelpCommand())).setDefaultValueProvider(NodeOptions.defaults(environment));
+    return configured(line.addSubcommand(new HelpCommand()))
+        .setDefaultValueProvider(NodeOptions.defaults(environment));
   }
 
   /**

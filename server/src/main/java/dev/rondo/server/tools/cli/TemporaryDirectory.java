@@ -8,13 +8,14 @@ import java.util.Optional;
 
 /**
  * RocksDB, Lua and Netty unpack their native libraries to the temporary directory. Hardened systems
- * mount that read-only or with {@code noexec}, and in a container it may be small or full; the data directory then takes its place.
+ * mount that read-only or with {@code noexec}, and in a container it may be small or full; the data
+ * directory then takes its place.
  */
 final class TemporaryDirectory {
   /** About twice the size of the libraries. */
-private static final long NEEDED_BYTES = 32 << 20;
+  private static final long NEEDED_BYTES = 32 << 20;
 
-private TemporaryDirectory() {}
+  private TemporaryDirectory() {}
 
   /** The JVM's option for another directory; empty if the usual one is fit, or no other one is. */
   static Optional<String> option(Path usual, Path dataDirectory) {
@@ -35,7 +36,9 @@ private TemporaryDirectory() {}
     try {
       Path probe = Files.createTempFile(directory, "rondo-probe", "");
       try {
-        return probe.toFile().setExecutable(true) && Files.isExecutable(probe) && probe.toFile().getUsableSpace() >= NEEDED_BYTES;
+        return probe.toFile().setExecutable(true)
+            && Files.isExecutable(probe)
+            && probe.toFile().getUsableSpace() >= NEEDED_BYTES;
       } finally {
         Files.delete(probe);
       }

@@ -26,7 +26,8 @@ class PubSubCommandsTest {
                     with.subscriptions,
                     (kind, channel, message) ->
                         broadcast.add(kind + " " + Bytes.text(channel) + " " + Bytes.text(message)),
-                    () -> true, false)
+                    () -> true,
+                    false)
                 .rows());
     rows.addAll(
         new ConnectionCommands(

@@ -67,7 +67,8 @@ final class ScriptingNode implements AutoCloseable {
         new PubSubCommands(
                 new Subscriptions(),
                 (kind, channel, message) -> messages.add(Bytes.text(message)),
-                () -> false, false)
+                () -> false,
+                false)
             .rows());
     rows.addAll(
         new ScriptingCommands(

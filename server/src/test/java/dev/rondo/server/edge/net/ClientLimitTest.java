@@ -55,11 +55,13 @@ final class ClientLimitTest {
     assertThat(config.get(NetworkSettings.MAXCLIENTS)).isEqualTo(100);
   }
 
-@Test void theSentinelPortSharesTheDescriptorsOfTheClients() {
-ClientLimit limit = ClientLimit.enforce(config, 1024, false);
-assertThat(limit.tryConnectSentinel(511)).isTrue();
-assertThat(limit.tryConnectSentinel(511)).isFalse();
-assertThat(limit.ofDataPorts()).isEqualTo(511);
-limit.sentinelDisconnected();
-assertThat(limit.ofDataPorts()).isEqualTo(512); }
+  @Test
+  void theSentinelPortSharesTheDescriptorsOfTheClients() {
+    ClientLimit limit = ClientLimit.enforce(config, 1024, false);
+    assertThat(limit.tryConnectSentinel(511)).isTrue();
+    assertThat(limit.tryConnectSentinel(511)).isFalse();
+    assertThat(limit.ofDataPorts()).isEqualTo(511);
+    limit.sentinelDisconnected();
+    assertThat(limit.ofDataPorts()).isEqualTo(512);
+  }
 }
