@@ -88,7 +88,7 @@ spec:
       serviceAccountName: rondo
       # after the wait, a clean stop writes changed rows to the table; after a kill the next start takes longer
       terminationGracePeriodSeconds: 600
-      # otherwise a service "rondo" sets RONDO_PORT to a URL
+      # otherwise a service "rondo" sets RONDO_PORT to a URL, and commands in the pod fail
       enableServiceLinks: false
       securityContext:
         fsGroup: 900

@@ -23,7 +23,7 @@
 
 {{/* What the pods of nodes and of backups have in common. */}}
 {{- define "rondo.pod" -}}
-# otherwise a service "rondo" sets RONDO_PORT to a URL
+# otherwise a service "rondo" sets RONDO_PORT to a URL, and commands in the pod fail
 enableServiceLinks: false
 securityContext:
   {{- required "podSecurityContext is missing: upgrade with --reset-then-reuse-values" .Values.podSecurityContext | toYaml | nindent 2 }}
