@@ -1,6 +1,5 @@
 package dev.rondo.compat.clusterclients;
 
-import java.net.InetAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.junit.jupiter.api.Assertions.assertAll;
@@ -16,6 +15,7 @@ import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.storage.Prerequisites;
 import io.lettuce.core.ReadFrom;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,8 +87,8 @@ class ClusterLibrariesTest {
     cluster.node(1).restart();
     awaitRedirections(cluster);
     forEach(this::checkListings); // before a redirection has refreshed any map
-// Redisson loses some subscriptions when a master's slots pass to existing masters
-named("Redisson", CHANNELS).forEach(libraries.get("Redisson")::subscribe);
+    // Redisson loses some subscriptions when a master's slots pass to existing masters
+    named("Redisson", CHANNELS).forEach(libraries.get("Redisson")::subscribe);
     forEach(this::checkCommands);
   }
 
@@ -163,7 +163,8 @@ named("Redisson", CHANNELS).forEach(libraries.get("Redisson")::subscribe);
   private void awaitRedirections(RondoCluster cluster) {
     cluster.awaitAllUp();
     for (int port : directPorts) {
-      try (RawClient client = RawClient.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), LIMIT)) {
+      try (RawClient client =
+          RawClient.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), LIMIT)) {
         String[] others =
             directPorts.stream()
                 .filter(other -> other != port)

@@ -1,7 +1,5 @@
 package dev.rondo.server.routing;
 
-import java.util.HashSet;
-import java.util.HashMap;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.server.command.Bytes;
@@ -10,6 +8,8 @@ import dev.rondo.server.session.Sessions;
 import dev.rondo.server.session.SubscriptionKind;
 import dev.rondo.storage.key.Slots;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 public final class StaleSlotMaps {
   private static final int MAX_APPLICATIONS = 10_000;
 
-/** An hour. */
-private static final int OMISSION_TICKS = 4 * 3600;
+  /** An hour. */
+  private static final int OMISSION_TICKS = 4 * 3600;
 
   /**
    * All that the connections of one client have in common. A library's name may be of any length.
@@ -43,27 +43,31 @@ private static final int OMISSION_TICKS = 4 * 3600;
   }
 
   /**
- * The maps that an application got from this node.
- *
- * @param masters those of the last map
- * @param omitted former masters that an earlier map lacked; another process on the host may still use that map
- * @param omittedAtTick when a map last lacked a master
- */
-private record Sent(Set<NodeId> masters, Set<NodeId> omitted, long omittedAtTick) {}
+   * The maps that an application got from this node.
+   *
+   * @param masters those of the last map
+   * @param omitted former masters that an earlier map lacked; another process on the host may still
+   *     use that map
+   * @param omittedAtTick when a map last lacked a master
+   */
+  private record Sent(Set<NodeId> masters, Set<NodeId> omitted, long omittedAtTick) {}
 
-private final SlotMasters masters;
+  private final SlotMasters masters;
   private final Sessions sessions;
 
   /** For each slot, the id of the newest client at the last time that this node was its master. */
   private final AtomicLongArray ownUntilSession = new AtomicLongArray(Slots.COUNT);
 
   /** Least recently used first. */
-@GuardedBy("this") private final Map<Application, Sent> sent = new LinkedHashMap<>(16, 0.75f, true);
+  @GuardedBy("this")
+  private final Map<Application, Sent> sent = new LinkedHashMap<>(16, 0.75f, true);
 
-/** The last tick at which each recent master was one. */
-@GuardedBy("this") private final Map<NodeId, Long> masterAtTick = new HashMap<>();
+  /** The last tick at which each recent master was one. */
+  @GuardedBy("this")
+  private final Map<NodeId, Long> masterAtTick = new HashMap<>();
 
-@GuardedBy("this") private long ticks;
+  @GuardedBy("this")
+  private long ticks;
 
   public StaleSlotMaps(SlotMasters masters, Sessions sessions) {
     this.masters = masters;
@@ -77,7 +81,7 @@ private final SlotMasters masters;
   /** To be called four times per second. */
   public void tick() {
     boolean hasSettled = masters.tick();
-noteMasters(masters.all());
+    noteMasters(masters.all());
     long newest = sessions.lastId();
     masters.recentlyOwn().stream().forEach(slot -> ownUntilSession.lazySet(slot, newest));
     if (hasSettled) {
@@ -90,11 +94,14 @@ noteMasters(masters.all());
   }
 
   private synchronized void noteMasters(Set<NodeId> all) {
-long now = ++ticks;
-for (NodeId master : all) { masterAtTick.put(master, now); }
-masterAtTick.values().removeIf(tick -> now - tick > OMISSION_TICKS); }
+    long now = ++ticks;
+    for (NodeId master : all) {
+      masterAtTick.put(master, now);
+    }
+    masterAtTick.values().removeIf(tick -> now - tick > OMISSION_TICKS);
+  }
 
-private void checkShardChannels(Session session) {
+  private void checkShardChannels(Session session) {
     checkSubscriber(
         session,
         session.subscriptions().names(SubscriptionKind.SHARD_CHANNEL).stream().map(Bytes::of));
@@ -122,25 +129,34 @@ private void checkShardChannels(Session session) {
   void mapSent(Session session) {
     Set<NodeId> all = masters.all();
     Application application = Application.of(session);
-synchronized (this) {
-Sent before = sent.getOrDefault(application, new Sent(all, Set.of(), ticks));
-Set<NodeId> omitted = new HashSet<>(masterAtTick.keySet());
-omitted.removeAll(all);
-long atTick = omitted.isEmpty() ? before.omittedAtTick() : ticks;
-omitted.addAll(recentlyOmitted(before));
-sent.put(application, new Sent(all, Set.copyOf(omitted), atTick));
-if (sent.size() > MAX_APPLICATIONS) { sent.remove(sent.keySet().iterator().next()); }
-}}
+    synchronized (this) {
+      Sent before = sent.getOrDefault(application, new Sent(all, Set.of(), ticks));
+      Set<NodeId> omitted = new HashSet<>(masterAtTick.keySet());
+      omitted.removeAll(all);
+      long atTick = omitted.isEmpty() ? before.omittedAtTick() : ticks;
+      omitted.addAll(recentlyOmitted(before));
+      sent.put(application, new Sent(all, Set.copyOf(omitted), atTick));
+      if (sent.size() > MAX_APPLICATIONS) {
+        sent.remove(sent.keySet().iterator().next());
+      }
+    }
+  }
 
-@GuardedBy("this") private Set<NodeId> recentlyOmitted(Sent maps) { return ticks - maps.omittedAtTick() > OMISSION_TICKS ? Set.of() : maps.omitted(); }
+  @GuardedBy("this")
+  private Set<NodeId> recentlyOmitted(Sent maps) {
+    return ticks - maps.omittedAtTick() > OMISSION_TICKS ? Set.of() : maps.omitted();
+  }
 
-/** The masters that a client surely knows; null if it got its map elsewhere. */
-private synchronized @Nullable Set<NodeId> mastersSentTo(Session session) {
-Sent maps = sent.get(Application.of(session));
-if (maps == null) { return null; }
-Set<NodeId> known = new HashSet<>(maps.masters());
-known.removeAll(recentlyOmitted(maps));
-return known; }
+  /** The masters that a client surely knows; null if it got its map elsewhere. */
+  private synchronized @Nullable Set<NodeId> mastersSentTo(Session session) {
+    Sent maps = sent.get(Application.of(session));
+    if (maps == null) {
+      return null;
+    }
+    Set<NodeId> known = new HashSet<>(maps.masters());
+    known.removeAll(recentlyOmitted(maps));
+    return known;
+  }
 
   /** Notes that a client has sent a command on a slot to this node. */
   void routed(Session session, int slot) {

@@ -256,13 +256,15 @@ final class DirectRoutingTest {
     assertThat(here.runAs(later, "scan 0 count 100000")).as("a scan in progress").contains(theirs);
   }
 
-  @Test void theRefreshOfOneProcessDoesNotSpeakForTheOthersOnItsHost() {
-tick(1); // this node has seen the other as a master
-duringRestart(() -> here.slotMaps.mapSent(client));
-here.slotMaps.mapSent(client);
-assertThat(here.runAs(direct(new ArrayList<>()), "keys *")).contains(theirs); }
+  @Test
+  void theRefreshOfOneProcessDoesNotSpeakForTheOthersOnItsHost() {
+    tick(1); // this node has seen the other as a master
+    duringRestart(() -> here.slotMaps.mapSent(client));
+    here.slotMaps.mapSent(client);
+    assertThat(here.runAs(direct(new ArrayList<>()), "keys *")).contains(theirs);
+  }
 
-@Test
+  @Test
   void onlySubscribersOfAShardChannelThatMovedAwayAreDisconnected() {
     List<String> ofMoved = new ArrayList<>();
     List<String> ofLate = new ArrayList<>();
