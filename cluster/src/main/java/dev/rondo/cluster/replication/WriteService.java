@@ -308,7 +308,10 @@ public final class WriteService {
         LOG.debug("a write for another node has to wait", cause);
         answer.accept(Status.NOT_READY);
       } else {
-        LOG.warn("a write for another node failed", cause);
+        // a full disk refuses every write, and the store logs that once
+        if (!(cause instanceof StoreException e && e.kind() == StoreException.Kind.DISK_FULL)) {
+          LOG.warn("a write for another node failed", cause);
+        }
         answer.accept(Status.FAILED);
       }
     }

@@ -206,7 +206,12 @@ public final class ClusterMerge {
             rows -> Done.DONE, retrying(() -> next(run, cursor), () -> finish(run)));
   }
 
-  private void handOver(Run run, ScanChunk.Row row, Completion<Done> done) {
+  /** Retries this row alone: on busy machines, no whole chunk might ever succeed. */
+  private void handOver(Run run, ScanChunk.Row row, Completion<Done> ended) {
+    Completion<Done> done =
+        run.equals(running)
+            ? retrying(() -> handOver(run, row, ended), () -> ended.success(Done.DONE))
+            : ended;
     Key key = row.key();
     Runnable send = () -> node.rows().send(key, run.since(), done);
     long deletedAt = row.entry().clock().version().notedDeletion();

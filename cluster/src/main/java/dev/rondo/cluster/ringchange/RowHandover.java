@@ -25,11 +25,11 @@ import java.util.stream.Stream;
  * @param hints for the replicas that miss one
  */
 public record RowHandover(
-    ClusterState state, ReplicaClient client, HintStore hints, Timers timers) {
-  private static final long WRITE_MILLIS = 1000;
+    ClusterState state, ReplicaClient client, HintStore hints, Timers timers, long timeoutMillis) {
 
   /**
-   * Succeeds when a majority of the key's replicas has the row, including its coordinator.
+   * Succeeds when a majority of the key's replicas has the row, including all that may hold a
+   * lease.
    *
    * @param since the row gets an event after this hybrid time, or the replicas would take it for
    *     one that they purged or flushed
@@ -48,6 +48,7 @@ public record RowHandover(
           List<NodeId> holders =
               placement.replicas().stream().filter(node -> !missing.contains(node)).toList();
           if (2 * holders.size() > placement.replicas().size()
+              && state.live(missing).stream().noneMatch(state::isCaughtUp)
               && holders.contains(state.writeCoordinator(key.slot()))) {
             missing.forEach(node -> hints.add(node.actor(), key, null));
             done.success(Done.DONE);
@@ -69,6 +70,6 @@ public record RowHandover(
   }
 
   private void write(NodeId node, Key key, Completion<Done> done) {
-    client.writeOwn(new Destination(node, timers.deadlineIn(WRITE_MILLIS)), key, Written.to(done));
+    client.writeOwn(new Destination(node, timers.deadlineIn(timeoutMillis)), key, Written.to(done));
   }
 }

@@ -21,6 +21,8 @@ final class FormedRings {
 
   private static final Map<Layout, byte[]> RINGS = new ConcurrentHashMap<>();
 
+  private static final NodeId FORMER_CLUSTER = new NodeId(1000);
+
   private FormedRings() {}
 
   /** Starts a cluster with a ring of all its nodes, and waits until it serves. */
@@ -40,7 +42,7 @@ final class FormedRings {
    * @param wins whether that ring has precedence over those of {@link #formed}
    */
   static void leaveOver(SimMember node, boolean isMember, boolean wins) {
-    NodeId founder = new NodeId(1000);
+    NodeId founder = FORMER_CLUSTER;
     List<RingNode> nodes =
         LongStream.range(0, wins ? 7 : 3)
             .mapToObj(i -> i == 1 && isMember ? node.id() : new NodeId(founder.actor() + i))
@@ -51,6 +53,12 @@ final class FormedRings {
     node.disk.ring.save(
         RingCodec.encode(
             new TokenAllocator(founder).create(nodes, SimCluster.REPLICAS).with(identity)));
+  }
+
+  /** Whether a running node has the ring of {@link #leaveOver}. */
+  static boolean isLeftOver(SimMember node) {
+    Ring ring = node.node().ring();
+    return ring != null && ring.identity().founder().equals(FORMER_CLUSTER);
   }
 
   private static byte[] encoded(SimCluster cluster) {

@@ -148,10 +148,7 @@ final class LinearizabilitySimulationTest {
   @Test
   void serialHistoriesAreLinearizableWithoutMajority() {
     // expiry needs a majority of correct clocks
-    List<Faults.Fault> harms =
-        Faults.THAT_KEEP_DISKS.stream()
-            .filter(harm -> harm != Faults.Fault.CLOCK_JUMP && harm != Faults.Fault.CLOCK_RATE)
-            .toList();
+    List<Fault> harms = Faults.THAT_KEEP_DISKS.stream().filter(harm -> !harm.isOfClock()).toList();
     Seeds.run(
         Seeds.count(2, 10),
         simulation -> {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** A is cut off from 0 to 2,500 ms. Each request takes a millisecond. */
 final class MergedValueTest {
-  private static final Plot CUT = Plot.of(Step.Kind.CUT_OFF.of("A"));
+  private static final Plot CUT = Plot.of(Fault.PARTITION.of("A"));
 
   private static Request request(long millis, char node, String line, String reply) {
     Request request = new Request(node, Level.Named.ONE, line, millis * 1_000_000);

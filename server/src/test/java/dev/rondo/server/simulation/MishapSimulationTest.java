@@ -4,7 +4,7 @@ import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.share.ShareSettings;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.server.simulation.Mishaps.Kind;
+import dev.rondo.server.simulation.Mishaps.Event;
 import dev.rondo.storage.Effort;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  * Each seed uses only a few kinds of steps, which makes their combinations likely.
  */
 final class MishapSimulationTest {
-  private static final int KINDS_OF_A_SEED = 4;
+  private static final int KINDS_OF_A_SEED = 5;
 
   @Test
   void guaranteesHoldWhateverOperatorsAndMachinesDo() {
@@ -26,17 +26,28 @@ final class MishapSimulationTest {
 
   private static void play(Simulation simulation) {
     RandomGenerator random = simulation.newRandom();
+    List<Enum<?>> kinds = someKinds(random);
+    boolean grows = random.nextInt(5) == 0;
     // fallback nodes would take writes that are merged, and not linearizable
     SimCluster cluster =
         new SimCluster(simulation, 3 + random.nextInt(3), 3, false, random.nextInt(20));
     cluster.needsSeedMajority = random.nextInt(4) == 0;
     cluster.shares = ShareSettings.DEFAULT;
-    FormedRings.formed(cluster);
-    List<Kind> kinds = someKinds(random);
+    cluster.shareMetadata();
+    Outsiders outsiders = new Outsiders(cluster);
+    if (grows) {
+      outsiders.growFromOneNode();
+    } else {
+      FormedRings.formed(cluster);
+    }
+
     Visitors visitors = new Visitors(cluster);
-    Mishaps mishaps = new Mishaps(cluster, visitors, kinds);
+    Mishaps mishaps = new Mishaps(cluster, visitors, outsiders, kinds);
     PayingClients payments =
-        new PayingClients(cluster, kinds.contains(Kind.FLUSH) ? 0 : 4, Level.Named.QUORUM);
+        new PayingClients(
+            cluster,
+            kinds.contains(Event.FLUSH) || kinds.contains(Event.UNDO) ? 0 : 4,
+            Level.Named.QUORUM);
     simulation.runFor(Duration.ofSeconds(1));
     try {
       for (int round = 0; round < Effort.of(2, 3); round++) {
@@ -55,9 +66,9 @@ final class MishapSimulationTest {
     }
   }
 
-  private static List<Kind> someKinds(RandomGenerator random) {
-    List<Kind> rest = new ArrayList<>(List.of(Kind.values()));
-    List<Kind> kinds = new ArrayList<>();
+  private static List<Enum<?>> someKinds(RandomGenerator random) {
+    List<Enum<?>> rest = new ArrayList<>(Mishaps.KINDS);
+    List<Enum<?>> kinds = new ArrayList<>();
     while (kinds.size() < KINDS_OF_A_SEED) {
       kinds.add(rest.remove(random.nextInt(rest.size())));
     }

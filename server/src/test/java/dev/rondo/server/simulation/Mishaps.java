@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,43 +19,60 @@ import org.jspecify.annotations.Nullable;
  * and has at most one wrong clock, so that no acknowledged write may be lost.
  */
 final class Mishaps {
-  /** The kinds of steps. */
-  enum Kind {
-    CRASH,
-    RESTART,
+  /** The steps besides single faults: those of operators, and those that need one afterwards. */
+  enum Event {
     RESTART_ALL,
-    PAUSE,
-    SLOW_CPU,
-    SLOW_DISK,
-    ISOLATE,
-    LOSE_POWER,
     WIPE,
     FORGET,
     WRONG_CLOCK,
     CHANGE_RING,
     FLUSH,
+    UNDO,
     EVICT,
-    SCARCE_MEMORY,
-    STORM
+    STORM,
+    FOREIGN_DIRECTORY,
+    FORMER_DIRECTORY,
+    CHANGE_USER,
+    BACKUP
   }
+
+  /** The kinds of steps. */
+  static final List<Enum<?>> KINDS =
+      Stream.<Enum<?>>concat(
+              Stream.of(
+                  Fault.CRASH,
+                  Fault.VANISH,
+                  Fault.RESTART,
+                  Fault.PAUSE,
+                  Fault.SLOW_CPU,
+                  Fault.SLOW_DISK,
+                  Fault.FULL_DISK,
+                  Fault.PARTITION,
+                  Fault.LOSE_POWER,
+                  Fault.SCARCE_MEMORY),
+              Stream.of(Event.values()))
+          .toList();
+
+  /** With these, a flush could not be undone without {@code --force}. */
+  private static final List<Enum<?>> NOT_BEFORE_AN_UNDO =
+      List.of(Fault.FULL_DISK, Event.FLUSH, Event.EVICT);
 
   private static final int MAX_NODES = 5;
   private static final List<Duration> CLOCK_ERRORS =
       List.of(Duration.ofDays(1), Duration.ofHours(2), Duration.ofSeconds(20), Duration.ofDays(-1));
 
   /** A second wrong clock could make a majority. */
-  private static final List<Faults.Fault> OF_A_STORM =
-      Faults.THAT_KEEP_DISKS.stream()
-          .filter(fault -> fault != Faults.Fault.CLOCK_JUMP && fault != Faults.Fault.CLOCK_RATE)
-          .toList();
+  private static final List<Fault> OF_A_STORM =
+      Faults.THAT_KEEP_DISKS.stream().filter(fault -> !fault.isOfClock()).toList();
 
   private static final Duration STORM = Duration.ofSeconds(3);
-  private static final Duration THROTTLING = Duration.ofSeconds(8);
 
   private final SimCluster cluster;
   private final Simulation simulation;
   private final Visitors visitors;
-  private final List<Kind> kinds;
+  private final Outsiders outsiders;
+  private final Revocations revocations;
+  private final List<Enum<?>> kinds;
   private final RandomGenerator random;
   private final List<String> done = new ArrayList<>();
 
@@ -66,8 +84,12 @@ final class Mishaps {
   private @Nullable SimMember successor;
   private @Nullable Runnable correctClock;
   private long endNanos;
+  private @Nullable AccidentalFlush flushed;
+  private final List<Runnable> faultEnds = new ArrayList<>();
 
-  Mishaps(SimCluster cluster, Visitors visitors, List<Kind> kinds) {
+  Mishaps(SimCluster cluster, Visitors visitors, Outsiders outsiders, List<Enum<?>> kinds) {
+    this.outsiders = outsiders;
+    this.revocations = new Revocations(cluster);
     this.cluster = cluster;
     this.simulation = cluster.simulation;
     this.visitors = visitors;
@@ -82,15 +104,34 @@ final class Mishaps {
     for (int steps = 2 + random.nextInt(4); steps > 0; steps--) {
       pauses.add(pause());
     }
-    visitors.start(pauses.stream().reduce(Duration.ofSeconds(4), Duration::plus));
+    if (kinds.contains(Event.UNDO) && random.nextInt(3) > 0) {
+      note("an accidental flush");
+      simulation.runFor(Duration.ofSeconds(5)); // until all requests have ended
+      visitors.allowMissingRows();
+      flushed = new AccidentalFlush(cluster);
+    } else {
+      visitors.start(pauses.stream().reduce(Duration.ofSeconds(4), Duration::plus));
+    }
+    List<Enum<?>> possible =
+        kinds.stream()
+            .filter(kind -> flushed == null || !NOT_BEFORE_AN_UNDO.contains(kind))
+            .toList();
     for (Duration pause : pauses) {
-      visitors.burst();
+      if (flushed == null) {
+        visitors.burst();
+      } else {
+        flushed.use();
+      }
       simulation.runFor(Duration.ofMillis(1));
-      Kind kind = any(kinds);
+      Enum<?> kind = any(possible);
       SimMember node =
           random.nextInt(4) > 0 && !cluster.left.contains(victim) ? victim : any(cluster.present());
       note(kind + " " + node);
-      step(kind, node);
+      if (kind instanceof Fault fault) {
+        inject(fault, node);
+      } else {
+        step((Event) kind, node);
+      }
       simulation.runFor(pause);
     }
   }
@@ -102,36 +143,38 @@ final class Mishaps {
     return Duration.ofMillis(any(List.of(0, 200, 1000, 2000, 11_000)) + random.nextInt(500));
   }
 
-  private void step(Kind kind, SimMember node) {
-    switch (kind) {
-      case CRASH -> stop(node);
-      case RESTART -> {
-        stop(node);
-        node.start();
-      }
+  /** A fault lasts until the end of the round, except for a pause and a power failure. */
+  private void inject(Fault fault, SimMember node) {
+    Consumer<Consumer<Runnable>> begin = end -> fault.inject(cluster, List.of(node), random, end);
+    isVictimIsolated |= fault == Fault.PARTITION && node == victim;
+    lastFor(fault == Fault.SLOW_CPU ? Fault.THROTTLING : Duration.ZERO);
+    switch (fault) {
+      case PAUSE -> begin.accept(end -> later(500 + random.nextInt(2500), end));
+      case LOSE_POWER ->
+          loseDisk(node, same -> begin.accept(end -> later(random.nextInt(2000), end)));
+      default -> begin.accept(faultEnds::add);
+    }
+  }
+
+  private void step(Event event, SimMember node) {
+    switch (event) {
       case RESTART_ALL -> restartAll();
-      case PAUSE -> hang(node);
-      case SLOW_CPU -> {
-        node.throttle(THROTTLING);
-        lastFor(THROTTLING);
-      }
-      case SLOW_DISK -> {
-        if (node.machine.isRunning()) {
-          node.slowDisk(20 + random.nextInt(100));
-        }
-      }
-      case ISOLATE -> {
-        isVictimIsolated |= node == victim;
-        cluster.network.isolate(List.of(node.machine));
-      }
-      case LOSE_POWER -> loseDisk(node, this::losePower);
       case WIPE -> loseDisk(node, this::wipe);
       case FORGET -> loseDisk(node, this::forget);
       case WRONG_CLOCK -> setClock(node);
       case CHANGE_RING -> changeRing(node);
       case FLUSH -> visitors.flush();
       case EVICT -> evict(node);
-      case SCARCE_MEMORY -> node.isMemoryScarce = true;
+      case UNDO -> join(SimMember::start); // the round has the flush, and its repair the undo
+      // Until its handover, the directory has the only copies of its keys.
+      case FOREIGN_DIRECTORY -> loseDisk(node, same -> join(this::startTriedOut));
+      // An empty seed that meets no other node would take its ring.
+      case FORMER_DIRECTORY -> loseDisk(node, same -> outsiders.startLeftover());
+      case CHANGE_USER -> {
+        command(revocations::revoke);
+        command(revocations::grant);
+      }
+      case BACKUP -> visitors.checkBackup();
       case STORM -> {
         Faults.start(cluster, OF_A_STORM, STORM);
         lastFor(STORM.plus(Faults.MAX_LENGTH));
@@ -156,27 +199,13 @@ final class Mishaps {
     cluster.present().forEach(this::stop);
     lastFor(Duration.ofSeconds(4));
     for (SimMember node : cluster.present()) {
-      later(random.nextInt(4000), () -> startIfDown(node));
+      later(random.nextInt(4000), () -> cluster.startIfDown(node));
     }
   }
 
-  private void startIfDown(SimMember node) {
-    if (!node.machine.isRunning() && !cluster.left.contains(node)) {
-      node.start();
-    }
-  }
+  private void startTriedOut(SimMember node) {
 
-  private void hang(SimMember node) {
-    if (cluster.running().contains(node)) {
-      node.pause();
-      later(
-          500 + random.nextInt(2500),
-          () -> {
-            if (node.machine.isPaused()) {
-              node.resume();
-            }
-          });
-    }
+    outsiders.startTriedOut(node, !kinds.contains(Event.FLUSH) && random.nextBoolean());
   }
 
   private void loseDisk(SimMember node, Consumer<SimMember> loss) {
@@ -184,11 +213,6 @@ final class Mishaps {
       hasLostDisk = true;
       loss.accept(node);
     }
-  }
-
-  private void losePower(SimMember node) {
-    node.losePower();
-    later(random.nextInt(2000), () -> startIfDown(node));
   }
 
   /** The network of a machine that starts anew is often late. */
@@ -239,23 +263,33 @@ final class Mishaps {
       if (random.nextBoolean()) {
         note("during an outage");
         restartAll();
+      } else if (random.nextBoolean()) {
+        note("and its hybrid time spreads, as from a weak write");
+        node.ifRunning(() -> node.observe(node.machine.wallClock().millis()));
       }
     }
   }
 
   private void changeRing(SimMember node) {
     switch (random.nextInt(4)) {
-      case 0 -> join();
-      case 1 -> command(asked -> asked.node().admin().leave(node.id()));
+      case 0 -> join(SimMember::start);
+      case 1 -> {
+        Consumer<SimMember> leave = same -> command(asked -> asked.node().admin().leave(node.id()));
+        if (flushed == null) {
+          leave.accept(node);
+        } else {
+          loseDisk(node, leave); // with its flushed rows
+        }
+      }
       case 2 -> command(asked -> asked.node().admin().reweigh(node.id(), 50 + random.nextInt(100)));
       default -> command(asked -> asked.node().admin().cancelPlan());
     }
   }
 
-  private void join() {
+  private void join(Consumer<SimMember> start) {
     if (cluster.present().size() < MAX_NODES) {
       note("a node joins");
-      cluster.addInPlaceOfAFormerNode().start();
+      start.accept(cluster.addInPlaceOfAFormerNode());
     }
   }
 
@@ -284,12 +318,15 @@ final class Mishaps {
     if (correctClock != null) {
       correctClock.run();
     }
+    faultEnds.forEach(Runnable::run);
+    faultEnds.clear();
     cluster.endFaults();
     for (SimMember node : cluster.present()) {
       node.eviction().limit(0, EvictionPolicy.VOLATILE_LRU);
-      node.isMemoryScarce = false;
     }
-    visitors.start(Duration.ofSeconds(4));
+    if (flushed == null) {
+      visitors.start(Duration.ofSeconds(4));
+    }
     simulation.runUntil(
         "the lost node is removed",
         Duration.ofSeconds(60),
@@ -300,9 +337,15 @@ final class Mishaps {
         });
     cluster.healAndFinishPlans();
     while (cluster.present().size() < cluster.replicas) {
-      join();
+      join(SimMember::start);
       cluster.healAndFinishPlans();
     }
+    if (flushed != null) {
+      flushed.undoAndCheck();
+      flushed = null;
+    }
+    outsiders.check();
+    revocations.check();
     visitors.retryFailedFlush();
     isVictimIsolated = false;
     hasLostDisk = false;

@@ -64,8 +64,7 @@ final class NodeSimulationTest {
     storm(cluster, workloads, Faults.THAT_KEEP_DISKS);
   }
 
-  private static void storm(
-      SimCluster cluster, List<Workload> workloads, List<Faults.Fault> harms) {
+  private static void storm(SimCluster cluster, List<Workload> workloads, List<Fault> harms) {
     SimClient.start(cluster, workloads, STORM);
     Faults.start(cluster, harms, STORM);
     cluster.simulation.runFor(STORM);
@@ -134,8 +133,7 @@ final class NodeSimulationTest {
   @Test
   void writesHaveUniqueNamesAfterPowerFailures() {
     Seeds.run(
-        Seeds.count(2, 15),
-        simulation -> storm(formed(cluster(simulation)), mixed(), List.of(Faults.Fault.values())));
+        Seeds.count(2, 15), simulation -> storm(formed(cluster(simulation)), mixed(), Faults.ALL));
   }
 
   @Test

@@ -123,7 +123,7 @@ final class Performance {
       print("-- " + step);
     }
     stage.begin(step);
-    if (step.kind() == Step.Kind.FLUSH) {
+    if (step.kind() == Fault.FLUSH) {
       char node = step.nodes().charAt(0);
       send(transcripts, node, Level.Named.QUORUM, "FLUSHDB", Performance::isRefused, FLUSH_TRIES);
     }

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 record Plot(List<Step> steps) {
   private static final int STORM_STEPS = 8;
   private static final int MAX_STORM_MILLIS = 3000;
-  private static final Step END = Step.Kind.CALM.of("A").get(0);
+  private static final Step END = Fault.CALM.of("A").get(0);
 
   /** All sequences of so many faults. */
   static List<Plot> all(List<Step> faults, int shortest, int longest) {

@@ -114,9 +114,7 @@ final class RegionSimulationTest {
         case STORM -> {
           Faults.startOneAtATime(
               cluster,
-              Faults.THAT_KEEP_DISKS.stream()
-                  .filter(fault -> fault != Faults.Fault.CLOCK_RATE)
-                  .toList(),
+              Faults.THAT_KEEP_DISKS.stream().filter(fault -> fault != Fault.CLOCK_RATE).toList(),
               ROUND);
           long endNanos = simulation.nowNanos() + ROUND.plus(Faults.MAX_LENGTH).toNanos();
           while (simulation.nowNanos() < endNanos) {

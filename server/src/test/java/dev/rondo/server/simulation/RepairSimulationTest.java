@@ -37,7 +37,7 @@ final class RepairSimulationTest {
   private static final RepairSettings BUSY =
       new RepairSettings(() -> 100L << 20, 1500, 500, 200, 5000, 2000);
 
-  private static final List<Faults.Fault> HARMS = Faults.THAT_KEEP_DISKS;
+  private static final List<Fault> HARMS = Faults.THAT_KEEP_DISKS;
 
   private SimCluster formed(
       Simulation simulation, int size, boolean sloppy, RepairSettings repair) {

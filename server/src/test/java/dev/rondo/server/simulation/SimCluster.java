@@ -149,7 +149,7 @@ final class SimCluster {
     Map<NodeAddress, SimMember> latest = new LinkedHashMap<>();
     members.forEach(member -> latest.put(member.machine.address(), member));
     return latest.values().stream()
-        .filter(left::contains)
+        .filter(member -> left.contains(member) && !member.machine.isRunning())
         .findFirst()
         .map(this::wipe)
         .orElseGet(this::add);
@@ -230,6 +230,13 @@ final class SimCluster {
     lost.vanish();
     lost.disk.wipe();
     left.add(lost);
+  }
+
+  /** Starts a node, unless it runs or has left. */
+  void startIfDown(SimMember node) {
+    if (!node.machine.isRunning() && !left.contains(node)) {
+      node.start();
+    }
   }
 
   /** Asks a node to replace a lost one, until it accepts that. */

@@ -147,7 +147,8 @@ final class SimDisk {
       long seed,
       InstantSource clock,
       SimThreads threads) {
-    DiskGuard neverFull = new DiskGuard(0, () -> Long.MAX_VALUE, new DiskReserve(Path.of(""), 0));
+    DiskGuard guard =
+        new DiskGuard(1, () -> isFull ? 0 : Long.MAX_VALUE, new DiskReserve(Path.of(""), 0));
     DiskStore store =
         DiskStore.open(
             settings,
@@ -159,20 +160,20 @@ final class SimDisk {
                 FormatFile.NONE,
                 itsLog,
                 itsBodies,
-                neverFull,
+                guard,
                 (key, row) -> {},
                 threads,
                 limits,
                 new SimMachine("boot " + boots, hasLostWitness)),
             new ExpiryRules((key, entry) -> false, (key, entry) -> {}));
     store.pauseExpiry(true);
-    threads.afterTask(() -> check(store));
+    threads.afterTask(() -> check(store, guard));
     return store;
   }
 
   /** The store only logs what goes wrong on its own threads. */
-  private void check(DiskStore store) {
-    if (!store.statistics().writable()) {
+  private void check(DiskStore store, DiskGuard guard) {
+    if (!store.statistics().writable() && !guard.isFull()) {
       throw new AssertionError("the log or the table cannot be written; the output says why");
     }
     if (!damaged.containsAll(store.unreadable())) {

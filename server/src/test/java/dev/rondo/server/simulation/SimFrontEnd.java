@@ -12,6 +12,8 @@ import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.simulation.SimNode;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.acl.Account;
+import dev.rondo.server.acl.SharedUsers;
+import dev.rondo.server.acl.Users;
 import dev.rondo.server.command.consistency.ConsistencyCommands;
 import dev.rondo.server.command.dispatch.CommandChecks;
 import dev.rondo.server.command.dispatch.CommandReports;
@@ -72,7 +74,9 @@ final class SimFrontEnd implements ForwardHandler {
   private final Dispatcher dispatcher;
   private final ForwardService forwards;
   final Metadata metadata;
-  final MetadataExchange exchange;
+  private final MetadataExchange exchange;
+  final Users users = new Users(() -> "", () -> false);
+  final SharedUsers sharedUsers;
 
   SimFrontEnd(
       Node node,
@@ -113,6 +117,7 @@ final class SimFrontEnd implements ForwardHandler {
             blocked);
     this.metadata = new Metadata(disk, replica::nextHybridTime, state.self().actor());
     this.exchange = new MetadataExchange(peers, Runnable::run, metadata);
+    this.sharedUsers = new SharedUsers(users, metadata, Runnable::run, exchange, () -> true);
     node.beforeJoining(ring -> metadata.yieldToCluster(ring.epoch()));
     this.forwards = forwardService(pause, awaited);
   }
@@ -162,6 +167,11 @@ final class SimFrontEnd implements ForwardHandler {
             new KeyspaceService(replica, awaited, pause, clock, DATABASES),
             new SubscriberService(new Subscriptions()),
             exchange));
+  }
+
+  void shareMetadata() {
+    sharedUsers.start(false, node.ring() != null);
+    exchange.start();
   }
 
   Dispatcher dispatcher() {

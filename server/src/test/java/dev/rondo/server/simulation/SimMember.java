@@ -3,6 +3,7 @@ package dev.rondo.server.simulation;
 import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.gossip.Affiliation;
 import dev.rondo.cluster.gossip.LeaseShare;
 import dev.rondo.cluster.gossip.Member;
@@ -204,6 +205,11 @@ final class SimMember implements Inbox {
     probe().flush(upTo);
   }
 
+  /** The flush time that this running node has stored. */
+  long flushedUpTo() {
+    return store().flushedUpTo(0);
+  }
+
   /** How many reads of this run of the node have waited for the disk. */
   long diskReads() {
     return probe().store().diskReads();
@@ -233,7 +239,7 @@ final class SimMember implements Inbox {
    * As {@link #isServing}; but the operator sends no clients to a node that warns of its cluster.
    */
   boolean takesClients() {
-    return isServing() && !node().state().isProvisional();
+    return isServing() && !node().state().isProvisional() && !FormedRings.isLeftOver(this);
   }
 
   /** The time that this running node uses. */
@@ -259,6 +265,11 @@ final class SimMember implements Inbox {
   /** The milliseconds of this running node's hybrid time. */
   long hybridMillis() {
     return Objects.requireNonNull(hybridClock).now().millisWithLead();
+  }
+
+  /** Lets this running node's hybrid time jump ahead. */
+  void observe(long millis) {
+    Objects.requireNonNull(hybridClock).observe(HybridClock.ofMillis(millis));
   }
 
   /** Whether this node runs, and goes by a time that the nodes agreed on. */
@@ -330,7 +341,7 @@ final class SimMember implements Inbox {
                   () -> !isMemoryScarce || random.nextBoolean());
           node.start();
           if (sharesMetadata) {
-            frontEnd.exchange.start();
+            frontEnd.shareMetadata();
           }
           beginExpiry(real, time);
           return this;
@@ -339,42 +350,44 @@ final class SimMember implements Inbox {
 
   /** Runs the directory as a single node for a moment, which stores some strings. */
   void runAlone(Map<String, String> strings, Consumer<Metadata> changes) {
-    machine.start(
-        self -> {
-          SimThreads threads = new SimThreads(self.scheduler(), simulation.newRandom());
-          InstantSource time = self.wallClock();
-          Replica replica =
-              new Replica(disk.open(time, threads), time, new HybridClock(time), Deletions.PURGE);
-          strings.forEach(
-              (key, value) ->
-                  replica
-                      .keyspace()
-                      .update(
-                          new Key(0, SimCommand.bytes(key)),
-                          Consistency.ONE,
-                          (current, now) ->
-                              Change.putString(true, SimCommand.bytes(value), Entry.NO_EXPIRY),
-                          Completions.of(
-                              stored -> {},
-                              cause -> {
-                                throw new AssertionError(cause);
-                              })));
-          var unused =
-              self.scheduler()
-                  .schedule(
-                      100,
-                      () ->
-                          replica
-                              .store()
-                              .transactExclusively(
-                                  rows -> true, Completions.always(() -> {}))); // commits
-          Metadata metadata = new Metadata(disk.metadata, replica::nextHybridTime, id().actor());
-          changes.accept(metadata);
-          metadata.save();
-          return this;
-        });
-    simulation.runFor(Duration.ofMillis(1200)); // until the log is synced
-    crash();
+    runAlone(strings, changes, false);
+  }
+
+  /**
+   * @param wasFlushed whether the directory also has the flush time of a cluster
+   */
+  void runAlone(Map<String, String> strings, Consumer<Metadata> changes, boolean wasFlushed) {
+    Simulation aside = new Simulation(random.nextLong()); // so that no time passes for the cluster
+    Scheduler scheduler =
+        (millis, task) -> aside.after(Duration.ofMillis(millis).toNanos(), "alone", task)::cancel;
+    SimThreads threads = new SimThreads(scheduler, aside.newRandom());
+    InstantSource time = machine.wallClock();
+    DiskStore opened = disk.open(time, threads);
+    Replica replica = new Replica(opened, time, new HybridClock(time), Deletions.PURGE);
+    if (wasFlushed) {
+      new StoreProbe(opened, threads).flush(replica.nextHybridTime());
+    }
+    strings.forEach(
+        (key, value) ->
+            replica
+                .keyspace()
+                .update(
+                    new Key(0, SimCommand.bytes(key)),
+                    Consistency.ONE,
+                    (current, now) ->
+                        Change.putString(true, SimCommand.bytes(value), Entry.NO_EXPIRY),
+                    Completions.of(
+                        stored -> {},
+                        cause -> {
+                          throw new AssertionError(cause);
+                        })));
+    aside.runFor(Duration.ofMillis(100));
+    opened.transactExclusively(rows -> true, Completions.always(() -> {})); // commits
+    Metadata metadata = new Metadata(disk.metadata, replica::nextHybridTime, id().actor());
+    changes.accept(metadata);
+    metadata.save();
+    aside.runFor(Duration.ofMillis(1100)); // until the log is synced
+    forgetProcess();
   }
 
   private WatchedStore.Watcher watcher() {
@@ -529,7 +542,7 @@ final class SimMember implements Inbox {
 
   /** The tasks of this run's store take so much longer; 0 ends that. */
   void slowDisk(long millis) {
-    probe().threads().diskMillis = millis;
+    ifRunning(() -> probe().threads().diskMillis = millis);
   }
 
   /** For some time the process stands still for 150 of each 200 ms, as under a CPU limit. */
@@ -562,6 +575,18 @@ final class SimMember implements Inbox {
     store().hang();
   }
 
+  void ifRunning(Runnable action) {
+    if (machine.isRunning()) {
+      action.run();
+    }
+  }
+
+  void resumeIfPaused() {
+    if (machine.isPaused()) {
+      resume();
+    }
+  }
+
   void resume() {
     stoodStillUntilNanos = simulation.nowNanos();
     machine.resume();
@@ -576,9 +601,7 @@ final class SimMember implements Inbox {
 
   @Override
   public void receive(NodeId from, Message message, ReplyTo replyTo) {
-    if (node == null) {
-      return; // it runs alone
-    }
+
     if (message instanceof Message.Reply reply) {
       OpenParts open = awaited.get(reply.id());
       if (open != null && open.end(reply.parts()) > 0 && open.isEmpty()) {
@@ -591,9 +614,7 @@ final class SimMember implements Inbox {
 
   @Override
   public void disconnected(NodeId peer, NodeAddress address) {
-    if (node != null) {
-      node.disconnected(peer, address);
-    }
+    node().disconnected(peer, address);
   }
 
   /** Lets a reply leave the process. */

@@ -8,9 +8,7 @@ import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.SimNetwork;
 import dev.rondo.cluster.simulation.SimNode;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
-import dev.rondo.cluster.transport.RelayMessages;
 import dev.rondo.storage.key.Slots;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -48,23 +47,18 @@ final class Stage {
   static final RepairSettings REPAIR =
       new RepairSettings(() -> 100L << 20, 3_600_000, 3_600_000, 200, SETTLE_AGE_MILLIS, 2000);
 
-  /** Up to the time of a failover, and a little more. */
-  private static final LinkQuality SLOW =
-      new LinkQuality(Duration.ofMillis(1), Duration.ofMillis(1200), 0, 0);
-
-  private static final LinkQuality LOSSY =
-      new LinkQuality(LinkQuality.PERFECT.minDelay(), LinkQuality.PERFECT.maxDelay(), 0.33, 0);
-
   final SimCluster cluster;
   final Shape shape;
 
   private final SimNetwork network;
+  private final RandomGenerator random;
   private final List<NodeId> preferenceList;
   private final List<SimMember> byLetter;
   private final Map<SimMember, Runnable> snapshots = new HashMap<>();
 
   Stage(Simulation simulation, Shape shape) {
-    int slowPercent = simulation.newRandom().nextInt(20);
+    this.random = simulation.newRandom();
+    int slowPercent = random.nextInt(20);
     this.shape = shape;
     this.cluster =
         FormedRings.formed(
@@ -130,7 +124,7 @@ final class Stage {
   /** Copies the disks that a plot restores later. */
   void takeSnapshots(Plot plot) {
     plot.steps().stream()
-        .filter(step -> step.kind() == Step.Kind.RESTORE)
+        .filter(step -> step.kind() == Fault.RESTORE)
         .map(step -> node(step.nodes().charAt(0)))
         .forEach(member -> snapshots.put(member, member.disk.snapshot()));
   }
@@ -144,54 +138,23 @@ final class Stage {
     List<SimMember> harmed = new ArrayList<>();
     step.nodes().chars().forEach(letter -> harmed.add(node((char) letter)));
     SimMember first = harmed.get(0);
-    SimNode one = first.machine;
-    SimNode other = harmed.get(harmed.size() - 1).machine;
     switch (step.kind()) {
       case CALM, FLUSH -> {}
-      case CUT_OFF -> network.isolate(harmed.stream().map(member -> member.machine).toList());
-      case CUT_LINK -> network.cut(one, other);
-      case CUT_ONE_WAY -> network.cutOneWay(one, other);
-      case SEVER -> sever(one, other);
-      case MUTE -> network.drop((from, to, message) -> from == one);
-      case DEAFEN -> network.drop((from, to, message) -> to == one);
-      case DELAY -> network.setQuality(one, other, SLOW);
-      case DROP -> byLetter.forEach(to -> network.setQuality(one, to.machine, LOSSY));
-      case PAUSE -> ifRunning(first, first::pause);
-      case STOP -> ifRunning(first, first::vanish);
-      case RESTART -> restart(first, first::crash, () -> {});
-      case LOSE_POWER -> restart(first, first::losePower, () -> {});
       case RESTORE -> {
         first.disk.loseWitness();
-        restart(first, first::crash, Objects.requireNonNull(snapshots.get(first)));
+        first.ifRunning(first::crash);
+        Objects.requireNonNull(snapshots.get(first)).run();
       }
       case PURGE -> repairAfter(SETTLE_AGE_MILLIS + 500);
+      default -> step.kind().inject(cluster, harmed, random, end -> {}); // a later step ends all
+    }
+    if (step.losesData()) {
+      first.start();
     }
   }
 
   private void forEachLink(BiConsumer<SimNode, SimNode> action) {
     byLetter.forEach(from -> byLetter.forEach(to -> action.accept(from.machine, to.machine)));
-  }
-
-  private void sever(SimNode one, SimNode other) {
-    List<NodeId> ends = List.of(one.id(), other.id());
-    network.cut(one, other);
-    network.drop(
-        (from, to, message) ->
-            message instanceof RelayMessages.Relay relay
-                ? ends.contains(relay.from()) && ends.contains(relay.to())
-                : message instanceof Message.Gossip && from == one);
-  }
-
-  private static void ifRunning(SimMember member, Runnable harm) {
-    if (member.machine.isRunning()) {
-      harm.run();
-    }
-  }
-
-  private static void restart(SimMember member, Runnable end, Runnable meanwhile) {
-    ifRunning(member, end);
-    meanwhile.run();
-    member.start();
   }
 
   private void repairAfter(int millis) {

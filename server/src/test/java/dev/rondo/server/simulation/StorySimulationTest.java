@@ -4,22 +4,22 @@ import static dev.rondo.cluster.keyspace.Level.Named.LOCAL_QUORUM;
 import static dev.rondo.cluster.keyspace.Level.Named.ONE;
 import static dev.rondo.cluster.keyspace.Level.Named.QUORUM;
 import static dev.rondo.cluster.keyspace.Level.Named.SERIAL;
-import static dev.rondo.server.simulation.Step.Kind.CALM;
-import static dev.rondo.server.simulation.Step.Kind.CUT_LINK;
-import static dev.rondo.server.simulation.Step.Kind.CUT_OFF;
-import static dev.rondo.server.simulation.Step.Kind.CUT_ONE_WAY;
-import static dev.rondo.server.simulation.Step.Kind.DEAFEN;
-import static dev.rondo.server.simulation.Step.Kind.DELAY;
-import static dev.rondo.server.simulation.Step.Kind.DROP;
-import static dev.rondo.server.simulation.Step.Kind.FLUSH;
-import static dev.rondo.server.simulation.Step.Kind.LOSE_POWER;
-import static dev.rondo.server.simulation.Step.Kind.MUTE;
-import static dev.rondo.server.simulation.Step.Kind.PAUSE;
-import static dev.rondo.server.simulation.Step.Kind.PURGE;
-import static dev.rondo.server.simulation.Step.Kind.RESTART;
-import static dev.rondo.server.simulation.Step.Kind.RESTORE;
-import static dev.rondo.server.simulation.Step.Kind.SEVER;
-import static dev.rondo.server.simulation.Step.Kind.STOP;
+import static dev.rondo.server.simulation.Fault.CALM;
+import static dev.rondo.server.simulation.Fault.CUT_ONE_LINK;
+import static dev.rondo.server.simulation.Fault.CUT_ONE_WAY;
+import static dev.rondo.server.simulation.Fault.DEAFEN;
+import static dev.rondo.server.simulation.Fault.DELAY;
+import static dev.rondo.server.simulation.Fault.DROP;
+import static dev.rondo.server.simulation.Fault.FLUSH;
+import static dev.rondo.server.simulation.Fault.LOSE_POWER;
+import static dev.rondo.server.simulation.Fault.MUTE;
+import static dev.rondo.server.simulation.Fault.PARTITION;
+import static dev.rondo.server.simulation.Fault.PAUSE;
+import static dev.rondo.server.simulation.Fault.PURGE;
+import static dev.rondo.server.simulation.Fault.RESTART;
+import static dev.rondo.server.simulation.Fault.RESTORE;
+import static dev.rondo.server.simulation.Fault.SEVER;
+import static dev.rondo.server.simulation.Fault.VANISH;
 
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
@@ -59,11 +59,11 @@ final class StorySimulationTest {
 
   private static final Shape FIVE = Shape.of(5, 5, QUORUM);
 
-  private static final List<Step> CUTS = CUT_OFF.of("A", "B", "C");
+  private static final List<Step> CUTS = PARTITION.of("A", "B", "C");
 
   private static final List<Step> OF_LINKS =
       join(
-          CUT_LINK.of("AB", "AC", "BC"),
+          CUT_ONE_LINK.of("AB", "AC", "BC"),
           CUT_ONE_WAY.of("AB", "BA", "AC", "CA"),
           SEVER.of("AB", "BA", "AC"),
           DELAY.of("AB", "BA", "AC"),
@@ -72,12 +72,12 @@ final class StorySimulationTest {
           DEAFEN.of("A", "B"));
 
   private static final List<Step> OF_PROCESSES =
-      join(PAUSE.of("A", "B"), STOP.of("A", "B", "C"), RESTART.of("A", "B", "C"));
+      join(PAUSE.of("A", "B"), VANISH.of("A", "B", "C"), RESTART.of("A", "B", "C"));
 
   private static final List<Step> THAT_KEEP_DISKS = join(CUTS, OF_LINKS, OF_PROCESSES);
 
   private static final List<Step> OF_FIVE =
-      join(THAT_KEEP_DISKS, CUT_OFF.of("AB", "AC", "AD", "AE", "BC", "DE"), DELAY.of("AD", "AE"));
+      join(THAT_KEEP_DISKS, PARTITION.of("AB", "AC", "AD", "AE", "BC", "DE"), DELAY.of("AD", "AE"));
 
   @SafeVarargs
   private static <T> List<T> join(List<T>... lists) {
@@ -139,7 +139,7 @@ final class StorySimulationTest {
   @Test
   void storiesOfTwoCuts() {
     List<Plot> eachNodeFirstAndSecond =
-        Stream.of(CUT_OFF.of("A", "B"), CUT_OFF.of("B", "C"), CUT_OFF.of("C", "A"))
+        Stream.of(PARTITION.of("A", "B"), PARTITION.of("B", "C"), PARTITION.of("C", "A"))
             .map(Plot::of)
             .toList();
     List<Plot> plots = Effort.IS_FULL ? Plot.all(CUTS, 2, 2) : eachNodeFirstAndSecond;
@@ -185,7 +185,7 @@ final class StorySimulationTest {
   /** The copy is too recent for the marks, and only one other node has the writes since. */
   @Test
   void storiesOfARecentCopy() {
-    actAsOneNode(1, THREE, List.of(Plot.of(join(CUT_OFF.of("C"), RESTORE.of("A")))));
+    actAsOneNode(1, THREE, List.of(Plot.of(join(PARTITION.of("C"), RESTORE.of("A")))));
   }
 
   @Test
@@ -224,18 +224,18 @@ final class StorySimulationTest {
   @Test
   void writesAtOneAreMerged() {
     Shape shape = new Shape(3, 3, List.of(""), QUORUM, ONE);
-    areMerged(2, shape, Plot.all(join(CUTS, STOP.of("A"), MUTE.of("A")), 1, 2));
+    areMerged(2, shape, Plot.all(join(CUTS, VANISH.of("A"), MUTE.of("A")), 1, 2));
   }
 
   @Test
   void writesToFallbackNodesAreMerged() {
-    areMerged(1, Shape.of(5, 3, QUORUM), Plot.all(CUT_OFF.of("AD", "BD", "AB", "CD"), 1, 2));
+    areMerged(1, Shape.of(5, 3, QUORUM), Plot.all(PARTITION.of("AD", "BD", "AB", "CD"), 1, 2));
   }
 
   @Test
   void writesOfTwoDataCentresAreMerged() {
     Shape shape = new Shape(6, 3, List.of("east", "west"), LOCAL_QUORUM, LOCAL_QUORUM);
-    areMerged(1, shape, Plot.all(CUT_OFF.of("ABC", "A", "D"), 1, 2));
+    areMerged(1, shape, Plot.all(PARTITION.of("ABC", "A", "D"), 1, 2));
   }
 
   private static void areWhole(Plot plot) {
@@ -248,12 +248,12 @@ final class StorySimulationTest {
   /** The keys of a failed transaction must not merge one by one. */
   @Test
   void failedTransactionIsNotTorn() {
-    areWhole(Plot.of(CUT_OFF.of("A")));
+    areWhole(Plot.of(PARTITION.of("A")));
   }
 
   /** A later write must not take one key of a failed transaction to the other replicas. */
   @Test
   void noHalfOfATransactionOutlivesItsCoordinator() {
-    areWhole(Plot.of(join(List.of(DROP.of("A").get(0).lasting(300, false)), STOP.of("A"))));
+    areWhole(Plot.of(join(List.of(DROP.of("A").get(0).lasting(300, false)), VANISH.of("A"))));
   }
 }

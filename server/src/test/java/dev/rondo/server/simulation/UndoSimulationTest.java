@@ -3,26 +3,20 @@ package dev.rondo.server.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.cluster.undo.RetainedFlush;
-import dev.rondo.cluster.undo.UndoProgress;
 import dev.rondo.cluster.undo.UndoRefusedException;
 import dev.rondo.cluster.undo.UndoScope;
-import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.ScanChunk;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -32,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** An undo restores the state just before a flush, except what was written or deleted later. */
 final class UndoSimulationTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final int MAX_RETRIES = 100;
+
   private static final LinkQuality SLOW =
       new LinkQuality(Duration.ofMillis(120), Duration.ofMillis(120), 0, 0);
 
@@ -78,40 +72,12 @@ final class UndoSimulationTest {
       return text;
     }
 
-    /** As the command line does, it retries while the cluster is unavailable. */
-    <T> T await(Consumer<Completion<T>> operation) {
-      for (int retries = 0; ; retries++) {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        Completion<T> done = Completions.of(result::complete, result::completeExceptionally);
-        var unused = a.machine.scheduler().schedule(0, () -> operation.accept(done));
-        simulation.runUntil("the answer", LIMIT, Duration.ofMillis(1), result::isDone);
-        try {
-          return result.join();
-        } catch (CompletionException e) {
-          if (!(e.getCause() instanceof ClusterException) || retries == MAX_RETRIES) {
-            throw (RuntimeException) e.getCause();
-          }
-          pass(100);
-        }
-      }
-    }
-
-    UndoScope latest(boolean isForced) {
-      return this.<List<RetainedFlush>>await(a.node().undo()::list).get(0).scope(isForced);
-    }
-
-    void undo(UndoScope scope, int lastSlot) {
-      long cursor = 0;
-      while (ScanChunk.slotOf(cursor) <= lastSlot) {
-        long from = cursor;
-        cursor =
-            this.<UndoProgress>await(done -> a.node().undo().step(scope, from, lastSlot, done))
-                .nextCursor();
-      }
+    UndoClient client() {
+      return new UndoClient(simulation, a);
     }
 
     void undo() {
-      undo(latest(false), Slots.COUNT - 1);
+      client().undo();
     }
   }
 
@@ -255,7 +221,7 @@ final class UndoSimulationTest {
           scene.pass(3L * Stage.SETTLE_AGE_MILLIS);
           scene.cluster.repair();
           scene.pass(1000);
-          scene.undo(scene.latest(false), Slots.COUNT / 2);
+          scene.client().undo(scene.client().latest(false), Slots.COUNT / 2);
           scene.cluster.members.forEach(SimMember::crash);
           scene.cluster.heal();
           scene.b.crash();
@@ -324,6 +290,7 @@ final class UndoSimulationTest {
           assertThat(scene.run("HGET touched user")).isEqualTo("ada");
           assertThat(
                   scene
+                      .client()
                       .<List<RetainedFlush>>await(scene.a.node().undo()::list)
                       .get(0)
                       .expiresMillis())
@@ -420,7 +387,7 @@ final class UndoSimulationTest {
           assertThatThrownBy(scene::undo)
               .isInstanceOf(UndoRefusedException.class)
               .hasMessageContaining("only 1 of 3 replicas");
-          scene.undo(scene.latest(true), Slots.COUNT - 1);
+          scene.client().undo(scene.client().latest(true), Slots.COUNT - 1);
           assertThat(scene.run("GET session")).isEqualTo("ada");
         });
   }
@@ -430,10 +397,10 @@ final class UndoSimulationTest {
     play(
         scene -> {
           scene.run("SET session ada", "FLUSHALL");
-          UndoScope scope = scene.latest(false);
+          UndoScope scope = scene.client().latest(false);
           scene.run("DEL session", "FLUSHALL");
 
-          assertThatThrownBy(() -> scene.undo(scope, Slots.COUNT - 1))
+          assertThatThrownBy(() -> scene.client().undo(scope, Slots.COUNT - 1))
               .hasMessageContaining("flushed again");
           scene.undo();
           assertThat(scene.run("GET session")).isEqualTo(Answer.NIL);

@@ -45,13 +45,15 @@ final class Visitors {
   private final List<Group> all = new ArrayList<>();
   private final Traffic flushes;
   private boolean mayBeEvicted;
-  private long checkedEpoch = 1;
+  private long checkedEpoch;
+  private boolean wasFlushed;
 
   /** Creates the sessions. */
   Visitors(SimCluster cluster) {
     this.cluster = cluster;
     this.random = cluster.simulation.newRandom();
     this.flushes = new Traffic(cluster);
+    this.checkedEpoch = cluster.member(0).node().state().epoch();
     for (int i = 0; i < SESSIONS; i++) {
       String key = "s" + random.nextInt(1000) + ":" + i;
       List<String> commands = ON_A_SESSION.stream().map(line -> line.replace("<0", key)).toList();
@@ -73,7 +75,7 @@ final class Visitors {
       Ring ring = member.machine.isRunning() ? member.node().ring() : null;
       if (ring != null && ring.epoch() > checkedEpoch && !ring.identity().isProvisional()) {
         checkedEpoch = ring.epoch();
-        return !flushes.exchanges().isEmpty()
+        return wasFlushed
             || sessions.stream().allMatch(session -> isOnAllReplicas(session.keys.get(0), ring));
       }
     }
@@ -115,6 +117,7 @@ final class Visitors {
 
   /** A flush outlasts a {@link #burst}, so some sessions are renewed until it is answered. */
   void flush() {
+    allowMissingRows();
     flushes.sendAny(List.of("FLUSHALL"));
     sessions.subList(0, BURST).forEach(session -> renewDuringFlush(session, MAX_RENEWALS));
   }
@@ -143,6 +146,35 @@ final class Visitors {
         () -> {
           var unused = cluster.simulation.after(1, "a renewal", next);
         });
+  }
+
+  /** From now on a session may have neither a row nor a tombstone. */
+  void allowMissingRows() {
+    wasFlushed = true;
+  }
+
+  /**
+   * A restore merges the rows that nodes have in their own slots, unless any node has flushed them.
+   * So a backup of a majority of the replicas, at any moment, must have a row of each session.
+   */
+  void checkBackup() {
+    List<SimMember> nodes = cluster.running().stream().filter(SimMember::takesClients).toList();
+    long flushTime = nodes.stream().mapToLong(SimMember::flushedUpTo).max().orElse(0);
+    for (Group session : sessions) {
+      Key key = CommitScene.key(session.keys.get(0));
+      List<SimMember> parts =
+          nodes.stream()
+              .filter(
+                  node ->
+                      !node.node().state().isRecovering()
+                          && node.node().state().replicas(key.slot()).contains(node.id()))
+              .toList();
+      if (!wasFlushed && 2 * parts.size() > cluster.replicas) {
+        assertThat(parts.stream().map(node -> node.applied(key)))
+            .as("the rows of %s in a backup", key)
+            .anyMatch(row -> row != null && !row.version().isFlushedBy(flushTime));
+      }
+    }
   }
 
   /** From now on a session may vanish while it has a TTL. */

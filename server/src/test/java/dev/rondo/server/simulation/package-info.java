@@ -9,7 +9,8 @@
  *     |     |-- SimFrontEnd     dispatcher, handlers and routing; SimConnection leads to it
  *     |     |-- WatchedStore    the real DiskStore on SimThreads; shows changes to the History
  *     |     '-- SimDisk         its SimLog and SimTable: what survives the process, the machine
- *     |-- Faults         harms nodes, clocks and network
+ *     |-- Faults         harms nodes, clocks and network with a random Fault
+ *     |-- Mishaps        mixes faults with the steps of operators, under the requests of Visitors
  *     |-- SimClient      sends commands on one key; History records and checks them
  *     |-- Traffic        sends, records and checks commands on several keys, against the Model
  *     |-- CommitScene    stops a transaction between two of its steps

@@ -39,6 +39,8 @@ class VerdictTest {
   private Layout.@Nullable Change change;
   private boolean isUpgrading;
   private boolean isProvisional;
+  private List<String> strangers = List.of();
+  private List<NodeId> donors = List.of();
   private Map<NodeId, Facts> facts = Map.of();
   private Set<NodeId> silent = Set.of();
 
@@ -88,8 +90,8 @@ class VerdictTest {
             change,
             isUpgrading,
             isProvisional,
-            List.of(),
-            List.of());
+            strangers,
+            donors);
     return Verdict.of(new Survey(layout, facts, silent, 0));
   }
 
@@ -304,6 +306,24 @@ class VerdictTest {
     assertThat(verdict.status()).isEqualTo(Verdict.Status.OK);
     assertThat(mayStop(verdict)).isEqualTo("yyy");
     assertThat(verdict.findings()).extracting(Finding::finding).containsExactly("older-version");
+  }
+
+  @Test
+  void aNodeOfAnotherClusterIsNamedWithTheWayOut() {
+    strangers = List.of("old:6379");
+
+    assertThat(verdict("uuu", "123").findings())
+        .singleElement()
+        .asString()
+        .contains("foreign-node", "old:6379", "empty one");
+  }
+
+  @Test
+  void aDonorIsAFindingOnlyWhileItIsDown() {
+    donors = List.of(new NodeId(4));
+
+    assertThat(verdict("uuuu", "123").findings().toString()).doesNotContain("handover-stuck");
+    assertThat(verdict("uuud", "123").findings().toString()).contains("handover-stuck");
   }
 
   @Test

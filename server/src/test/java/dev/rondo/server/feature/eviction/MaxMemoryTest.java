@@ -18,6 +18,8 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.HybridClock;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -69,7 +71,7 @@ class MaxMemoryTest {
               public void holdsBack(boolean anything) {}
             },
             clock,
-            new HybridClock(clock),
+            keyspace.hybridClock(),
             new Random(2));
   }
 
@@ -156,6 +158,22 @@ class MaxMemoryTest {
 
     assertThat(left(0, "k", 0, KEYS / 2)).isGreaterThan(KEYS * 45 / 100);
     assertThat(left(0, "k", KEYS / 2, KEYS)).isBetween(KEYS / 10L, KEYS * 25L / 100);
+  }
+
+  @Test
+  void keysOnDiskAreNotTakenForRecentWhileHybridTimeLeads() throws Exception {
+    keyspace.hybridClock().follow(InstantSource.offset(clock, Duration.ofHours(2)));
+    setMany(0, "cold");
+    IntStream.range(0, KEYS).forEach(i -> store.unload(key(0, "cold" + i)));
+    clock.advanceMillis(HOUR_MILLIS);
+    assertThat(store.idleMillis(key(0, "cold0"))).isNegative();
+    setMany(0, "hot");
+    var unused = store.idleMillis(key(0, "hot0")); // moves the time that the store notes for uses
+    assertThat(left(0, "hot", 0, KEYS)).isEqualTo(KEYS);
+
+    evict(limits(bytes() * 7 / 10, EvictionPolicy.ALLKEYS_LRU, List.of(), List.of()));
+
+    assertThat(left(0, "hot", 0, KEYS)).isGreaterThan(KEYS * 9 / 10);
   }
 
   @Test

@@ -1,0 +1,171 @@
+package dev.rondo.server.simulation;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.simulation.LinkQuality;
+import dev.rondo.cluster.simulation.SimNetwork;
+import dev.rondo.cluster.simulation.SimNode;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.RelayMessages;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * What can happen to machines and the network. Three schedules draw from this list: {@link Plot}
+ * enumerates, {@link Faults} makes random storms, and {@link Mishaps} adds an operator's steps.
+ */
+enum Fault {
+  CRASH("%s crashes"),
+  VANISH("%s vanishes"),
+  LOSE_POWER("%s loses power"),
+  PAUSE("%s pauses"),
+  SUSPEND("%s is suspended"),
+  CUT_ONE_LINK("the link %s is cut"),
+  CUT_ONE_WAY("the link %s is cut in this direction"),
+  PARTITION("the network is cut around %s"),
+  BREAK_CONNECTION("the connections of the link %s break"),
+  BAD_NETWORK("all links are slow and lossy"),
+  CLOCK_RATE("the clock of %s drifts"),
+  CLOCK_JUMP("the clock of %s jumps"),
+  SEVER("the link %s is cut, with its relays and the gossip of its first node"),
+  MUTE("nothing arrives from %s"),
+  DEAFEN("nothing arrives at %s"),
+  DELAY("the link %s is slow"),
+  DROP("a third of the messages from %s is lost"),
+  RESTART("%s crashes and starts again"),
+  SLOW_CPU("%s is throttled"),
+  SLOW_DISK("the disk of %s is slow"),
+  FULL_DISK("the disk of %s is full"),
+  SCARCE_MEMORY("%s has little memory for transactions"),
+
+  // A plot carries these out itself.
+  RESTORE("%s starts again from a copy of its disk, made before the first step"),
+  PURGE("anti-entropy runs, and purges tombstones"),
+  FLUSH("a client sends FLUSHDB"),
+  CALM("all is well");
+
+  /** How long {@link #SLOW_CPU} lasts. */
+  static final Duration THROTTLING = Duration.ofSeconds(8);
+
+  /** Up to the time of a failover, and a little more. */
+  private static final LinkQuality SLOW =
+      new LinkQuality(Duration.ofMillis(1), Duration.ofMillis(1200), 0, 0);
+
+  private static final LinkQuality LOSSY =
+      new LinkQuality(LinkQuality.PERFECT.minDelay(), LinkQuality.PERFECT.maxDelay(), 0.33, 0);
+
+  private final String text;
+
+  Fault(String text) {
+    this.text = text;
+  }
+
+  String describe(Object nodes) {
+    return text.formatted(nodes);
+  }
+
+  /** This fault as a step of a plot, for each of some nodes or links. */
+  List<Step> of(String... nodes) {
+    return Stream.of(nodes).map(each -> new Step(this, each, Step.USUAL_MILLIS, false)).toList();
+  }
+
+  boolean isOfClock() {
+    return this == CLOCK_RATE || this == CLOCK_JUMP;
+  }
+
+  /**
+   * Begins this fault.
+   *
+   * @param harmed one side of a partition; otherwise the node is the first, and a link ends at the
+   *     last
+   * @param end receives what ends the fault, unless it has no effect or ends by itself
+   */
+  void inject(
+      SimCluster cluster, List<SimMember> harmed, RandomGenerator random, Consumer<Runnable> end) {
+    SimMember node = harmed.get(0);
+    SimNode one = node.machine;
+    SimNode other = harmed.get(harmed.size() - 1).machine;
+    SimNetwork network = cluster.network;
+    BiConsumer<Runnable, Runnable> lasting =
+        (begin, ending) -> {
+          begin.run();
+          end.accept(ending);
+        };
+    Consumer<Runnable> cut = begin -> lasting.accept(begin, network::heal);
+    Consumer<Runnable> stop =
+        begin -> node.ifRunning(() -> lasting.accept(begin, () -> cluster.startIfDown(node)));
+    Consumer<Runnable> pause =
+        begin -> {
+          if (cluster.running().contains(node)) {
+            lasting.accept(begin, node::resumeIfPaused);
+          }
+        };
+    BiConsumer<SimNode, LinkQuality> degrade =
+        (to, quality) ->
+            lasting.accept(
+                () -> network.setQuality(one, to, quality),
+                () -> network.setQuality(one, to, LinkQuality.PERFECT));
+    switch (this) {
+      case CRASH -> stop.accept(node::crash);
+      case VANISH -> stop.accept(node::vanish);
+      case LOSE_POWER -> stop.accept(node::losePower);
+      case RESTART -> {
+        node.ifRunning(node::crash);
+        node.start();
+      }
+      case PAUSE -> pause.accept(node::pause);
+      case SUSPEND -> pause.accept(node::suspend);
+      case CUT_ONE_LINK -> cut.accept(() -> network.cut(one, other));
+      case CUT_ONE_WAY -> cut.accept(() -> network.cutOneWay(one, other));
+      case PARTITION ->
+          cut.accept(() -> network.isolate(harmed.stream().map(each -> each.machine).toList()));
+      case SEVER -> cut.accept(() -> sever(network, one, other));
+      case MUTE -> cut.accept(() -> network.drop((from, to, message) -> from == one));
+      case DEAFEN -> cut.accept(() -> network.drop((from, to, message) -> to == one));
+      case DELAY -> degrade.accept(other, SLOW);
+      case DROP -> cluster.present().forEach(to -> degrade.accept(to.machine, LOSSY));
+      case BREAK_CONNECTION -> network.breakConnections(one, other);
+      case BAD_NETWORK ->
+          lasting.accept(
+              () -> network.setQuality(anyQuality(random)),
+              () -> network.setQuality(LinkQuality.PERFECT));
+      case CLOCK_RATE ->
+          lasting.accept(
+              () -> one.setClockRate(0.95 + random.nextDouble() * 0.1), () -> one.setClockRate(1));
+      case CLOCK_JUMP -> {
+        Duration jump = Duration.ofMillis(random.nextLong(-10_000, 10_000));
+        lasting.accept(() -> one.jumpWallClock(jump), () -> one.jumpWallClock(jump.negated()));
+      }
+      case SLOW_CPU -> node.throttle(THROTTLING);
+      case SLOW_DISK ->
+          lasting.accept(() -> node.slowDisk(20 + random.nextInt(100)), () -> node.slowDisk(0));
+      case FULL_DISK ->
+          lasting.accept(() -> node.disk.isFull = true, () -> node.disk.isFull = false);
+      case SCARCE_MEMORY ->
+          lasting.accept(() -> node.isMemoryScarce = true, () -> node.isMemoryScarce = false);
+      case RESTORE, PURGE, FLUSH, CALM ->
+          throw new IllegalArgumentException(this + " needs a plot");
+    }
+  }
+
+  private static LinkQuality anyQuality(RandomGenerator random) {
+    return new LinkQuality(
+        Duration.ofNanos(100_000),
+        Duration.ofMillis(1 + random.nextInt(100)),
+        random.nextDouble() * 0.1,
+        0);
+  }
+
+  private static void sever(SimNetwork network, SimNode one, SimNode other) {
+    List<NodeId> ends = List.of(one.id(), other.id());
+    network.cut(one, other);
+    network.drop(
+        (from, to, message) ->
+            message instanceof RelayMessages.Relay relay
+                ? ends.contains(relay.from()) && ends.contains(relay.to())
+                : message instanceof Message.Gossip && from == one);
+  }
+}
