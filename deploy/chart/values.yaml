@@ -72,6 +72,13 @@ sentinel:
   # The key of the Secret that has the Sentinel port's password; empty for no password.
   passwordKey: ""
 
+# For a cluster in several regions, each with a release whose name contains the region's.
+region:
+  # The setting data-centre; empty for a single region.
+  name: ""
+  # HOST:PORT of three nodes in each other region. With them, this region bootstraps no cluster alone.
+  seeds: []
+
 # Nodes are always spread over machines where that is possible.
 zones:
   # Also demands an even spread over zones, and makes a node's zone its rack.
@@ -96,6 +103,8 @@ networkPolicy:
   clients: [{podSelector: {}}]
   # May reach the admin port.
   monitoring: [{podSelector: {}}]
+  # The nodes of other regions, such as [{ipBlock: {cidr: 10.8.0.0/16}}].
+  regions: []
 
 # For the Prometheus Operator.
 serviceMonitor:

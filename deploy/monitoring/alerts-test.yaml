@@ -158,3 +158,16 @@ tests:
         exp_alerts:
           - exp_labels: {job: r, instance: a, severity: warning}
             exp_annotations: {summary: "a rejects clients. Check maxclients and protected-mode."}
+
+  - name: the lag behind a region is one alert for all nodes
+    interval: 1m
+    input_series:
+      - {series: 'rondo_region_lag_seconds{job="r", instance="a", from="west"}', values: 1 1 61 121}
+      - {series: 'rondo_region_lag_seconds{job="r", instance="b", from="west"}', values: 1 1 61 120}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: RondoRegionLags}
+      - eval_time: 3m
+        alertname: RondoRegionLags
+        exp_alerts:
+          - exp_labels: {job: r, from: west, severity: warning}
+            exp_annotations: {summary: "The writes of region west are 121 s late. Run rondo doctor."}

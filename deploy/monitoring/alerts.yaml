@@ -33,6 +33,13 @@ groups:
         annotations:
           summary: "A database was flushed. If that was an accident, run rondo doctor now for the command that undoes it."
 
+      - alert: RondoRegionLags
+        expr: max by (namespace, job, from) (rondo_region_lag_seconds) > 60
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The writes of region {{ $labels.from }} are {{ $value }} s late. Run rondo doctor."
+
       - alert: RondoAdvice
         expr: max by (namespace, job, finding) (rondo_health_findings{severity="advice"}) > 0
         for: 6h

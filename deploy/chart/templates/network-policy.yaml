@@ -19,6 +19,9 @@ spec:
             matchLabels: {app: {{ .Release.Name }}-backup}
       ports: [{port: 6379}]
     {{- end }}
+    {{- with .Values.networkPolicy.regions }}
+    - from: {{ toJson . }}
+    {{- end }}
     - from: {{ toJson .Values.networkPolicy.clients }}
       ports: [{port: 6379}, {port: 26379}{{ with .Values.directPort }}, {port: {{ . }}}{{ end }}]
     - from: {{ toJson .Values.networkPolicy.monitoring }}

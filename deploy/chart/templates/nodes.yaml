@@ -61,7 +61,14 @@ spec:
             - name: RONDO_CAPACITY_MILLICORES
               valueFrom: {resourceFieldRef: {resource: requests.cpu, divisor: 1m}}
             - name: RONDO_SEEDS
-              value: {{ include "rondo.seeds" . }}
+              value: {{ include "rondo.seeds" . }}{{ range .Values.region.seeds }},{{ . }}{{ end }}
+            {{- with .Values.region.name }}
+            {{- if not (contains . $.Release.Name) }}
+            {{- fail "the release's name must contain region.name, because nodes are told apart by the names of their pods" }}
+            {{- end }}
+            - name: RONDO_DATA_CENTRE
+              value: {{ quote . }}
+            {{- end }}
             - name: RONDO_CLUSTER_BOOTSTRAP_QUORUM
               value: "yes"
             - name: RONDO_CLUSTER_ANNOUNCE_IP

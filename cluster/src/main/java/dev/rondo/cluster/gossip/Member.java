@@ -121,6 +121,28 @@ public record Member(
     return with(newIncarnation, newHeartbeat, state, clientAddress, sentinelPort);
   }
 
+  /** The same member in another data centre. */
+  public Member in(String otherDataCentre) {
+    return new Member(
+        id,
+        incarnation,
+        heartbeat,
+        state,
+        busAddress,
+        clientAddress,
+        rack,
+        otherDataCentre,
+        weight,
+        delayMillis,
+        protocolVersion,
+        tlsPort,
+        sentinelPort,
+        isFull,
+        share,
+        directPort,
+        affiliation);
+  }
+
   /** The same member in another state. */
   public Member withState(MemberState newState) {
     return with(incarnation, heartbeat, newState, clientAddress, sentinelPort);

@@ -36,6 +36,7 @@ import dev.rondo.cluster.relay.RelayService;
 import dev.rondo.cluster.relay.RelayingTransport;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ringchange.ClusterAdmission;
 import dev.rondo.cluster.ringchange.NewSlots;
@@ -59,6 +60,7 @@ import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.version.HybridInstant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -201,7 +203,7 @@ public final class Node implements Inbox {
     this.membership =
         new Membership(
             settings.membership(),
-            member
+            placedAsIn(saved, member)
                 .withState(inRing ? MemberState.CATCHING_UP : MemberState.JOINING)
                 .withShare(settings.shares().firstShare(), 0),
             seeds,
@@ -345,6 +347,22 @@ public final class Node implements Inbox {
             listener.accept(after.ring());
           }
         });
+  }
+
+  /** Replicas follow from the ring's data centres, so gossip must not name another. */
+  private static Member placedAsIn(@Nullable Ring ring, Member member) {
+    String placed =
+        Optional.ofNullable(ring)
+            .flatMap(saved -> saved.node(member.id()))
+            .map(RingNode::dataCentre)
+            .orElse(member.dataCentre());
+    if (!placed.equals(member.dataCentre())) {
+      LOG.error(
+          "data-centre '{}' is ignored, because this node joined in '{}'. To move it, decommission it and let it join with an empty directory",
+          member.dataCentre(),
+          placed);
+    }
+    return member.in(placed);
   }
 
   private boolean isInRing() {

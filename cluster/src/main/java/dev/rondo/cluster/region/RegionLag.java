@@ -8,4 +8,9 @@ package dev.rondo.cluster.region;
  * @param isKnown false until a node of this region has caught up with the other since its start
  * @param isReachable whether any node of the other region answers
  */
-public record RegionLag(Region region, long millis, boolean isKnown, boolean isReachable) {}
+public record RegionLag(Region region, long millis, boolean isKnown, boolean isReachable) {
+  /** Whether the lag may be longer than a limit. */
+  public boolean exceeds(long maxMillis) {
+    return !isKnown || millis > maxMillis;
+  }
+}

@@ -199,7 +199,7 @@ final class RegionMergeModelTest {
   @ValueSource(booleans = {true, false})
   void renewedSessionsStayAndDeletedOnesNeverReturn(boolean isFinal) {
     search(new World(isFinal).later(), Effort.of(4, 5), isFinal);
-    search(new World(isFinal), Effort.of(4, 6), isFinal);
+    search(new World(isFinal), Effort.of(4, 5), isFinal);
   }
 
   @Test

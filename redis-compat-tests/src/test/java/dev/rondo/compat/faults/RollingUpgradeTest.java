@@ -88,6 +88,56 @@ class RollingUpgradeTest {
     oldBackupIsRestored();
   }
 
+  /**
+   * The clients use the east, whose LOCAL levels get their leases when the last node is upgraded.
+   */
+  @Test
+  @Tag("slow")
+  void twoDataCentresTakeARollingUpgradeAndARollbackUnderLoad() throws InterruptedException {
+    RondoProcess.requirePackaged();
+    try (RondoCluster cluster =
+        RondoCluster.startFrom(
+            Release.PREVIOUS.lib(),
+            2 * NODES,
+            node -> List.of("--data-centre", node < NODES ? "east" : "west"),
+            "--consistency-read",
+            "local_quorum",
+            "--consistency-write",
+            "local_quorum")) {
+      RondoProcess first = cluster.node(0);
+      createValues(first);
+      restartUnderLocalLoad(cluster, first, first::upgrade);
+      restartUnderLocalLoad(cluster, first, () -> first.upgradeTo(Release.PREVIOUS.lib()));
+      for (RondoProcess node : cluster.nodes()) {
+        restartUnderLocalLoad(cluster, node, node::upgrade);
+      }
+      moveLargeValues(first);
+      cluster.nodes().forEach(this::awaitOwnCopies);
+    }
+  }
+
+  private void restartUnderLocalLoad(RondoCluster cluster, RondoProcess node, Runnable restart)
+      throws InterruptedException {
+    List<InetSocketAddress> all = cluster.nodes().stream().map(RondoProcess::address).toList();
+    SteadyLoad load =
+        SteadyLoad.on(
+            all.stream().limit(NODES).filter(east -> !east.equals(node.address())).toList());
+    try {
+      load.awaitMore(100);
+      restart.run();
+      cluster.awaitAllUp();
+      if (cluster.nodes().stream().noneMatch(each -> each.runs(Release.PREVIOUS.lib()))) {
+        awaitCompleteUpgrade(cluster);
+      }
+      load.awaitMore(300);
+    } finally {
+      load.stop();
+    }
+    assertThat(load.failures()).isEmpty();
+    Equality.await(all, load.acknowledged());
+    useValues(cluster.node(0));
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"FIRST", "BEFORE_PREVIOUS"})
   @Tag("slow")

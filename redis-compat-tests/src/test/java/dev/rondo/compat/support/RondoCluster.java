@@ -73,7 +73,8 @@ public final class RondoCluster implements AutoCloseable {
     return startFrom(RondoProcess.libDirectory(), nodes, own, options);
   }
 
-  private static RondoCluster startFrom(
+  /** With both another version and options for each node. */
+  public static RondoCluster startFrom(
       Path lib, int nodes, IntFunction<List<String>> own, String... options) {
     List<Integer> ports = freePorts(nodes);
     String seeds = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));

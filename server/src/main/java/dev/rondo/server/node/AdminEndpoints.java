@@ -68,7 +68,8 @@ final class AdminEndpoints {
             parts::isAtMaxClients,
             doctor.doctor()::layout,
             base.loops().executors(),
-            parts.others().clusterView()::isCold);
+            parts.others().clusterView()::isCold,
+            parts.others().clusterView()::lags);
     UsersConfig users = parts.clients().users();
     ConsoleAccess access =
         new ConsoleAccess(

@@ -62,7 +62,6 @@ import dev.rondo.server.edge.sentinel.MemberCandidacy;
 import dev.rondo.server.edge.tls.Tls;
 import dev.rondo.server.feature.blocking.AwaitedKeys;
 import dev.rondo.server.feature.blocking.BlockedClients;
-import dev.rondo.server.feature.events.ClusterExpiryPublisher;
 import dev.rondo.server.feature.events.KeyspaceNotifications;
 import dev.rondo.server.routing.ClusterBroadcast;
 import dev.rondo.server.routing.ClusterRouting;
@@ -127,7 +126,7 @@ final class ClusterMember implements OtherNodes {
   private final ClusterWideSettings settings;
   private final MetadataExchange exchange;
   private final SharedUsers sharedUsers;
-  private final ClusterExpiryPublisher expiryTurns;
+  private final MemberExpiries expiries;
   private final KeyspaceNotifications notifications;
   private final AwaitedKeys awaited;
   private final RemoteTracking remoteTracking;
@@ -175,10 +174,10 @@ final class ClusterMember implements OtherNodes {
             () -> state.has(Feature.USER_VERSIONS));
     this.settings =
         new ClusterWideSettings(config, node, metadata, exchange, sharedUsers, scheduler);
-    this.expiryTurns = new ClusterExpiryPublisher(state, clock);
+    this.expiries = new MemberExpiries(node, replica, config, clock);
     this.notifications =
         new KeyspaceNotifications(
-            clients.subscriptions(), new EventBroadcast(state, forwarder), expiryTurns);
+            clients.subscriptions(), new EventBroadcast(state, forwarder), expiries);
     this.awaited = new AwaitedKeys(scheduler, replica);
     BlockedClients blocked = clients.blocked();
     blocked.whenAwaited(new RemoteKeys(peers, blocked::isAwaited, blocked::wake)::awaited);
@@ -191,7 +190,7 @@ final class ClusterMember implements OtherNodes {
         new MemberClusterView(
             node,
             config,
-            base.store().hints(),
+            base.store(),
             new EventList(metadata),
             forwardedShare,
             clock,
@@ -559,7 +558,7 @@ final class ClusterMember implements OtherNodes {
 
   private void tick() {
     var unused = scheduler.schedule(TICK_MILLIS, this::tick);
-    expiryTurns.tick(notifications::ended);
+    expiries.tick(notifications::ended);
     settings.tick();
     confirmUsers();
     clusterView.tick();

@@ -124,6 +124,7 @@ public record Facts(
    * @param held the number of slots
    * @param roundTripMicros to each other live node, by its id
    * @param forwarding null if its clients have sent no commands on keys in the last minute
+   * @param regions null unless the cluster has several, with leases of their own
    */
   public record Leases(
       long held,
@@ -132,7 +133,24 @@ public record Facts(
       long delayMillis,
       Delay.Cause cause,
       Map<String, Long> roundTripMicros,
-      @Nullable Forwarding forwarding) {}
+      @Nullable Forwarding forwarding,
+      @Nullable Regions regions) {}
+
+  /**
+   * The node's view of the other regions.
+   *
+   * @param tombstones on this node; none is purged while a region is unreachable
+   * @param countsInRegion whether its copy counts at the LOCAL levels
+   */
+  public record Regions(List<Region> others, long tombstones, boolean countsInRegion) {}
+
+  /**
+   * Another region.
+   *
+   * @param lagMillis the node's region has all its older writes, if {@code isKnown}
+   * @param hints those that the node keeps for it
+   */
+  public record Region(String name, long lagMillis, boolean isKnown, long hints, long hintBytes) {}
 
   /**
    * The commands on keys that the node's clients have sent in the last minute.

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -100,6 +101,16 @@ public record Layout(
   public boolean isPlaced(NodeId node) {
     return (change != null && change.participants().contains(node))
         || ranges.stream().anyMatch(range -> range.replicas().contains(node));
+  }
+
+  /** The other data centres of the ring that have no live node. */
+  Set<String> lostDataCentres() {
+    List<Node> placed = ringNodes();
+    Set<String> lost =
+        placed.stream().map(Node::dataCentre).collect(Collectors.toCollection(TreeSet::new));
+    placed.stream().filter(Node::canBeAsked).map(Node::dataCentre).forEach(lost::remove);
+    lost.remove(own().dataCentre());
+    return lost;
   }
 
   /** The node whose view this is. */

@@ -52,7 +52,12 @@ final class NodeChecks {
       checks.clients(facts);
       Optional.ofNullable(facts.pod()).map(Facts.Pod::apiError).ifPresent(checks::kubernetes);
       survey.leasesOf(node).ifPresent(checks::leases);
-      Optional.ofNullable(facts.recovery()).ifPresent(checks::recovery);
+      Optional.ofNullable(facts.recovery())
+          .ifPresent(
+              its ->
+                  checks.recovery(
+                      its,
+                      RegionChecks.of(facts).filter(Facts.Regions::countsInRegion).isPresent()));
       Optional.ofNullable(facts.openTransaction()).ifPresent(checks::transaction);
       Optional.ofNullable(facts.spreadScript()).ifPresent(checks::script);
       facts.hints().forEach(checks::hints);
@@ -145,6 +150,10 @@ final class NodeChecks {
           text,
           "It holds no slots. Start it again, or remove it:",
           "rondo forget " + node.id());
+      return;
+    }
+    if (layout.lostDataCentres().contains(node.dataCentre())) {
+      found(Check.NODE_DOWN, text, "Its whole region is unreachable.", "");
       return;
     }
     Optional<Node> waiting =
@@ -261,7 +270,7 @@ final class NodeChecks {
         "");
   }
 
-  private void recovery(Facts.Recovery recovery) {
+  private void recovery(Facts.Recovery recovery, boolean countsInRegion) {
     String others =
         recovery.unmerged().stream().map(survey::nameOf).collect(Collectors.joining(", "));
     if (recovery.counts()) {
@@ -274,8 +283,11 @@ final class NodeChecks {
     } else {
       found(
           Check.NODE_RECOVERING,
-          "%s may have lost writes, and does not count until it has merged %s."
-              .formatted(name, others.isEmpty() ? "the other replicas" : "the copies of " + others),
+          "%s may have lost writes, and %s until it has merged %s."
+              .formatted(
+                  name,
+                  countsInRegion ? "counts only at the LOCAL levels" : "does not count",
+                  others.isEmpty() ? "the other replicas" : "the copies of " + others),
           "Start the nodes that are down. If their data is lost, replace or forget them. Then wait:",
           "rondo doctor --wait");
     }

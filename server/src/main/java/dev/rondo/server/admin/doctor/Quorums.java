@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 /**
  * Counts the slots that have a quorum among some nodes. A quorum is a majority of a slot's
  * replicas, or more if a default level needs more. If a level takes data centres into account, each
- * data centre needs its own majority, because each has clients.
+ * data centre needs its own majority, because each has clients. For LOCAL levels, one that is
+ * unreachable as a whole does not count.
  */
 final class Quorums {
   /** The ranges of slots with the same replicas. */
@@ -25,6 +26,7 @@ final class Quorums {
   private final Map<NodeId, String> dataCentres = new HashMap<>();
   private final List<Level> levels;
   private final int minReplicas;
+  private final Set<String> lostDataCentres;
 
   Quorums(Layout layout) {
     this(layout, 0);
@@ -36,6 +38,7 @@ final class Quorums {
   Quorums(Layout layout, int minReplicas) {
     this.minReplicas = minReplicas;
     levels = layout.levels();
+    lostDataCentres = layout.isUpgrading() ? Set.of() : layout.lostDataCentres();
     for (Node node : layout.nodes()) {
       dataCentres.put(node.id(), node.dataCentre());
     }
@@ -97,6 +100,10 @@ final class Quorums {
   private Collection<List<NodeId>> electorates(Level level, List<NodeId> replicas) {
     return level.isLocal() || level == Level.Named.EACH_QUORUM
         ? replicas.stream()
+            .filter(
+                node ->
+                    !level.isLocal()
+                        || !lostDataCentres.contains(dataCentres.getOrDefault(node, "")))
             .collect(Collectors.groupingBy(node -> dataCentres.getOrDefault(node, "")))
             .values()
         : List.of(replicas);

@@ -87,6 +87,7 @@ public record Verdict(
       findings.add(
           noSpareReplica(layout, atRisk, quorums.slotsLost(layout.ids(node -> true), 1) > 0));
     }
+    new RegionChecks(survey, findings::add).run();
     FlushChecks.run(survey, findings::add);
     ClusterChecks.run(survey, findings::add);
     findings.sort(Comparator.comparing(Finding::severity));

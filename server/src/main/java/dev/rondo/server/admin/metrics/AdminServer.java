@@ -10,10 +10,12 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +68,7 @@ public final class AdminServer implements AutoCloseable {
    * @param address where; port 0 takes a free one
    * @param tls encrypts the connections; null for none
    * @param metrics gives the text of {@code /metrics}
-   * @param probes by their paths
+   * @param probes by their paths; each receives the query, which may be empty
    * @param console serves all other paths
    * @throws IOException when the address cannot be listened on
    */
@@ -74,7 +76,7 @@ public final class AdminServer implements AutoCloseable {
       InetSocketAddress address,
       @Nullable SSLContext tls,
       Supplier<String> metrics,
-      Map<String, Supplier<Health>> probes,
+      Map<String, Function<String, Health>> probes,
       HttpHandler console)
       throws IOException {
     HttpServer http = create(address, tls);
@@ -94,16 +96,16 @@ public final class AdminServer implements AutoCloseable {
     threads.allowCoreThreadTimeOut(true);
     UnfinishedRequests unfinished = new UnfinishedRequests();
     http.setExecutor(task -> threads.execute(() -> unfinished.run(task)));
-    Map<String, Supplier<Response>> endpoints = new HashMap<>();
+    Map<String, Function<String, Response>> endpoints = new HashMap<>();
     endpoints.put(
         "/metrics",
-        () -> new Response(OK, "text/plain; version=0.0.4; charset=utf-8", metrics.get()));
-    probes.forEach((path, probe) -> endpoints.put(path, () -> response(probe.get())));
+        query -> new Response(OK, "text/plain; version=0.0.4; charset=utf-8", metrics.get()));
+    probes.forEach((path, probe) -> endpoints.put(path, query -> response(probe.apply(query))));
     http.createContext(
         "/",
         exchange -> {
           unfinished.finish(exchange);
-          Supplier<Response> endpoint = endpoints.get(exchange.getRequestURI().getPath());
+          Function<String, Response> endpoint = endpoints.get(exchange.getRequestURI().getPath());
           if (endpoint == null) {
             console.handle(exchange);
           } else {
@@ -139,14 +141,14 @@ public final class AdminServer implements AutoCloseable {
     return Response.plain(now.healthy() ? OK : UNAVAILABLE, now.text());
   }
 
-  private static void answer(HttpExchange exchange, Supplier<Response> endpoint)
+  private static void answer(HttpExchange exchange, Function<String, Response> endpoint)
       throws IOException {
     boolean head = exchange.getRequestMethod().equals("HEAD");
     Response response;
     try {
       response =
           head || exchange.getRequestMethod().equals("GET")
-              ? endpoint.get()
+              ? endpoint.apply(Objects.toString(exchange.getRequestURI().getQuery(), ""))
               : Response.plain(METHOD_NOT_ALLOWED, "method not allowed");
     } catch (RuntimeException e) {
       LOG.error("event=admin-page-failed path={}", exchange.getRequestURI().getPath(), e);

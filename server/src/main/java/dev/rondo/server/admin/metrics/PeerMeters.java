@@ -3,6 +3,7 @@ package dev.rondo.server.admin.metrics;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.node.Node;
+import dev.rondo.cluster.region.Region;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
@@ -18,6 +19,8 @@ public final class PeerMeters {
   private final Node node;
   private final MultiGauge hints;
   private final MultiGauge roundTrips;
+  private final MultiGauge lags;
+  private List<String> regions = List.of();
   private List<NodeId> peers = List.of();
 
   public PeerMeters(MeterRegistry registry, Node node) {
@@ -29,6 +32,11 @@ public final class PeerMeters {
         .baseUnit("seconds")
         .description("How long work waits for this node's CPU, event loops or disk.")
         .register(registry);
+    this.lags =
+        MultiGauge.builder("rondo.region.lag")
+            .baseUnit("seconds")
+            .description("This region has all writes of another region that are older.")
+            .register(registry);
     this.hints =
         MultiGauge.builder("rondo.hints.pending")
             .description("The writes that this node keeps for a peer.")
@@ -53,6 +61,21 @@ public final class PeerMeters {
       register(hints, node::hintsFor);
       register(roundTrips, peer -> node.roundTripNanos(peer) / 1e9);
     }
+    List<String> others = node.regions().others().stream().map(Region::name).toList();
+    if (!others.equals(regions)) {
+      regions = others;
+      lags.register(
+          others.stream()
+              .map(name -> MultiGauge.Row.of(Tags.of("from", name), () -> lagSeconds(name)))
+              .toList());
+    }
+  }
+
+  private double lagSeconds(String region) {
+    return node.regionProgress().lags().stream()
+        .filter(lag -> lag.region().name().equals(region))
+        .mapToDouble(lag -> lag.millis() / 1e3)
+        .sum();
   }
 
   private void register(MultiGauge gauge, ToDoubleFunction<NodeId> figure) {

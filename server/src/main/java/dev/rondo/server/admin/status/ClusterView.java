@@ -1,6 +1,7 @@
 package dev.rondo.server.admin.status;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.region.RegionLag;
 import dev.rondo.server.admin.doctor.Facts;
 import dev.rondo.server.admin.doctor.Layout;
 import dev.rondo.storage.Completion;
@@ -26,6 +27,11 @@ public interface ClusterView {
 
   /** Whether it is warming up while another node can serve its clients. */
   boolean isCold();
+
+  /** How far this node's region is behind each other one. */
+  default List<RegionLag> lags() {
+    return List.of();
+  }
 
   Facts.@Nullable Repair repair();
 

@@ -8,6 +8,7 @@ import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MembershipView;
 import dev.rondo.cluster.movement.MoveProgress;
 import dev.rondo.cluster.node.Node;
+import dev.rondo.cluster.region.RegionLag;
 import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
@@ -24,6 +25,7 @@ import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.routing.DoctorQuestion;
 import dev.rondo.server.support.json.Json;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.version.Mark;
 import java.time.InstantSource;
@@ -35,6 +37,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +54,7 @@ public final class MemberClusterView implements ClusterView {
 
   private final Node node;
   private final Config config;
+  private final DiskStore store;
   private final HintStore hints;
   private final EventList events;
   private final ForwardedShare forwardedShare;
@@ -63,7 +67,7 @@ public final class MemberClusterView implements ClusterView {
   public MemberClusterView(
       Node node,
       Config config,
-      HintStore hints,
+      DiskStore store,
       EventList events,
       ForwardedShare forwardedShare,
       InstantSource clock,
@@ -72,7 +76,8 @@ public final class MemberClusterView implements ClusterView {
     this.forwardedShare = forwardedShare;
     this.node = node;
     this.config = config;
-    this.hints = hints;
+    this.store = store;
+    this.hints = store.hints();
     this.clock = clock;
     this.nanoClock = nanoClock;
     this.startedNanos = nanoClock.getAsLong();
@@ -96,7 +101,8 @@ public final class MemberClusterView implements ClusterView {
     Map<NodeId, Long> clocks = node.clocks().offsetsMillis();
     Map<NodeId, Layout.Node> nodes = new HashMap<>();
     for (Member member : view.members()) {
-      if (!member.hasLeft() || member.id().equals(view.self().id())) {
+      boolean isReplaced = topology != null && topology.identity().hasReplaced(member.id());
+      if (!(member.hasLeft() || isReplaced) || member.id().equals(view.self().id())) {
         nodes.put(member.id(), describe(member, view, clocks.getOrDefault(member.id(), 0L)));
       }
     }
@@ -176,7 +182,9 @@ public final class MemberClusterView implements ClusterView {
 
   @Override
   public boolean isCaughtUp() {
-    return node.state().isCaughtUp(node.state().self());
+    return node.state()
+        .scopeOf(config.get(StorageSettings.CONSISTENCY_WRITE))
+        .isCaughtUp(node.state().self());
   }
 
   @Override
@@ -205,13 +213,34 @@ public final class MemberClusterView implements ClusterView {
       roundTrips.put(other.toString(), TimeUnit.NANOSECONDS.toMicros(node.roundTripNanos(other)));
     }
     return new Facts.Leases(
-        node.leases().count(),
+        node.leases(config.get(StorageSettings.CONSISTENCY_WRITE)).count(),
         share.percent(),
         share.phase(),
         delay.usualMillis(),
         delay.cause(),
         roundTrips,
-        forwarding());
+        forwarding(),
+        node.regions().exist() ? regions() : null);
+  }
+
+  private Facts.Regions regions() {
+    return new Facts.Regions(
+        lags().stream().map(this::describe).toList(),
+        IntStream.range(0, config.get(StorageSettings.DATABASES))
+            .mapToLong(store::tombstones)
+            .sum(),
+        !node.recovery().isMergingRegion());
+  }
+
+  private Facts.Region describe(RegionLag lag) {
+    long target = lag.region().hintTarget().actor();
+    return new Facts.Region(
+        lag.region().name(), lag.millis(), lag.isKnown(), hints.count(target), hints.bytes(target));
+  }
+
+  @Override
+  public List<RegionLag> lags() {
+    return node.regionProgress().lags();
   }
 
   private Facts.@Nullable Forwarding forwarding() {

@@ -1,5 +1,6 @@
 package dev.rondo.server.admin.status;
 
+import dev.rondo.cluster.region.RegionLag;
 import dev.rondo.server.admin.doctor.Layout;
 import dev.rondo.server.admin.metrics.AdminServer.Health;
 import java.util.HashMap;
@@ -12,18 +13,23 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The HTTP endpoints with which monitoring, load balancers and Kubernetes ask for a node's state.
  */
 public final class Probes {
   private static final long LOOP_SECONDS = 2;
+  private static final Pattern MAX_LAG = Pattern.compile("(?:^|&)max-lag=([^&]*)");
 
   private final Supplier<Service> service;
   private final BooleanSupplier isDiskWritable;
   private final BooleanSupplier isAtMaxClients;
   private final BooleanSupplier isCold;
+  private final Supplier<List<RegionLag>> lags;
   private final Supplier<Layout> layouts;
   private final List<Executor> loops;
 
@@ -36,7 +42,9 @@ public final class Probes {
       BooleanSupplier isAtMaxClients,
       Supplier<Layout> layouts,
       List<Executor> loops,
-      BooleanSupplier isCold) {
+      BooleanSupplier isCold,
+      Supplier<List<RegionLag>> lags) {
+    this.lags = lags;
     this.isCold = isCold;
     this.layouts = layouts;
     this.service = service;
@@ -45,9 +53,17 @@ public final class Probes {
     this.loops = loops;
   }
 
-  public Map<String, Supplier<Health>> byPath() {
+  /** Each takes the query of its request. */
+  public Map<String, Function<String, Health>> byPath() {
     return Map.of(
-        "/health", this::health, "/ready", this::ready, "/up", this::up, "/live", this::live);
+        "/health",
+        query -> health(),
+        "/ready",
+        this::ready,
+        "/up",
+        query -> up(),
+        "/live",
+        query -> live());
   }
 
   /** Whether reads and writes work. */
@@ -68,6 +84,28 @@ public final class Probes {
     return readable.healthy() && isCold.getAsBoolean()
         ? new Health(false, "this node is warming up")
         : readable;
+  }
+
+  /**
+   * As {@link #ready()}; with {@code max-lag=SECONDS}, the region must also have the others' older
+   * writes.
+   */
+  Health ready(String query) {
+    Matcher limit = MAX_LAG.matcher(query);
+    if (!limit.find()) {
+      return ready();
+    } else if (!limit.group(1).matches("\\d{1,9}(\\.\\d{1,9})?")) {
+      return new Health(false, "max-lag must be a number of seconds");
+    }
+    long maxMillis = Math.round(1000 * Double.parseDouble(limit.group(1)));
+    return lags.get().stream()
+        .filter(lag -> lag.exceeds(maxMillis))
+        .findFirst()
+        .map(
+            lag ->
+                new Health(
+                    false, "this region is too far behind '%s'".formatted(lag.region().name())))
+        .orElseGet(this::ready);
   }
 
   private Health readable() {

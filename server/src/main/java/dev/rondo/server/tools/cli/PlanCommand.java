@@ -97,6 +97,14 @@ final class PlanCommand implements Callable<Integer> {
   private int copies;
 
   @Option(
+      names = "--regions",
+      paramLabel = "N",
+      defaultValue = "1",
+      description =
+          "Number of regions, each of which can serve the whole load. Default: ${DEFAULT-VALUE}")
+  private int regions;
+
+  @Option(
       names = "--failures",
       paramLabel = "N",
       defaultValue = "1",
@@ -209,10 +217,12 @@ final class PlanCommand implements Callable<Integer> {
       throw new ParameterException(spec.commandLine(), e.getMessage());
     }
     PrintWriter out = spec.commandLine().getOut();
+    RegionPlan wan = new RegionPlan(regions, writes, sessionBytes);
     if (json) {
-      out.println(Json.of(report.fields()));
+      out.println(Json.of(wan.with(report.fields())));
     } else {
       report.lines().forEach(out::println);
+      wan.lines().forEach(out::println);
     }
     return 0;
   }
@@ -244,6 +254,8 @@ final class PlanCommand implements Callable<Integer> {
     String mistake = null;
     if (copies < 1 || copies > MAX_COPIES) {
       mistake = "--copies must be 1 to " + MAX_COPIES;
+    } else if (regions < 1) {
+      mistake = "--regions must be 1 or more";
     } else if (failures < 0 || cores < 1) {
       mistake = "--failures must be 0 or more, and --cores 1 or more";
     } else if (!(costs.readMicros() > 0 && costs.writeMicros() > 0)) {

@@ -97,8 +97,11 @@ function card({verdict, figures}, node) {
         figure('Lease share', () => `${its.leases.sharePercent} %`),
         figure('Delay', () => `${its.leases.delayMillis} ms`),
         figure('Forwarded', () => node.forwardedPercent === undefined ? '–' : `${node.forwardedPercent} %`),
-        figure('Hints', () => short(its.hints.reduce((sum, each) => sum + each.count, 0))),
+        figure('Hints', () => short(its.hints.reduce((sum, each) => sum + each.count, 0)
+          + (its.leases.regions?.others ?? []).reduce((sum, other) => sum + other.hints, 0))),
         figure('Peer latency', () => peerLatency(verdict, its.leases.roundTripMicros)),
+        its.leases.regions?.others.map((other) =>
+          figure(`Lag behind ${other.name}`, () => other.isKnown ? `${(other.lagMillis / 1000).toFixed(1)} s` : 'unknown')),
       ]),
     its && h('p.details', its.backupMillis ? `Last backup: ${date(its.backupMillis)}` : 'No backup'),
     h(`p.may-stop.${node.mayStop ? 'yes' : 'no'}`,

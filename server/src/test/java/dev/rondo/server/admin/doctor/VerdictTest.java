@@ -113,6 +113,30 @@ class VerdictTest {
   }
 
   @Test
+  void survivingRegionCanBeOperatedAtLocalLevels() {
+    level = Level.Named.LOCAL_QUORUM;
+    String leases =
+        """
+  "leases":{"held":1,"share-percent":100,"phase":"full","delay-millis":0,"cause":"cpu","round-trip-micros":{},\
+  "regions":{"others":[{"name":"west","lag-millis":60000,"is-known":true,"hints":1,"hint-bytes":50}],"tombstones":1,"counts-in-region":true}},""";
+    facts = Map.of(new NodeId(1), JsonReader.read("{" + leases + FACTS.substring(1), Facts.class));
+
+    assertThat(mayStop(verdict("uuuddd", "123456"))).isEqualTo("yyyyyy");
+    assertThat(mayStop(verdict("uudddd", "123456"))).startsWith("nny");
+    assertThat(verdict("uuuddd", "123456").findings())
+        .extracting(Finding::text)
+        .anyMatch(
+            text -> text.matches("The region 'west' is unreachable.* 60 s .* last for 5 min.*"));
+    assertThat(verdict("uuuuuu", "123456").findings())
+        .extracting(Finding::finding)
+        .contains("region-lags", "logout-not-final");
+    level = Level.Named.QUORUM;
+    assertThat(verdict("uuuddd", "123456").findings())
+        .extracting(Finding::finding)
+        .contains("no-quorum", "levels-cross-regions");
+  }
+
+  @Test
   void fiveReplicasSurviveASecondFailure() {
     Verdict verdict = verdict("uuduu", "12345");
 
@@ -135,6 +159,7 @@ class VerdictTest {
 
     level = Level.Named.LOCAL_QUORUM;
     assertThat(mayStop(verdict("uuduuu", "123456"))).isEqualTo("nnyyyy");
+    level = Level.Named.EACH_QUORUM;
     assertThat(verdict("uuuddd", "123456").status()).isEqualTo(Verdict.Status.CRITICAL);
 
     level = Level.Named.ONE;

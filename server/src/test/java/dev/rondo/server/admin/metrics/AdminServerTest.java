@@ -40,7 +40,7 @@ class AdminServerTest {
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             null,
             () -> text.get(),
-            Map.of("/health", () -> health),
+            Map.of("/health", query -> health),
             AdminServerTest::notFound);
   }
 

@@ -29,7 +29,8 @@ final class ProbesTest {
           () -> isAtMaxClients,
           () -> layout,
           List.of(loop),
-          () -> isCold);
+          () -> isCold,
+          List::of);
 
   @AfterEach
   void stop() {
@@ -38,7 +39,7 @@ final class ProbesTest {
 
   private List<String> passing() {
     return probes.byPath().entrySet().stream()
-        .filter(probe -> probe.getValue().get().healthy())
+        .filter(probe -> probe.getValue().apply("").healthy())
         .map(Map.Entry::getKey)
         .sorted()
         .toList();

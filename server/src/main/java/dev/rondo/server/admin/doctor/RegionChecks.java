@@ -1,0 +1,121 @@
+package dev.rondo.server.admin.doctor;
+
+import dev.rondo.cluster.keyspace.Level;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The findings of a cluster with several regions. */
+record RegionChecks(Survey survey, Consumer<Finding> findings) {
+  private static final long MAX_LAG_MILLIS = 10_000;
+
+  /** On disk, with a key of typical length. */
+  private static final int TOMBSTONE_BYTES = 128;
+
+  private static final long YEAR_MILLIS = Duration.ofDays(365).toMillis();
+
+  /** What a node reports of the other regions. */
+  static Optional<Facts.Regions> of(Facts facts) {
+    return Optional.ofNullable(facts.leases()).map(Facts.Leases::regions);
+  }
+
+  void run() {
+    Set<String> lost = survey.layout().lostDataCentres();
+    lost.forEach(this::unreachable);
+    Set<String> reported = new HashSet<>();
+    survey
+        .answers()
+        .forEach(
+            (node, facts) -> {
+              if (reported.add(node.dataCentre())) { // all nodes of a region report the same lag
+                othersOf(facts)
+                    .filter(
+                        other -> !lost.contains(other.name()) && other.lagMillis() > MAX_LAG_MILLIS)
+                    .forEach(other -> lags(node.dataCentre(), other));
+              }
+            });
+    Optional.ofNullable(survey.facts().get(survey.layout().self()))
+        .filter(own -> of(own).isPresent())
+        .ifPresent(this::settings);
+  }
+
+  private static Stream<Facts.Region> othersOf(Facts facts) {
+    return of(facts).stream().flatMap(regions -> regions.others().stream());
+  }
+
+  private void unreachable(String region) {
+    Stream<String> details =
+        Stream.concat(
+            survey.facts().values().stream()
+                .flatMap(RegionChecks::othersOf)
+                .filter(other -> other.name().equals(region) && other.isKnown())
+                .map(Facts.Region::lagMillis)
+                .max(Long::compare)
+                .map(
+                    millis ->
+                        "Its writes of the last %d s may be missing.".formatted(millis / 1000))
+                .stream(),
+            survey.facts().values().stream()
+                .flatMap(facts -> diskMillis(facts, region))
+                .min(Long::compare)
+                .map(
+                    millis ->
+                        "With the growth of hints and tombstones, the disks last for %s."
+                            .formatted(
+                                millis > YEAR_MILLIS ? "more than a year" : Words.duration(millis)))
+                .stream());
+    findings.accept(
+        Check.REGION_UNREACHABLE.found(
+            Stream.concat(Stream.of("The region '%s' is unreachable.".formatted(region)), details)
+                .collect(Collectors.joining(" ")),
+            "Repair the link, or start its nodes. Forget them only if the region is permanently lost.",
+            ""));
+  }
+
+  /** Assumes that all tombstones are from the outage, so the real time is longer. */
+  private static Stream<Long> diskMillis(Facts facts, String region) {
+    double room = Math.max(0.0, (double) facts.disk().freeBytes() - facts.disk().reservedBytes());
+    long tombstoneBytes = TOMBSTONE_BYTES * of(facts).map(Facts.Regions::tombstones).orElse(0L);
+    return othersOf(facts)
+        .filter(other -> other.name().equals(region))
+        .map(
+            other ->
+                (long)
+                    (room * other.lagMillis() / Math.max(1, other.hintBytes() + tombstoneBytes)));
+  }
+
+  private void lags(String region, Facts.Region other) {
+    findings.accept(
+        Check.REGION_LAGS.found(
+            "The region '%s' is %s%d s behind '%s'."
+                .formatted(
+                    region,
+                    other.isKnown() ? "" : "at least ",
+                    other.lagMillis() / 1000,
+                    other.name()),
+            "It catches up by itself after an outage. If the lag grows, compare the WAN's bandwidth with:",
+            "rondo plan --help"));
+  }
+
+  private void settings(Facts own) {
+    String patterns = own.settings().getOrDefault("consistency-pattern", "");
+    if (survey.layout().levels().stream().noneMatch(Level::isLocal)
+        && !(patterns + own.settings().get("consistency-user")).contains("=local_")) {
+      findings.accept(
+          Check.LEVELS_CROSS_REGIONS.found(
+              "No LOCAL level is configured, so requests wait for other regions.",
+              "For sessions, set consistency-read and consistency-write to local_quorum on all nodes.",
+              ""));
+    } else if (!patterns.contains("deletion=")) {
+      findings.accept(
+          Check.LOGOUT_NOT_FINAL.found(
+              "A concurrent write in another region can undo the deletion of a session.",
+              "Add a rule such as 'session:* deletion=final' to consistency-pattern on all nodes.",
+              ""));
+    }
+  }
+}
