@@ -18,6 +18,9 @@ final class Backlog {
   /** On a link that is this slow, further writes would only time out. */
   private static final long STALLED_MILLIS = 2000;
 
+  /** Longer than gossip takes to report the beginning or the end of a partition for all nodes. */
+  private static final long STEADY_MILLIS = 10_000;
+
   /** A record in flight. */
   static final class Sent {
     final long millis;
@@ -38,6 +41,15 @@ final class Backlog {
   @GuardedBy("this")
   private long hintedSinceMillis;
 
+  @GuardedBy("this")
+  private int liveNodes;
+
+  @GuardedBy("this")
+  private long liveSinceMillis;
+
+  @GuardedBy("this")
+  private long skipped;
+
   /**
    * @param nowMillis counts as the time of the hints from an earlier run
    */
@@ -56,6 +68,25 @@ final class Backlog {
     inFlight.add(sent);
     bytes += size;
     return sent;
+  }
+
+  synchronized void noteLive(int nodes, long nowMillis) {
+    liveSinceMillis = nodes == liveNodes ? liveSinceMillis : nowMillis;
+    liveNodes = nodes;
+  }
+
+  /**
+   * Gives up a record whose slot has no majority, if the rest of the region is there. As a hint, it
+   * would block those of the other slots, and the plan that restores the majority.
+   */
+  synchronized boolean trySkip(long nowMillis) {
+    boolean skips = liveNodes > 0 && nowMillis - liveSinceMillis > STEADY_MILLIS;
+    skipped += skips ? 1 : 0;
+    return skips;
+  }
+
+  synchronized long skipped() {
+    return skipped;
   }
 
   synchronized void remove(Sent sent) {

@@ -15,7 +15,9 @@ import dev.rondo.cluster.transport.RegionMessages.AskProgress;
 import dev.rondo.cluster.transport.RegionMessages.Lag;
 import dev.rondo.cluster.transport.RegionMessages.Progress;
 import dev.rondo.storage.bytes.SplitMix;
+import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -24,6 +26,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +41,12 @@ public final class RegionProgress {
 
   /** After a start, a region that gossip has not named within this time counts as unreachable. */
   private static final long CONTACT_MILLIS = 3000;
+
+  /**
+   * A recovering node refuses comparisons, and may wait for a dead one. After this time it counts
+   * as failed.
+   */
+  private static final long RECOVERY_MILLIS = 15_000;
 
   /**
    * What it uses.
@@ -60,7 +69,7 @@ public final class RegionProgress {
 
   private final Dependencies uses;
   private final RegionState state;
-  private final Set<NodeId> recovering = ConcurrentHashMap.newKeySet();
+  private final Map<NodeId, Long> recoveringSinceMillis = new ConcurrentHashMap<>();
   private volatile boolean isServing;
 
   @GuardedBy("this")
@@ -94,7 +103,7 @@ public final class RegionProgress {
 
   /** Whether a member counts only in its region, because it has yet to merge the others. */
   public boolean recoversGlobally(NodeId node) {
-    return !recovering.isEmpty() && recovering.contains(node);
+    return !recoveringSinceMillis.isEmpty() && recoveringSinceMillis.containsKey(node);
   }
 
   /** One for each other region; none in a cluster without regions. */
@@ -108,8 +117,8 @@ public final class RegionProgress {
    */
   private synchronized RegionLag lagOf(Region region) {
     OptionalLong upTo =
-        watermarksOf(region).stream()
-            .mapToLong(Long::longValue)
+        state.live(state.regions().nodes()).stream()
+            .mapToLong(node -> upToMillis(node, region))
             .filter(each -> each != Watermark.UNKNOWN)
             .min();
     return new RegionLag(
@@ -119,26 +128,19 @@ public final class RegionProgress {
         watermarkOf(region).isReachable(now()));
   }
 
-  /** Those of this region's live nodes. */
-  @GuardedBy("this")
-  private List<Long> watermarksOf(Region region) {
-    List<Long> all = new ArrayList<>();
-    for (NodeId node : state.live(state.regions().nodes())) {
-      Report report = peers.get(node);
-      if (node.equals(state.self())) {
-        all.add(watermarkOf(region).upToMillis());
-      } else if (report == null) {
-        all.add(Watermark.UNKNOWN);
-      } else {
-        all.add(
-            report.progress().lags().stream()
-                .filter(lag -> lag.region() == region.number())
-                .map(lag -> report.askedMillis() - lag.millis())
-                .findAny()
-                .orElse(Watermark.UNKNOWN));
-      }
+  /** The watermark of a node of this region. */
+  private synchronized long upToMillis(NodeId node, Region region) {
+    if (node.equals(state.self())) {
+      return watermarkOf(region).upToMillis();
     }
-    return all;
+    Report report = peers.get(node);
+    return report == null
+        ? Watermark.UNKNOWN
+        : report.progress().lags().stream()
+            .filter(lag -> lag.region() == region.number())
+            .map(lag -> report.askedMillis() - lag.millis())
+            .findAny()
+            .orElse(Watermark.UNKNOWN);
   }
 
   @GuardedBy("this")
@@ -159,7 +161,7 @@ public final class RegionProgress {
     }
     hasBegun = regions.exist();
     noteRecovering(state.self(), hasBegun && uses.isRecovering().getAsBoolean());
-    recovering.removeIf(node -> !hasBegun || !state.isLive(node));
+    recoveringSinceMillis.keySet().removeIf(node -> !hasBegun || !state.isLive(node));
     if (!isServing || now() - askedMillis >= ASK_MILLIS) {
       askedMillis = now();
       regions
@@ -171,9 +173,9 @@ public final class RegionProgress {
 
   private void noteRecovering(NodeId node, boolean isRecovering) {
     if (isRecovering) {
-      recovering.add(node);
+      recoveringSinceMillis.putIfAbsent(node, now());
     } else {
-      recovering.remove(node);
+      recoveringSinceMillis.remove(node);
     }
   }
 
@@ -197,7 +199,7 @@ public final class RegionProgress {
     if (state.isNear(node)) {
       peers.put(node, new Report(reply, millis));
       isServing |= reply.isServing();
-    } else {
+    } else if (canCompareWith(node)) {
       watermarkOf(region).reported(node, reply.stream(), reply.backlogMillis(), millis);
     }
   }
@@ -207,7 +209,7 @@ public final class RegionProgress {
     peers.keySet().retainAll(regions.nodes());
     watermarks.keySet().retainAll(regions.others().stream().map(Region::number).toList());
     List<Runnable> steps = new ArrayList<>();
-    boolean hasCaughtUp = true;
+
     for (Region region : regions.others()) {
       Watermark watermark = watermarkOf(region);
       watermark.follow(region.nodes());
@@ -219,20 +221,39 @@ public final class RegionProgress {
                 new RegionSync(uses, region, due.streams().keySet())
                     .run(isComplete -> compared(region, due, isComplete)));
       }
-      hasCaughtUp &=
-          canAnswer(region)
-              ? !watermarksOf(region).contains(Watermark.UNKNOWN)
-              : now() - beganMillis >= CONTACT_MILLIS;
     }
-    if (!isServing && hasCaughtUp) {
+    if (!isServing && regions.others().stream().allMatch(this::hasCaughtUpWith)) {
       LOG.info("this region has the writes of the reachable regions, and serves");
       isServing = true;
     }
     return steps;
   }
 
-  private boolean canAnswer(Region region) {
-    return !state.live(region.nodes()).isEmpty();
+  /**
+   * A node that is not up, as with a full disk, holds the region back only if a majority needs it.
+   */
+  private synchronized boolean hasCaughtUpWith(Region region) {
+    if (region.nodes().stream().noneMatch(this::canCompareWith)) {
+      return now() - beganMillis >= CONTACT_MILLIS;
+    }
+    List<NodeId> behind =
+        state.live(state.regions().nodes()).stream()
+            .filter(node -> upToMillis(node, region) == Watermark.UNKNOWN)
+            .toList();
+    return behind.stream().noneMatch(state::isCaughtUp)
+        && IntStream.range(0, Slots.COUNT)
+            .mapToObj(state::replicas)
+            .filter(replicas -> !Collections.disjoint(replicas, behind))
+            .allMatch(
+                replicas ->
+                    state.live(replicas).stream().filter(node -> !behind.contains(node)).count()
+                        > replicas.size() / 2);
+  }
+
+  private boolean canCompareWith(NodeId node) {
+    return state.isLive(node)
+        && (state.isCaughtUp(node)
+            || now() - recoveringSinceMillis.getOrDefault(node, now()) < RECOVERY_MILLIS);
   }
 
   private synchronized void compared(

@@ -199,6 +199,10 @@ public final class RegionStreams implements HintDelivery.RegionTargets {
   private void stream(Region region, WriteRecord record, Consumer<Outcome> ended) {
     NodeId holder = leaseholder(region, record);
     Backlog backlog = backlogOf(region);
+    if (holder == null && backlog.trySkip(timers.monotonicMillis())) {
+      ended.accept(Outcome.ARRIVED); // the region sees the gap, and fetches the row
+      return;
+    }
     Backlog.Sent sent =
         holder == null ? null : backlog.tryAdd(record.size(), timers.monotonicMillis());
     if (holder == null || sent == null) {
@@ -252,14 +256,17 @@ public final class RegionStreams implements HintDelivery.RegionTargets {
         .ageMillis(() -> hints.count(region.hintTarget().actor()) > 0, timers.monotonicMillis());
   }
 
-  /** How many hints for a region were dropped since the start. */
+  /** How many writes have fallen out of the stream to a region since the start. */
   long dropped(Region region) {
-    return hints.dropped(region.hintTarget().actor());
+    return hints.dropped(region.hintTarget().actor()) + backlogOf(region).skipped();
   }
 
   /** Called every 10 to 50 ms. */
   public void tick(long nowNanos) {
     queues.tick(nowNanos);
+    for (Region region : state.regions().others()) {
+      backlogOf(region).noteLive(state.live(region.nodes()).size(), timers.monotonicMillis());
+    }
   }
 
   // Hints.

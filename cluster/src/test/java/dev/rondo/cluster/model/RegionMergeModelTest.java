@@ -8,9 +8,11 @@ import dev.rondo.cluster.replica.Versions;
 import dev.rondo.cluster.vectorclock.ClockPruning;
 import dev.rondo.cluster.vectorclock.GenerationRules;
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.HashFields;
 import dev.rondo.storage.entry.MapElements;
@@ -132,7 +134,7 @@ final class RegionMergeModelTest {
     }
 
     void store(int region, Entry row) {
-      rows[region] = row.isExpired(nowMillis) ? row.asTombstone() : row;
+      rows[region] = row.isExpired(nowMillis) ? asRead(row.asTombstone()) : row;
     }
 
     World later() {
@@ -215,5 +217,10 @@ final class RegionMergeModelTest {
     next.take(Step.RENEW, 0);
 
     assertThat(next.hasUser(next.rows[0].merge(next.rows[1]))).isTrue();
+  }
+
+  /** A tombstone as read repair stores it: from a reply with only the version. */
+  private static Entry asRead(Entry tombstone) {
+    return EntryCodec.decodeVersion(ByteCursor.wrap(EntryCodec.encodeVersion(tombstone))).entry();
   }
 }

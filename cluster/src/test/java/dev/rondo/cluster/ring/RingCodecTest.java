@@ -172,16 +172,21 @@ class RingCodecTest {
         .hasMessageContaining(why);
   }
 
+  @Test
+  void substitutionsFollowTheFlags() {
+    ClusterIdentity before = new ClusterIdentity(new NodeId(0xbb), 11, 0x1234, false);
+    Ring ring =
+        SMALL.with(before.with(List.of(new Substitution(8, new NodeId(11), new NodeId(12)))));
+    String identity = "0b" + "0000000000001234" + "04";
+    String substitutions = "01" + "0000000000000008" + "000000000000000b" + "000000000000000c";
+    String bytes =
+        "07"
+            + SMALL_BYTES
+                .substring(2)
+                .replace("000b0004", "000c0004")
+                .replace("00bb", "00bb" + identity + substitutions);
 
-@Test
-void substitutionsFollowTheFlags() {
-  ClusterIdentity before = new ClusterIdentity(new NodeId(0xbb), 11, 0x1234, false);
-  Ring ring = SMALL.with(before.with(List.of(new Substitution(8, new NodeId(11), new NodeId(12)))));
-  String identity = "0b" + "0000000000001234" + "04";
-  String substitutions = "01" + "0000000000000008" + "000000000000000b" + "000000000000000c";
-  String bytes = "07" + SMALL_BYTES.substring(2).replace("000b0004", "000c0004").replace("00bb", "00bb" + identity + substitutions);
-
-  assertThat(HexFormat.of().formatHex(RingCodec.encode(ring))).isEqualTo(bytes);
-  assertThat(RingCodec.decode(HexFormat.of().parseHex(bytes))).isEqualTo(ring);
-}
+    assertThat(HexFormat.of().formatHex(RingCodec.encode(ring))).isEqualTo(bytes);
+    assertThat(RingCodec.decode(HexFormat.of().parseHex(bytes))).isEqualTo(ring);
+  }
 }

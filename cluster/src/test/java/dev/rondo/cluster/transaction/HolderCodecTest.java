@@ -107,16 +107,25 @@ class HolderCodecTest {
     assertThat(HolderCodec.decodeReply(bytes).bytes()).containsExactly(7);
   }
 
+  @Test
+  void requestInARegionHasItsOwnVersionAndNamesTheRegionInItsMark() {
+    List<UsedKey> used =
+        List.of(
+            new UsedKey(
+                KEY,
+                VectorClock.EMPTY.advance(7, 8),
+                9,
+                List.of(new Change.PutString(new byte[] {'v'}, 9, true))));
+    HolderRequest request = new HolderRequest.SetMarks(CLAIMANT, new Mark(6, 7, 3), 4, used, true);
+    String text =
+        "42"
+            + HEAD.substring(2)
+            + "08 0000000000000006 fffffffffffffff9 03 0000000000000004 01"
+            + OF_KEY
+            + "01 0000000000000007 08 0000000000000009 01 06 0176 0000000000000009 01";
+    byte[] bytes = HexFormat.of().parseHex(text.replace(" ", ""));
 
-@Test
-void requestInARegionHasItsOwnVersionAndNamesTheRegionInItsMark() {
-  List<UsedKey> used = List.of(new UsedKey(KEY, VectorClock.EMPTY.advance(7, 8), 9, List.of(new Change.PutString(new byte[] {'v'}, 9, true))));
-  HolderRequest request = new HolderRequest.SetMarks(CLAIMANT, new Mark(6, 7, 3), 4, used, true);
-  String text = "42" + HEAD.substring(2) + "08 0000000000000006 fffffffffffffff9 03 0000000000000004 01" + OF_KEY
-      + "01 0000000000000007 08 0000000000000009 01 06 0176 0000000000000009 01";
-  byte[] bytes = HexFormat.of().parseHex(text.replace(" ", ""));
-
-  assertThat(HolderCodec.encode(request, true)).isEqualTo(bytes);
-  assertThat(HolderCodec.encode(HolderCodec.decode(bytes), true)).isEqualTo(bytes);
-}
+    assertThat(HolderCodec.encode(request, true)).isEqualTo(bytes);
+    assertThat(HolderCodec.encode(HolderCodec.decode(bytes), true)).isEqualTo(bytes);
+  }
 }

@@ -8,6 +8,7 @@ import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.netty.ClusterSecret;
 import dev.rondo.cluster.netty.Encryption;
 import dev.rondo.cluster.netty.Identity;
@@ -297,7 +298,14 @@ final class ClusterMember implements OtherNodes {
   @Override
   public boolean coordinates(int slot) {
     ClusterState state = node.state();
-    return (state.hasMajority(state.replicas(slot)) ? state : defaultScope()).leads(slot);
+    return (state.hasMajority(state.replicas(slot))
+            ? state
+            : state.scopeOf(Level.Named.LOCAL_QUORUM))
+        .leads(slot);
+  }
+
+  private int leasesHeld() {
+    return node.leases(config.get(StorageSettings.CONSISTENCY_WRITE)).count();
   }
 
   /** The scope in which clients write unless they choose a level. */
@@ -444,7 +452,7 @@ final class ClusterMember implements OtherNodes {
     forwardedShare.bind(registry);
     RepairMeters.bind(registry, node.repair()::status);
     ClusterMeters.bind(
-        registry, node.clocks()::offsetMillis, node.leases()::count, node.keyspace().counts());
+        registry, node.clocks()::offsetMillis, this::leasesHeld, node.keyspace().counts());
   }
 
   @Override
@@ -544,7 +552,7 @@ final class ClusterMember implements OtherNodes {
   }
 
   private ClusterReport report() {
-    return ClusterReport.of(node, bus.messagesSent(), bus.messagesReceived());
+    return ClusterReport.of(node, leasesHeld(), bus.messagesSent(), bus.messagesReceived());
   }
 
   /** Expired keys are deleted as soon as the nodes agree on the time. */

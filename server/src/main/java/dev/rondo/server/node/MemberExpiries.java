@@ -11,6 +11,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.time.InstantSource;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /** Decides which expiries a member of a cluster publishes, and when. */
 final class MemberExpiries implements ExpiryPublisher {
@@ -33,7 +34,12 @@ final class MemberExpiries implements ExpiryPublisher {
   }
 
   private static long certainUpToMillis(Node node, Config config, InstantSource clock) {
-    boolean writesLocally = config.get(StorageSettings.CONSISTENCY_WRITE).isLocal();
+    boolean writesLocally =
+        config.get(StorageSettings.CONSISTENCY_WRITE).isLocal()
+            || Stream.of(StorageSettings.CONSISTENCY_PATTERN, StorageSettings.CONSISTENCY_USER)
+                .flatMap(rules -> config.get(rules).stream())
+                .map(rule -> rule.choice().write())
+                .anyMatch(level -> level != null && level.isLocal());
     return node.regionProgress().lags().stream()
         .filter(lag -> writesLocally || lag.exceeds(HEALTHY_LAG_MILLIS))
         .mapToLong(lag -> lag.isKnown() ? clock.millis() - lag.millis() : 0)

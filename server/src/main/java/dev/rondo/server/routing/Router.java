@@ -81,7 +81,8 @@ final class Router {
     }
     if (slot < 0) {
       if (slot == SEVERAL_SLOTS
-          && state.readCoordinator(keys.get(0).slot(), consistency.read()) == null) {
+          && (isRegional(consistency.read())
+              || state.readCoordinator(keys.get(0).slot(), consistency.read()) == null)) {
         uses.bypassed(call);
       }
       return Route.HERE;
@@ -91,6 +92,11 @@ final class Router {
     return call.writes() || isSnapshot
         ? toCoordinator(slot, consistency.write())
         : toReader(call, slot, consistency.read());
+  }
+
+  /** A region's leaseholder need not be the node that evicts, which is the cluster's. */
+  private boolean isRegional(Level level) {
+    return level.isLocal() && state.scopeOf(level).region() != 0;
   }
 
   /** A large RESTORE would use up the buffer for all requests to its coordinator. */
@@ -138,8 +144,10 @@ final class Router {
     CommandSpec spec = call.command.spec();
     // a client that waits, as in XREAD, is woken by the replica that it reads from
     NodeId reader = spec.waiting() == null ? state.readCoordinator(slot, level) : null;
-    if (reader == null) {
+    if (reader == null || isRegional(level)) {
       uses.bypassed(call);
+    }
+    if (reader == null) {
       reader = readsUses(spec) ? state.scopeOf(level).writeCoordinator(slot) : null;
     }
     if (reader == null && readsCollection(spec) && !isReplica(slot)) {

@@ -1,9 +1,9 @@
 package dev.rondo.server.config;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -172,15 +172,24 @@ class ValueTypeTest {
     assertThat(MemorySize.parse(text)).isEqualTo(bytes);
   }
 
+  @Test
+  void onlyRulesAboutKeysTakeOneChoiceOfDeletion() throws InvalidSettingException {
+    ConsistencyRules ofKeys = new ConsistencyRules("pattern", true);
 
-@Test
-void onlyRulesAboutKeysTakeOneChoiceOfDeletion() throws InvalidSettingException {
-  ConsistencyRules ofKeys = new ConsistencyRules("pattern", true);
-
-  assertThat(ofKeys.format(ofKeys.parse(List.of("s:* Deletion=FINAL read=one c:* deletion=merge".split(" ", -1)), List.of()))).isEqualTo("s:* read=one deletion=final c:* deletion=merge");
-  for (String wrong : List.of("s:* deletion=last", "s:* deletion=final deletion=merge")) {
-    assertThatThrownBy(() -> ofKeys.parse(List.of(wrong.split(" ", -1)), List.of())).hasMessageContaining("takes either");
+    assertThat(
+            ofKeys.format(
+                ofKeys.parse(
+                    List.of("s:* Deletion=FINAL read=one c:* deletion=merge".split(" ", -1)),
+                    List.of())))
+        .isEqualTo("s:* read=one deletion=final c:* deletion=merge");
+    for (String wrong : List.of("s:* deletion=last", "s:* deletion=final deletion=merge")) {
+      assertThatThrownBy(() -> ofKeys.parse(List.of(wrong.split(" ", -1)), List.of()))
+          .hasMessageContaining("takes either");
+    }
+    assertThatThrownBy(
+            () ->
+                new ConsistencyRules("user", false)
+                    .parse(List.of("ann deletion=final".split(" ", -1)), List.of()))
+        .isInstanceOf(InvalidSettingException.class);
   }
-  assertThatThrownBy(() -> new ConsistencyRules("user", false).parse(List.of("ann deletion=final".split(" ", -1)), List.of())).isInstanceOf(InvalidSettingException.class);
-}
 }

@@ -39,8 +39,14 @@ public final class EntryCodec {
     return bytes;
   }
 
-  /** Encodes only an entry's version, for {@link #decodeVersion}; the contents may be unloaded. */
+  /**
+   * Encodes only an entry's version, for {@link #decodeVersion}; the contents may be unloaded. A
+   * tombstone's version is all of it, so it is merged like a row.
+   */
   public static byte[] encodeVersion(Entry entry) {
+    if (entry.hasLapsed()) {
+      return encodeSizedVersion(entry); // without its time of creation, it would be a deletion
+    }
     StoredRow row = StoredRow.of(entry);
     byte[] bytes = new byte[RowHeader.sizeOf(row)];
     RowHeader.encode(row, SENT, ByteCursor.wrap(bytes));

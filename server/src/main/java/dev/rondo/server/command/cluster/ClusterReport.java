@@ -73,7 +73,7 @@ public record ClusterReport(
   }
 
   /** A snapshot of a node's view of the cluster. */
-  public static ClusterReport of(Node node, long messagesSent, long messagesReceived) {
+  public static ClusterReport of(Node node, int leases, long messagesSent, long messagesReceived) {
     MembershipView view = node.members();
     Ring ring = node.ring();
     Map<NodeId, Long> clocks = node.clocks().offsetsMillis();
@@ -86,7 +86,7 @@ public record ClusterReport(
         ring == null ? List.of() : ring.ranges(),
         messagesSent,
         messagesReceived,
-        node.leases().count(),
+        leases,
         ring != null && ring.keepsTogether());
   }
 

@@ -89,16 +89,19 @@ public final class PostponedExpiries {
           event.key(),
           Completions.<@Nullable Entry>of(
               row -> {
-                boolean wasRenewed =
-                    row != null
-                        && row.isLive(clock.millis())
-                        && row.createdMillis() <= event.ended().endMillis();
-                if (!wasRenewed) {
+                if (row == null || !wasRenewed(event.ended(), row)) {
                   publish.accept(event.key(), event.ended());
                 }
               },
               unreadable -> publish.accept(event.key(), event.ended())));
     }
+  }
+
+  /** A renewed key may have been deleted since, or have expired later with an event of its own. */
+  private boolean wasRenewed(Entry ended, Entry row) {
+    return row.createdMillis() <= ended.endMillis()
+        && (row.isLive(clock.millis())
+            || (row.hasExpiry() && row.expireAtMillis() > ended.endMillis()));
   }
 
   private synchronized List<Event> takeBefore(long millis) {

@@ -108,15 +108,23 @@ class ConsistencyPolicyTest {
     assertThat(shuffled).containsExactlyElementsOf(levels);
   }
 
+  @Test
+  void rulesForDeletionAndForLevelsDoNotHideEachOther() {
+    ConsistencyPolicy policy =
+        new ConsistencyPolicy(
+            Consistency.QUORUM,
+            List.of(),
+            List.of(
+                new ConsistencyRule("cart:*", ConsistencyChoice.NONE, false),
+                new ConsistencyRule("*", new ConsistencyChoice(Named.ONE, Named.ONE)),
+                new ConsistencyRule("*:*", ConsistencyChoice.NONE, true)),
+            3,
+            ConsistencyChoice.NONE);
 
-@Test
-void rulesForDeletionAndForLevelsDoNotHideEachOther() {
-  ConsistencyPolicy policy = new ConsistencyPolicy(Consistency.QUORUM, List.of(),
-    List.of(new ConsistencyRule("cart:*", ConsistencyChoice.NONE, false),
-      new ConsistencyRule("*", new ConsistencyChoice(Named.ONE, Named.ONE)),
-      new ConsistencyRule("*:*", ConsistencyChoice.NONE, true)), 3, ConsistencyChoice.NONE);
-
-  assertThat(keys("cart:1 sess:1 other")).map(policy::hasFinalDeletion).containsExactly(false, true, false);
-  assertThat(policy.decide(ConsistencyChoice.NONE, keys("cart:1"))).isEqualTo(new Consistency(Named.ONE, Named.ONE));
-}
+    assertThat(keys("cart:1 sess:1 other"))
+        .map(policy::hasFinalDeletion)
+        .containsExactly(false, true, false);
+    assertThat(policy.decide(ConsistencyChoice.NONE, keys("cart:1")))
+        .isEqualTo(new Consistency(Named.ONE, Named.ONE));
+  }
 }

@@ -82,4 +82,12 @@ final class PostponedExpiriesTest {
     assertThat(postponed).isBetween(1L, 20L);
     assertThat(afterTick()).hasSize((int) postponed + 1);
   }
+
+  @Test
+  void keyThatWasRenewedAndDeletedIsNotAnnounced() {
+    row = session(1, 2 * END).asTombstone();
+    certainMillis = nowMillis;
+
+    assertThat(afterTick()).isEmpty();
+  }
 }

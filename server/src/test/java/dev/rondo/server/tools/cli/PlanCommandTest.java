@@ -106,12 +106,12 @@ class PlanCommandTest {
     assertThat(plan(2, LARGE + "--compression-ratio 0.3")).contains("must be 1 to 1000");
   }
 
-
-@Test
-void eachRegionIsPlannedForAllUsersAndEachWriteCrossesTheWanOnce() {
-  assertThat(nodes(LARGE + "--regions 2")).isEqualTo(nodes(LARGE));
-  assertThat(plan(0, LARGE + "--session-size 2000 --regions 2")).contains("1,800.0 Mbit/s each way", "3,600.0 Mbit/s from a region");
-  assertThat(plan(0, LARGE + "--json")).doesNotContain("wan");
-  assertThat(plan(2, LARGE + "--regions 0")).contains("--regions");
-}
+  @Test
+  void eachRegionIsPlannedForAllUsersAndEachWriteCrossesTheWanOnce() {
+    assertThat(nodes(LARGE + "--regions 2")).isEqualTo(nodes(LARGE));
+    assertThat(plan(0, LARGE + "--session-size 2000 --regions 2"))
+        .contains("1,800.0 Mbit/s each way", "3,600.0 Mbit/s from a region");
+    assertThat(plan(0, LARGE + "--json")).doesNotContain("wan");
+    assertThat(plan(2, LARGE + "--regions 0")).contains("--regions");
+  }
 }
