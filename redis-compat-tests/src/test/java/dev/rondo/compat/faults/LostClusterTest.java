@@ -159,7 +159,22 @@ class LostClusterTest {
     assertThat(succeed(at(node), "backup", "list"))
         .containsPattern(nameIn(output) + ".* complete .* 2200")
         .doesNotContain(last);
-    assertThat(output).contains("\"files\":" + storedFiles().size() + ",");
+    String manifest =
+        store.read(
+            store.list("single/backups/" + nameIn(output)).stream()
+                    .filter(key -> !key.endsWith("COMPLETE"))
+                    .findAny()
+                    .orElseThrow()
+                + "/MANIFEST");
+    // files with equal contents share an object
+    assertThat(storedFiles())
+        .map(key -> key.substring(key.lastIndexOf('/') + 1))
+        .hasSameElementsAs(
+            manifest
+                .lines()
+                .filter(line -> line.startsWith("file "))
+                .map(line -> line.split(" ", -1)[3])
+                .toList());
   }
 
   private static List<String> storedFiles() {

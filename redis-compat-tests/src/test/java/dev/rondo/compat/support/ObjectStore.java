@@ -148,6 +148,10 @@ public final class ObjectStore implements AutoCloseable {
         .toList();
   }
 
+  public String read(String key) {
+    return request("GET", filerPort, "/buckets/backups/" + key).body();
+  }
+
   public void delete(String key) {
     assertThat(request("DELETE", filerPort, "/buckets/backups/" + key).statusCode()).isEqualTo(204);
   }

@@ -101,7 +101,11 @@ final class SecurityReviewTest {
       assertThat(events(two, "actions"))
           .isNotEmpty()
           .allMatch(line -> line.matches("default BACKUP (PREPARE|COMMIT) .*"));
-      LocalNode.await().until(() -> two.audited("actions").contains("@" + one.address()));
+      LocalNode.await()
+          .until(
+              () ->
+                  two.audited("actions")
+                      .matches("(?s).*\"RING\",\"arguments\":\\[\"\\w+\",\"\\w+\"].*"));
     }
   }
 

@@ -127,7 +127,7 @@ public final class NodeLogbook implements ConfigSharing.Cluster {
   /** Joins and automatic replacements change the ring without a command. */
   private void auditRing(Layout layout) {
     List<String> ring =
-        layout.ringNodes().stream().map(node -> node.id() + "@" + node.address()).sorted().toList();
+        layout.ringNodes().stream().map(node -> node.id().toString()).sorted().toList();
     if (others.ring() != null && !ring.equals(auditedRing)) {
       auditedRing = ring;
       audit.succeeded("", "", "RING", ring);
