@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,12 +48,12 @@ class ClusterLibrariesTest {
   private static final String PYTHON =
       System.getenv().getOrDefault("REDIS_PY_PYTHON", "../.redis-py/bin/python");
 
-  /** Its cluster client has no SSUBSCRIBE, so it publishes to the channels of Jedis. */
-  private static final String PHPREDIS = "phpredis";
-
   private final Map<String, ClusterLibrary> libraries = new LinkedHashMap<>();
   private final List<RedisUnderTest> nodes = new ArrayList<>();
   private List<Integer> directPorts = List.of();
+
+  /** For a library that cannot receive its own messages, the one to whose channels it publishes. */
+  private final Map<String, String> receivers = new HashMap<>();
 
   @BeforeAll
   static void requireLibraries() {
@@ -88,7 +89,7 @@ class ClusterLibrariesTest {
     awaitRedirections(cluster);
     forEach(this::checkListings); // before a redirection has refreshed any map
     // Redisson loses some subscriptions when a master's slots pass to existing masters
-    named("Redisson", CHANNELS).forEach(libraries.get("Redisson")::subscribe);
+    receivers.put("Redisson", "Redisson-late");
     forEach(this::checkCommands);
   }
 
@@ -203,13 +204,14 @@ class ClusterLibrariesTest {
     }
     libraries.put(
         "redis-py" + suffix, new ExternalLibrary(PYTHON, "src/test/python/cluster.py", "" + port));
+    receivers.put("phpredis" + suffix, "Jedis"); // its cluster client has no SSUBSCRIBE
     libraries.put(
-        PHPREDIS + suffix,
+        "phpredis" + suffix,
         new ExternalLibrary(
             "php", "-d", "display_errors=stderr", "src/test/php/cluster.php", "" + port));
     forEach(
         (name, library) -> {
-          if (name.endsWith(suffix) && !name.startsWith(PHPREDIS)) {
+          if (name.endsWith(suffix) && !receivers.containsKey(name)) {
             named(name, CHANNELS).forEach(library::subscribe);
           }
         });
@@ -231,7 +233,7 @@ class ClusterLibrariesTest {
         .as("scripts of " + name)
         .isEqualTo(KEYS);
 
-    String receiver = name.replace(PHPREDIS, "Jedis");
+    String receiver = receivers.getOrDefault(name, name);
     List<String> channels = named(receiver, CHANNELS);
     ClusterLibrary subscriber = libraries.get(receiver);
     await(name + " subscribes once")

@@ -50,7 +50,6 @@ final class RedissonLibrary implements ClusterLibrary {
 
   @Override
   public void subscribe(String channel) {
-    client.getShardedTopic(channel).removeAllListeners();
     client
         .getShardedTopic(channel)
         .addListener(String.class, (from, message) -> messages.add(message));
