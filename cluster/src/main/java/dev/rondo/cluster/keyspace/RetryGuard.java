@@ -66,6 +66,25 @@ public record RetryGuard(long since, boolean isLater, LongSupplier flushedAt) {
     }
   }
 
+  /**
+   * How long ago the first attempt ran, if the key's expiry shows that; otherwise 0. A repetition
+   * that counts its time to live from then does not prolong the key.
+   *
+   * @param effect what the command would do at present
+   */
+  public long millisSinceFirst(@Nullable Entry current, Change.Effect effect, HybridInstant now) {
+    if (current == null || !current.hasExpiry() || !isChanged(current)) {
+      return 0;
+    }
+    long millis = 0;
+    if (effect instanceof Change.Expire expire) {
+      millis = expire.expireAtMillis() - current.expireAtMillis();
+    } else if (effect instanceof Change.PutString put) {
+      millis = put.expireAtMillis() - current.expireAtMillis();
+    }
+    return millis > 0 && millis <= now.millisSince(since) ? millis : 0;
+  }
+
   /** Whether a row was written since the earlier attempt. */
   public boolean isChanged(@Nullable Entry stored) {
     return (stored == null ? flushedAt.getAsLong() : stored.version().lastChange()) > since;
@@ -89,7 +108,9 @@ public record RetryGuard(long since, boolean isLater, LongSupplier flushedAt) {
         && haveEqualContents(before, after);
   }
 
-  /** A time to live was counted from the first attempt, and is counted from now again. */
+  /**
+   * A time to live was counted from the first attempt, and a transaction counts it from now again.
+   */
   private boolean haveEqualExpiry(Entry before, Entry after, HybridInstant now) {
     if (before.hasExpiry() != after.hasExpiry()) {
       return false;

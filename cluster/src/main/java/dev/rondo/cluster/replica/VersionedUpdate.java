@@ -193,7 +193,12 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     onlyNotes = false;
     refusal = null;
     try {
-      return update.applyToRow(stored, current, nowMillis);
+      Change<T> change = update.applyToRow(stored, current, nowMillis);
+      long millisAgo =
+          retryGuard == null
+              ? 0
+              : retryGuard.millisSinceFirst(current, change.effect(), versioning.clock().now());
+      return millisAgo == 0 ? change : update.applyToRow(stored, current, nowMillis - millisAgo);
     } catch (RefusedException refused) {
       if (!keepsRefusal) {
         throw refused;

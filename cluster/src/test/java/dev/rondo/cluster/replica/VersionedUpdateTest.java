@@ -212,7 +212,10 @@ class VersionedUpdateTest {
   }
 
   private Outcome<String> repeated(Entry stored, long since, Change<String> change) {
-    Update<String> update = (current, now) -> change;
+    return repeated(stored, since, (current, now) -> change);
+  }
+
+  private Outcome<String> repeated(Entry stored, long since, Update<String> update) {
     return new VersionedUpdate<>(
             versioning,
             Updates.KEY,
@@ -237,6 +240,21 @@ class VersionedUpdateTest {
         .isInstanceOf(ClusterException.class);
     long after = versioning.clock().next();
     assertThat(repeated(changed, after, sadd("c")).result()).isEqualTo("ok");
+  }
+
+  @Test
+  void repetitionCountsItsTimeToLiveFromTheFirstAttempt() {
+    long sent = RetryGuard.timeBefore(versioning.clock().next(), 1000);
+    Entry first = put(put(null, sadd("a")), Change.expire("ok", NOW - 1000 + 9000));
+
+    assertThat(
+            repeated(first, sent, (current, now) -> Change.expire("ok", now + 9000))
+                .entry()
+                .expireAtMillis())
+        .isEqualTo(first.expireAtMillis());
+    assertThat(repeated(first, sent, Change.expire("ok", NOW + 9000)).entry().expireAtMillis())
+        .as("an absolute time")
+        .isEqualTo(NOW + 9000);
   }
 
   /** Otherwise a busy node would refuse commands on a busy key. */
