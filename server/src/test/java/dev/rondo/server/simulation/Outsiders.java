@@ -43,9 +43,9 @@ final class Outsiders {
     check();
   }
 
-  /** Starts a node that was tried out alone, and then emptied or not. */
+  /** Starts a node that was flushed in another cluster, and then tried out alone. */
   void startTriedOut(SimMember node, boolean hasKeys) {
-    node.runAlone(hasKeys ? newKeys(node) : Map.of(), Outsiders::tryOut, !hasKeys);
+    node.runAlone(hasKeys ? newKeys(node) : Map.of(), Outsiders::tryOut, true);
     node.start();
     visit(node, 0);
   }
