@@ -23,7 +23,7 @@ final class Dictionary implements AutoCloseable {
   private volatile boolean isClosed;
 
   Dictionary(int id, byte[] content) {
-    ZstdContext.acquire().release(); // allocates the contexts, so that no request has to
+    ZstdContext.prepare();
     this.id = id;
     this.content = content;
     this.forWrites = new ZstdDictCompress(content, LEVEL);

@@ -98,10 +98,25 @@ public final class DictionaryDirectory implements DictionaryFiles {
   }
 
   /**
-   * Null if the copy is missing or corrupt. A file that cannot be opened is not lost, so that
-   * throws.
+   * Null if the copy is unusable. A file that cannot be opened is not lost, so that throws unless
+   * the other copy is intact.
    */
-  private static byte @Nullable [] read(Path copy) throws IOException {
+  private byte @Nullable [] read(Path copy) throws IOException {
+    try {
+      return readFile(copy);
+    } catch (FileSystemException notOpened) {
+      for (Path other : copiesOf(idOf(copy))) {
+        if (!other.equals(copy) && readFile(other) != null) {
+          LOG.warn("{} cannot be opened: {}", copy, notOpened.toString());
+          return null;
+        }
+      }
+      throw notOpened;
+    }
+  }
+
+  /** Null if the copy is missing or corrupt. */
+  private static byte @Nullable [] readFile(Path copy) throws IOException {
     try (InputStream in = Files.newInputStream(copy)) {
       byte[] bytes = in.readNBytes(MAX_FILE_BYTES);
       byte[] content =

@@ -24,9 +24,7 @@ public final class DictionaryTrainer {
   private static final double MIN_IMPROVEMENT = 0.95;
 
   /** Reused, because only the garbage collector frees a direct buffer. */
-  private static final ByteBuffer SAMPLES = ByteBuffer.allocateDirect(MAX_SAMPLE_BYTES);
-
-  private static final ByteBuffer TRAINED = ByteBuffer.allocateDirect(DICTIONARY_BYTES);
+  private static @Nullable ByteBuffer workspace;
 
   private DictionaryTrainer() {}
 
@@ -74,15 +72,19 @@ public final class DictionaryTrainer {
     if (samples.size() < MIN_TRAINING_SAMPLES) {
       return null;
     }
-    SAMPLES.clear();
-    samples.forEach(SAMPLES::put);
+    if (workspace == null) {
+      workspace = ByteBuffer.allocateDirect(MAX_SAMPLE_BYTES + DICTIONARY_BYTES);
+    }
+    ByteBuffer input = workspace.slice(0, MAX_SAMPLE_BYTES);
+    ByteBuffer trained = workspace.slice(MAX_SAMPLE_BYTES, DICTIONARY_BYTES);
+    samples.forEach(input::put);
     int[] sizes = samples.stream().mapToInt(sample -> sample.length).toArray();
-    long length = Zstd.trainFromBufferDirect(SAMPLES, sizes, TRAINED, false);
+    long length = Zstd.trainFromBufferDirect(input, sizes, trained, false);
     if (Zstd.isError(length)) {
       return null;
     }
     byte[] content = new byte[(int) length];
-    TRAINED.get(0, content);
+    trained.get(0, content);
     return content;
   }
 }

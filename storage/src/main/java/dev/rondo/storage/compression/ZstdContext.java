@@ -6,11 +6,12 @@ import com.github.luben.zstd.ZstdDecompressCtx;
 import com.github.luben.zstd.ZstdDictCompress;
 import com.github.luben.zstd.ZstdDictDecompress;
 import com.github.luben.zstd.ZstdException;
+import com.github.luben.zstd.util.Native;
 import dev.rondo.storage.bytes.ByteCursor;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,10 +24,11 @@ import org.jspecify.annotations.Nullable;
 final class ZstdContext {
   private static final int MAX_CONTEXTS = 16;
 
-  private static final List<ZstdContext> ALL =
-      Stream.generate(ZstdContext::new)
-          .limit(Math.min(MAX_CONTEXTS, 2L * Runtime.getRuntime().availableProcessors()))
-          .toList();
+  private static final int CONTEXTS =
+      Math.min(MAX_CONTEXTS, 2 * Runtime.getRuntime().availableProcessors());
+
+  /** Complete before the first dictionary exists, and constant from then on. */
+  private static final List<ZstdContext> ALL = new ArrayList<>();
 
   private final ReentrantLock lock = new ReentrantLock();
   private final ByteBuffer plain = ByteBuffer.allocateDirect(CompressedBody.MAX_PLAIN_BYTES);
@@ -39,6 +41,14 @@ final class ZstdContext {
   private @Nullable ZstdDictDecompress ofDecompressor;
 
   private ZstdContext() {}
+
+  /** Loads zstd and allocates the contexts. Unlike a static initializer, this can be retried. */
+  static synchronized void prepare() {
+    Native.load(); // before the static initializers of zstd-jni try it
+    while (ALL.size() < CONTEXTS) {
+      ALL.add(new ZstdContext());
+    }
+  }
 
   /** Locks a context. A thread usually gets the same one, which is in its CPU's cache. */
   static ZstdContext acquire() {

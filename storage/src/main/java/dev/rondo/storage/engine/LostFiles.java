@@ -91,7 +91,12 @@ final class LostFiles {
       return openWholeTable(directory, memoryBytes);
     }
     // without one table file, the others would bring back replaced and deleted rows
-    setAside(List.of(directory.log(), root.resolve(BodyDirectory.NAME), files));
+    setAside(
+        List.of(
+            directory.log(),
+            root.resolve(BodyDirectory.NAME),
+            root.resolve(DictionaryDirectory.NAME),
+            files));
     inventory.remove(inventory.missing());
     return RocksTable.open(files, memoryBytes, true);
   }

@@ -16,6 +16,14 @@ public interface Compression {
   record Figures(
       double ratio, long savedBytes, int dictionaries, int currentDictionary, boolean isRewriting) {
     public static final Figures NONE = new Figures(1, 0, 0, 0, false);
+
+    /**
+     * The ratio for all data of the store, given its plain size. It is at most that of the body
+     * log, whose saved bytes include flushed values.
+     */
+    public double overallRatio(long dataBytes) {
+      return Math.max(1, Math.min(ratio, (double) dataBytes / Math.max(1, dataBytes - savedBytes)));
+    }
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.rondo.storage.writeback;
 import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.commit.CommitQueue;
 import dev.rondo.storage.commit.DiskGuard;
+import dev.rondo.storage.compression.Dictionaries;
 import dev.rondo.storage.counts.RowCounts;
 import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.key.Key;
@@ -61,8 +62,12 @@ public final class BodyCollector {
   /** Moves that are committed together. */
   private static final int STEP_BODIES = 128;
 
-  /** Positions of the body log; the end is not included. */
-  private record Range(long start, long end) {
+  /**
+   * Positions of the body log; the end is not included.
+   *
+   * @param isForced whether an operator has asked for its rewrite
+   */
+  private record Range(long start, long end, boolean isForced) {
     boolean overlaps(BodyLog.Segment file) {
       return file.start() < end && file.start() + file.bytes() > start;
     }
@@ -70,7 +75,8 @@ public final class BodyCollector {
     Range with(@Nullable Range other) {
       return other == null
           ? this
-          : new Range(Math.min(start, other.start), Math.max(end, other.end));
+          : new Range(
+              Math.min(start, other.start), Math.max(end, other.end), isForced || other.isForced);
     }
   }
 
@@ -90,6 +96,9 @@ public final class BodyCollector {
 
   /** The files of the round in progress. */
   private @Nullable List<SparseFiles.Sparse> round;
+
+  /** Whether an ordinary round has moved bodies, which may keep a retired dictionary. */
+  private boolean hasCopied;
 
   /** Whether a round has measured the garbage since the start. */
   private boolean isMeasured;
@@ -140,7 +149,8 @@ public final class BodyCollector {
   }
 
   private void beginIfDue() {
-    Range range = toRewrite.get();
+    followCopies();
+    Range range = dueRewrite();
     if (isDue()) {
       // a little above the average, so that equal files are all taken
       double average = 1 - (double) garbageBytes() / Math.max(1, bodies.diskBytes());
@@ -148,7 +158,7 @@ public final class BodyCollector {
     } else if (range != null) {
       rewriteSome(range);
     } else if (dictionaries.isDue() && knowsAllHeads()) {
-      var unused = free(choose(survey(0, file -> false)));
+      var unused = free(choose(survey(0, file -> false), 0));
     }
   }
 
@@ -156,17 +166,40 @@ public final class BodyCollector {
    * Has the next rounds move the bodies between two positions, stored as new ones are. Never waits.
    */
   public void rewrite(long start, long end) {
-    toRewrite.updateAndGet(new Range(start, end)::with);
+    toRewrite.updateAndGet(new Range(start, end, false)::with);
+  }
+
+  /** As {@link #rewrite} for all bodies, even if they have to be stored plain. */
+  void rewriteAll() {
+    toRewrite.updateAndGet(new Range(0, bodies.end(), true)::with);
   }
 
   public boolean isRewriting() {
-    return toRewrite.get() != null;
+    return dueRewrite() != null;
+  }
+
+  /** An automatic rewrite waits for a current dictionary, unless it has to make room for one. */
+  private @Nullable Range dueRewrite() {
+    Range range = toRewrite.get();
+    Dictionaries all = bodies.dictionaries();
+    boolean waits = !all.hasCurrent() && all.count() < DictionaryLearner.MAX_DICTIONARIES;
+    return range != null && (range.isForced() || !waits) ? range : null;
+  }
+
+  /** Extends a forced rewrite to the bodies that left its range with a retired dictionary. */
+  private void followCopies() {
+    Range range = toRewrite.get();
+    if (hasCopied && range != null && range.isForced()) {
+      hasCopied = false;
+      bodies.dictionaries().retired().forEach(id -> rewrite(0, bodies.usage().endOf(id)));
+    }
   }
 
   /** The last round finds nothing to move, and deletes the dictionaries that were left. */
   private void rewriteSome(Range range) {
     commits.commitAndWait(); // so that the files have the whole range
-    List<BodyLog.Segment> freed = free(choose(survey(0, range::overlaps)));
+    // bodies may grow, so these rounds must not use the space that min-free-disk reserves
+    List<BodyLog.Segment> freed = free(choose(survey(0, range::overlaps), guard.roomBytes() / 2));
     if (freed.stream().noneMatch(range::overlaps) && !isCancelled) {
       if (bodies.segments().stream().anyMatch(range::overlaps)) {
         LOG.warn("some values were not compressed anew: the disk is too full, or they are corrupt");
@@ -222,7 +255,7 @@ public final class BodyCollector {
     SparseFiles files = survey(maxShare, file -> false);
     isMeasured = true;
     leftBytes = files.denseGarbageBytes();
-    round = choose(files);
+    round = choose(files, Long.MAX_VALUE);
   }
 
   private boolean knowsAllHeads() {
@@ -264,12 +297,12 @@ public final class BodyCollector {
     return files;
   }
 
-  private List<SparseFiles.Sparse> choose(SparseFiles files) {
+  private List<SparseFiles.Sparse> choose(SparseFiles files, long maxMovedBytes) {
     if (!knowsAllHeads()) {
       LOG.warn("no disk space is freed: the heads in a damaged file may refer to any body");
       return List.of();
     }
-    return isCancelled ? List.of() : files.emptiest(guard.freeBytes() / 4);
+    return isCancelled ? List.of() : files.emptiest(Math.min(maxMovedBytes, guard.freeBytes() / 4));
   }
 
   private void finish() {
@@ -314,6 +347,7 @@ public final class BodyCollector {
 
   /** Moves the bodies out of a file; false if one stays. */
   private boolean empties(SparseFiles.Sparse file) {
+    hasCopied |= !file.isRewritten;
     boolean isEmpty = true;
     for (int i = 0; i < file.count() && !isCancelled; i++) {
       isEmpty &= mover.moves(file.position(i), file.length(i), file.rowHash(i), file.isRewritten);

@@ -26,7 +26,7 @@ public final class DictionaryLearner implements Compression {
   private static final int MANY_DICTIONARIES = 16;
 
   /** With so many, no other is learned. Each takes up to 300 KB of memory. */
-  private static final int MAX_DICTIONARIES = 48;
+  static final int MAX_DICTIONARIES = 48;
 
   private static final Logger LOG = LoggerFactory.getLogger(DictionaryLearner.class);
 
@@ -133,8 +133,7 @@ public final class DictionaryLearner implements Compression {
     }
     int requests = rewrites.get();
     if (requests > 0) {
-      beginRewrite();
-      rewrites.addAndGet(-requests);
+      beginRewrite(requests);
     } else if (dictionaries.hasCurrent()
         && Math.abs(clock.millis() - learnedMillis) >= lifetimeMillis) {
       replaceExpired();
@@ -143,10 +142,15 @@ public final class DictionaryLearner implements Compression {
     }
   }
 
-  private void beginRewrite() {
+  /** The old dictionaries have to go even if no successor can be learned. */
+  private void beginRewrite(int requests) {
     writer.writeAll(); // waits for the writes that use a retired dictionary, and serves the sampler
-    var unused = learn(false);
-    collector.rewrite(0, bodies.end());
+    try {
+      var unused = learn(false);
+    } finally {
+      collector.rewriteAll();
+      rewrites.addAndGet(-requests);
+    }
   }
 
   /** The successor is ready first, so that no value is stored plain in between. */

@@ -84,6 +84,24 @@ class DictionariesTest {
   }
 
   @Test
+  void aCopyThatCannotBeOpenedIsReplacedIfTheOtherIsIntact() throws IOException {
+    learned().close();
+    Path first = directory.resolve("dictionaries/00000001.a");
+    Path second = first.resolveSibling("00000001.b");
+    Files.delete(first);
+    Files.createSymbolicLink(first, first);
+    try (Dictionaries dictionaries = open()) {
+      dictionaries.repair();
+    }
+    assertThat(first).hasSameBinaryContentAs(second);
+
+    Files.delete(first);
+    Files.delete(second);
+    Files.createSymbolicLink(first, first);
+    assertThatThrownBy(this::open).hasMessageContaining("cannot read a compression dictionary");
+  }
+
+  @Test
   void noFlippedBitGivesWrongBytes() {
     try (Dictionaries dictionaries = learned()) {
       byte[] stored = Objects.requireNonNull(dictionaries.recompress(KEY, value(500)));

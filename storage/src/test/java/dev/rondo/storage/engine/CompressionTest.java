@@ -9,9 +9,11 @@ import dev.rondo.storage.SimilarValues;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.Compression;
 import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.store.StoreSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -295,6 +297,80 @@ class CompressionTest {
     rewrite();
     assertThat(figures()).isEqualTo(Compression.Figures.NONE);
     assertWhole();
+  }
+
+  @Test
+  void aRewriteDoesNotUseTheReservedDiskSpace() {
+    learn();
+    store.close();
+    store =
+        TestStore.open(
+            new StoreSettings(data, 16, StoreSettings.Fsync.NO, 16 << 20, 32 << 20, 1L << 60, 3),
+            ExpiryRules.NONE);
+    rewrite();
+    assertThat(body("s0").dictionary()).isEqualTo(1);
+  }
+
+  @Test
+  void anAutomaticRewriteWaitsForADictionary() {
+    learn();
+    store.store.compression().disable();
+    parts().collector.rewrite(0, parts().bodies.end());
+    tick(3);
+    assertThat(body("s0").dictionary()).isEqualTo(1);
+
+    store.compressing();
+    tickUntil(() -> body("s0").dictionary() == 2);
+  }
+
+  @Test
+  void aRewriteFollowsTheBodiesThatTheCollectorMoves() {
+    learn();
+    synchronized (parts().collector) {
+      model.keySet().stream().filter(key -> !key.equals("s0")).toList().forEach(this::delete);
+      store.store.compression().disable();
+      store.store.compression().rewrite();
+      parts().learner.tick();
+      long end = parts().bodies.end();
+      parts().collector.collectAll();
+      assertThat(body("s0").id()).isGreaterThanOrEqualTo(end);
+    }
+    tickUntil(() -> !figures().isRewriting());
+    assertThat(figures().dictionaries()).isZero();
+    assertWhole();
+  }
+
+  @Test
+  void aRewriteGoesOnIfLearningFails() throws IOException {
+    learn();
+    Files.createDirectory(file("00000002.a.new"));
+    synchronized (parts().learner) {
+      store.store.compression().rewrite();
+      assertThatThrownBy(parts().learner::tick).isInstanceOf(StoreException.class);
+      parts().collector.tick();
+      assertThat(body("s0").isCompressed()).isFalse();
+    }
+  }
+
+  @Test
+  void dictionariesAreSetAsideWithTheirBodies() throws IOException {
+    learn();
+    store.close();
+    Path table = data.resolve("db");
+    Files.delete(table.resolve(Files.readString(table.resolve("CURRENT")).strip()));
+    store = TestStore.open(data, new OnLoss(true, false));
+
+    try (var aside = Files.newDirectoryStream(data, "unused-*")) {
+      assertThat(aside.iterator().next().resolve("dictionaries/00000001.a")).exists();
+    }
+  }
+
+  @Test
+  void theOverallRatioCountsDataOutsideTheBodyLog() {
+    Compression.Figures figures = new Compression.Figures(4, 300, 1, 1, false);
+    assertThat(figures.overallRatio(1500)).isEqualTo(1.25);
+    assertThat(figures.overallRatio(100)).as("after a flush").isEqualTo(4);
+    assertThat(figures.overallRatio(0)).isEqualTo(1);
   }
 
   @Test

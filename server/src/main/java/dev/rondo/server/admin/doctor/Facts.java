@@ -68,6 +68,7 @@ public record Facts(
    * @param isFull whether commands that add data are refused because the disk is full
    * @param isWritable false when it is full or has failed
    * @param compressionPercent the compression ratio, times 100; null from release 0.2.0
+   * @param savedBytes by compression; null if the node does not compress new values
    */
   public record Disk(
       long dataBytes,
@@ -75,7 +76,8 @@ public record Facts(
       long reservedBytes,
       boolean isFull,
       boolean isWritable,
-      @Nullable Long compressionPercent) {}
+      @Nullable Long compressionPercent,
+      @Nullable Long savedBytes) {}
 
   /**
    * How the data fits the memory.

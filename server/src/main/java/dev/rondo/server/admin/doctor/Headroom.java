@@ -70,11 +70,16 @@ public record Headroom(Survey survey, int percent, boolean needsAnswers) impleme
     long space = disk.dataBytes() + Math.max(0, disk.freeBytes() - disk.reservedBytes());
     // recent writes are not in the data files yet
     long more =
-        growth.applyAsLong(
-            other -> Math.max(other.disk().dataBytes(), other.memory().storedBytes()));
+        growth.applyAsLong(other -> Math.max(other.disk().dataBytes(), bytesOn(disk, other)));
     return overflows(disk.dataBytes(), more, space)
         ? Optional.of(describe(disk.dataBytes(), more, "usable disk", space))
         : Optional.empty();
+  }
+
+  /** The size that the keys and values of a node would have on the disk of another. */
+  private static long bytesOn(Facts.Disk receiver, Facts source) {
+    Long saved = receiver.savedBytes() == null ? null : source.disk().savedBytes();
+    return source.memory().storedBytes() - Objects.requireNonNullElse(saved, 0L);
   }
 
   private boolean overflows(long used, long more, long max) {

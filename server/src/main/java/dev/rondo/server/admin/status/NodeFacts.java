@@ -150,7 +150,8 @@ public final class NodeFacts implements Supplier<Facts> {
         StorageSettings.minFreeDisk(config),
         store.isDiskFull(),
         statistics.writable(),
-        Math.round(100 * statistics.compression().ratio()));
+        Math.round(100 * statistics.compression().ratio()),
+        config.get(StorageSettings.COMPRESSION) ? statistics.compression().savedBytes() : null);
   }
 
   private Facts.Memory memory() {
@@ -158,9 +159,10 @@ public final class NodeFacts implements Supplier<Facts> {
     MemoryPlan plan = parts.memory();
     MaxMemory limits = parts.dataLimits().maxMemory();
     boolean refuses = data.isLimitInForce() && !limits.mayEvictAny();
+    double ratio = store.compression().figures().overallRatio(data.bytes());
     return new Facts.Memory(
         data.bytes(),
-        (long) (plan.rowBytes() * store.compression().figures().ratio()) + plan.blockCacheBytes(),
+        (long) (plan.rowBytes() * ratio) + plan.blockCacheBytes(),
         refuses ? data.maxmemory() : 0,
         history.lastMinute(History.Sample::reads),
         history.lastMinute(History.Sample::diskReads),

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,12 +50,27 @@ class HeadroomTest {
 
   @Test
   void oneSmallDiskIsEnough() {
-    allHave("disk", new Facts.Disk(60 * MB, 50 * MB, 10 * MB, false, true, null));
+    allHave("disk", new Facts.Disk(60 * MB, 50 * MB, 10 * MB, false, true, null, null));
     assertThat(veto(true)).isEmpty();
     facts.put(
         new NodeId(2),
-        Layouts.facts("disk", new Facts.Disk(60 * MB, 50 * MB, 30 * MB, false, true, null)));
+        Layouts.facts("disk", new Facts.Disk(60 * MB, 50 * MB, 30 * MB, false, true, null, null)));
     assertThat(veto(true)).contains("rondo-1", "usable disk: 80.0 MB").doesNotContain("rondo-0");
+  }
+
+  @Test
+  void compressedDataNeedsItsPlainSizeOnlyOnANodeThatDoesNotCompress() {
+    LAYOUT.nodes().forEach(node -> facts.put(node.id(), saving(120 * MB)));
+    assertThat(veto(true)).isEmpty();
+    facts.put(new NodeId(2), saving(null));
+    assertThat(veto(true)).contains("rondo-1", "usable disk").doesNotContain("rondo-0");
+  }
+
+  private static Facts saving(@Nullable Long savedBytes) {
+    return Layouts.facts(
+        Map.of(
+            "disk", new Facts.Disk(60 * MB, 50 * MB, 10 * MB, false, true, 300L, savedBytes),
+            "memory", new Facts.Memory((savedBytes == null ? 60 : 180) * MB, 0, 0, 0, 0, null)));
   }
 
   @Test

@@ -12,6 +12,7 @@ import dev.rondo.server.support.json.JsonReader;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 
 /** Layouts for tests. */
 public final class Layouts {
@@ -55,8 +56,12 @@ public final class Layouts {
 
   /** The facts of a healthy node, with one field added or replaced. */
   public static Facts facts(String field, Object value) {
+    return facts(Collections.singletonMap(field, value));
+  }
+
+  static Facts facts(Map<String, Object> fields) {
     JsonObject all = JsonParser.parseString(VerdictTest.FACTS).getAsJsonObject();
-    all.add(field, JsonParser.parseString(Json.of(value)));
+    fields.forEach((field, value) -> all.add(field, JsonParser.parseString(Json.of(value))));
     return JsonReader.read(all.toString(), Facts.class);
   }
 }
