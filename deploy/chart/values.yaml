@@ -138,8 +138,9 @@ backups:
     secret: ""
   # A PersistentVolumeClaim that all nodes can mount (ReadWriteMany).
   claim: ""
-  # More often than sessions expire. For a longer interval, also raise the setting backup-max-age.
+  # More often than sessions expire.
   schedule: "*/15 * * * *"
+  # So many of the latest backups are kept, and the last one of as many days.
   keep: 7
   # How long a node may take to store its part. The first backup copies all data.
   limitSeconds: 21600

@@ -35,6 +35,7 @@ spec:
                 - {{ printf "--user=%s" . | quote }}
                 {{- end }}
                 - --keep={{ .Values.backups.keep }}
+                - --keep-daily
                 - --limit-seconds={{ int .Values.backups.limitSeconds }}
                 {{- if .Values.tls.secret }}
                 - --tls

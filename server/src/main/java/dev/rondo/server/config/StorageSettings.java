@@ -71,14 +71,14 @@ public final class StorageSettings {
           "backup-s3-ca-cert-file",
           text(),
           "",
-          "PEM file with the CAs of the S3-compatible server; empty to use AWS_CA_BUNDLE or"
+          "PEM file with the CAs of the S3-compatible server; empty to use AWS_CA_BUNDLE and"
               + " the public CAs.");
 
   public static final Setting<Integer> BACKUP_MAX_AGE =
       changeable(
           "backup-max-age",
           integer(1, Integer.MAX_VALUE),
-          3600,
+          36 * 3600,
           "Age of the last backup, in seconds, above which the doctor reports it as old.");
 
   public static final Setting<Integer> DATABASES =

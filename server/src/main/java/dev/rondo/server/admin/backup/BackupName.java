@@ -34,4 +34,9 @@ public final class BackupName {
   public static boolean isName(String text) {
     return NAME.matcher(text).matches();
   }
+
+  /** The day of a backup, in UTC. */
+  static String dayOf(String name) {
+    return name.substring(0, name.indexOf('T'));
+  }
 }

@@ -56,8 +56,9 @@ public final class NodeBackups {
    * @param directory see {@link BackupTarget#resolve}
    * @param full whether to copy all files although the previous backup has them
    * @param keep how many backups to keep; 0 to delete none
+   * @param daily whether a commit also keeps the last backup of as many days
    */
-  public record Options(String directory, boolean full, int keep) {}
+  public record Options(String directory, boolean full, int keep, boolean daily) {}
 
   private interface Work<T> {
     T run(Repository repository) throws IOException;
@@ -153,7 +154,8 @@ public final class NodeBackups {
           }
           completed.run();
           if (options.keep() > 0) {
-            new Retention(repository, self).keepComplete(name, options.keep());
+            new Retention(repository, self)
+                .keepComplete(name, options.keep(), options.daily() ? options.keep() : 0);
           }
           return Done.DONE;
         },

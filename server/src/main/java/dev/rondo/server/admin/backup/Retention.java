@@ -33,12 +33,13 @@ final class Retention {
    * <p>A regional backup displaces only those of the same data centre.
    *
    * @param name the backup that has just been completed
+   * @param days of so many days, the last complete backup is kept as well
    */
-  void keepComplete(String name, int count) throws IOException {
+  void keepComplete(String name, int count, int days) throws IOException {
     // all nodes run this in turn, and only one that finds something to delete reads all manifests
-    Expired expired = expired(BackupSet.outlines(repository), name, count);
+    Expired expired = expired(BackupSet.outlines(repository), name, count, days);
     if (!expired.backups().isEmpty()) {
-      expired = expired(BackupSet.all(List.of(repository)), name, count);
+      expired = expired(BackupSet.all(List.of(repository)), name, count, days);
     }
     for (BackupSet backup : expired.backups()) {
       repository.delete(backup.locations());
@@ -52,7 +53,7 @@ final class Retention {
 
   private record Expired(List<BackupSet> backups, Set<String> departedNodes) {}
 
-  private Expired expired(List<BackupSet> all, String name, int count) {
+  private Expired expired(List<BackupSet> all, String name, int count, int days) {
     Optional<String> region =
         all.stream()
             .filter(backup -> backup.name().equals(name))
@@ -61,6 +62,7 @@ final class Retention {
     List<BackupSet> old = new ArrayList<>();
     Set<String> everMembers = new HashSet<>(Set.of(self));
     Set<String> members = new HashSet<>();
+    Set<String> keptDays = new HashSet<>();
     int complete = 0;
     for (BackupSet backup : withoutRenamed(all)) {
       if (backup.name().compareTo(name) > 0
@@ -72,9 +74,12 @@ final class Retention {
       if (backup.name().equals(name)) {
         members.addAll(backup.nodes());
       }
+      boolean counts = backup.isComplete() && backup.region().equals(region);
+      boolean endsDay =
+          counts && keptDays.size() < days && keptDays.add(BackupName.dayOf(backup.name()));
       if (complete < count) {
-        complete += backup.isComplete() && backup.region().equals(region) ? 1 : 0;
-      } else {
+        complete += counts ? 1 : 0;
+      } else if (!endsDay) {
         old.add(backup);
       }
     }

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 
 /**
  * The server of an {@code s3://} location. Credentials come from the AWS SDK's default chain, so
@@ -19,8 +20,7 @@ import javax.net.ssl.TrustManagerFactory;
  *
  * @param url of an S3-compatible server; empty for Amazon S3
  * @param region empty for that of the SDK's default chain
- * @param caFile the CAs to trust, in PEM format; empty for {@code AWS_CA_BUNDLE}, or else the
- *     public CAs
+ * @param caFile the CAs to trust, in PEM format; empty for {@code AWS_CA_BUNDLE} and the public CAs
  */
 public record S3Endpoint(String url, String region, String caFile) {
   private static final Pattern URL =
@@ -39,7 +39,8 @@ public record S3Endpoint(String url, String region, String caFile) {
   /** Empty if the public CAs are trusted. */
   Optional<TrustManager[]> trustManagers() {
     String file = caFile.isEmpty() ? System.getenv().getOrDefault("AWS_CA_BUNDLE", "") : caFile;
-    if (file.isEmpty()) {
+    // the variable may be meant for other programs, so it only adds CAs
+    if (file.isEmpty() || (caFile.isEmpty() && !Files.isReadable(Path.of(file)))) {
       return Optional.empty();
     }
     try (InputStream pem = Files.newInputStream(Path.of(file))) {
@@ -50,6 +51,13 @@ public record S3Endpoint(String url, String region, String caFile) {
       }
       TrustManagerFactory factory =
           TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      if (caFile.isEmpty()) {
+        factory.init((KeyStore) null);
+        for (Certificate ca :
+            ((X509TrustManager) factory.getTrustManagers()[0]).getAcceptedIssuers()) {
+          trusted.setCertificateEntry("ca" + trusted.size(), ca);
+        }
+      }
       factory.init(trusted);
       return Optional.of(factory.getTrustManagers());
     } catch (IOException | GeneralSecurityException e) {

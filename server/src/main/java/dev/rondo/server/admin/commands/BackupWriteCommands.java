@@ -123,17 +123,19 @@ final class BackupWriteCommands {
     String directory = "";
     int keep = 0;
     boolean full = false;
+    boolean daily = false;
     for (Arguments in = new Arguments(call.arguments(), from); in.hasNext(); ) {
       switch (in.nextWord()) {
         case "DIRECTORY" -> directory = in.nextText();
         case "KEEP" ->
             keep =
                 Numbers.within(1, Integer.MAX_VALUE, in.nextLong(), "ERR KEEP must be 1 or more");
+        case "DAILY" -> daily = true;
         case "FULL" -> full = true;
         default -> throw CommandException.syntaxError();
       }
     }
-    return new NodeBackups.Options(directory, full, keep);
+    return new NodeBackups.Options(directory, full, keep, daily);
   }
 
   private static Completion<Optional<Written>> answeringStep(Invocation call) {

@@ -62,6 +62,11 @@ final class BackupCommand implements Callable<Integer> {
   private int keep;
 
   @Option(
+      names = "--keep-daily",
+      description = "With --all-nodes and --keep N, also keeps the last backup of each of N days.")
+  private boolean keepsDaily;
+
+  @Option(
       names = "--full",
       description = "Copies all files, including those that are in the previous backup.")
   private boolean full;
@@ -91,7 +96,7 @@ final class BackupCommand implements Callable<Integer> {
         new BackupRun(
             node,
             options,
-            keep > 0 ? List.of("KEEP", Integer.toString(keep)) : List.of(),
+            keep > 0 ? retention() : List.of(),
             Duration.ofSeconds(limitSeconds),
             region,
             warning -> spec.commandLine().getErr().println("rondo: warning: " + warning));
@@ -124,5 +129,10 @@ final class BackupCommand implements Callable<Integer> {
     }
     // the part of one member is not a snapshot of its cluster
     return allNodes || result.consistent() ? "is complete" : "is complete for this node only";
+  }
+
+  private List<String> retention() {
+    String count = Integer.toString(keep);
+    return keepsDaily ? List.of("KEEP", count, "DAILY") : List.of("KEEP", count);
   }
 }

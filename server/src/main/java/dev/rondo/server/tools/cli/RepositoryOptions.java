@@ -48,7 +48,7 @@ final class RepositoryOptions {
       defaultValue = "${env:RONDO_BACKUP_S3_CA_CERT_FILE:-}",
       description =
           "CA certificates of the S3-compatible server. Default:"
-              + " RONDO_BACKUP_S3_CA_CERT_FILE, AWS_CA_BUNDLE, or the public CAs")
+              + " RONDO_BACKUP_S3_CA_CERT_FILE, or AWS_CA_BUNDLE and the public CAs")
   private String caFile = "";
 
   boolean isGiven() {

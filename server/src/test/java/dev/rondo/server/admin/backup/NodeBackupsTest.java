@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class NodeBackupsTest {
   private static final String NAME = "20240101T000000000Z";
-  private static final Options PLAIN = new Options("", false, 0);
+  private static final Options PLAIN = new Options("", false, 0, false);
 
   private final Queue<Runnable> work = new ArrayDeque<>();
   private final List<String> outcomes = new ArrayList<>();
@@ -45,7 +45,7 @@ final class NodeBackupsTest {
   private void write(NodeBackups backups, String where, String name) {
     backups.write(
         name,
-        new Options(where, false, 0),
+        new Options(where, false, 0, false),
         Completions.of(
             written -> outcomes.add(directory.relativize(Path.of(written.location())).toString()),
             cause -> outcomes.add(cause.getMessage())));

@@ -51,7 +51,7 @@ final class RetentionTest {
     writeParts(3, "abc", "a");
     writeParts(4, "abc", "ab");
     complete(5, "abc", "ab");
-    new Retention(repository(), "a").keepComplete(name(5), 2);
+    new Retention(repository(), "a").keepComplete(name(5), 2, 0);
     assertThat(days()).containsExactly(5, 4, 3, 2);
 
     List<BackupSet> all = BackupSet.all(List.of(repository()));
@@ -65,7 +65,7 @@ final class RetentionTest {
     writeParts(1, "xyz", "xyz"); // by the previous release
     complete(2, "xbc", "xbc");
     complete(3, "abc", "abc");
-    new Retention(repository(), "a").keepComplete(name(3), 1);
+    new Retention(repository(), "a").keepComplete(name(3), 1, 0);
     assertThat(directory.resolve("backups").toFile().list()).containsExactly(name(3));
   }
 
@@ -75,7 +75,7 @@ final class RetentionTest {
     complete(2, "abc", "abc");
     complete(3, "xyz", "xyz");
     complete(4, "abc", "abc");
-    new Retention(repository(), "a").keepComplete(name(4), 1);
+    new Retention(repository(), "a").keepComplete(name(4), 1, 0);
     assertThat(days()).containsExactly(4, 3, 1);
   }
 
@@ -103,10 +103,27 @@ final class RetentionTest {
     complete(2, "abxy", "abxy");
     regional(3, "east", "ab");
     regional(4, "east", "ab");
-    new Retention(repository(), "a").keepComplete(name(4), 1);
+    new Retention(repository(), "a").keepComplete(name(4), 1, 0);
     assertThat(days()).containsExactly(4, 2, 1);
     complete(5, "abxy", "abxy");
-    new Retention(repository(), "a").keepComplete(name(5), 2);
+    new Retention(repository(), "a").keepComplete(name(5), 2, 0);
     assertThat(days()).containsExactly(5, 4, 2);
+  }
+
+  @Test
+  void frequentBackupsDoNotDisplaceTheDailyOnes() throws IOException {
+    for (int day = 1; day <= 3; day++) {
+      complete(day, "a", "a");
+    }
+    String last = "";
+    for (int hour = 1; hour <= 4; hour++) {
+      last = name(4).replace("T00", "T0" + hour);
+      new BackupWriter(directory.resolve("staging"), new FakeSource("a", "a"), new SettableClock())
+          .write(repository(), last, CheckpointMoment.NOW, false);
+    }
+
+    new Retention(repository(), "a").keepComplete(last, 3, 3);
+
+    assertThat(days()).containsExactly(4, 4, 4, 3, 2);
   }
 }

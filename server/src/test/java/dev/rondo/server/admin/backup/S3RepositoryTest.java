@@ -70,7 +70,7 @@ final class S3RepositoryTest {
   private void backUp(String... ring) throws IOException {
     String name = write(ring);
     for (String node : ring) {
-      new Retention(repository, node).keepComplete(name, 1);
+      new Retention(repository, node).keepComplete(name, 1, 0);
     }
   }
 
@@ -127,9 +127,9 @@ final class S3RepositoryTest {
   void onlyOneNodeReadsAllManifests() throws IOException {
     write("a", "b", "c", "d", "e");
     String name = write("a", "b", "c", "d", "e");
-    new Retention(repository, "a").keepComplete(name, 1);
+    new Retention(repository, "a").keepComplete(name, 1, 0);
     store.requests.clear();
-    new Retention(repository, "b").keepComplete(name, 1);
+    new Retention(repository, "b").keepComplete(name, 1, 0);
     assertThat(store.requests).filteredOn(request -> request.endsWith("MANIFEST")).hasSize(2);
     verifyTheOnlyBackup();
   }
