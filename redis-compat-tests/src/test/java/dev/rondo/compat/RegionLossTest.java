@@ -97,6 +97,8 @@ class RegionLossTest {
         "--",
         "--node-memory",
         "512mb",
+        "--cluster-request-timeout",
+        RondoCluster.PATIENCE_MILLIS,
         "--warm-up-time",
         "0",
         "--consistency-read",

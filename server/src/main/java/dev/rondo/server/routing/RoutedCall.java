@@ -8,6 +8,7 @@ import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.dispatch.Dispatcher;
+import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
@@ -183,6 +184,7 @@ sealed class RoutedCall permits RoutedScripts, RoutedTransaction {
   }
 
   final void refuse(Throwable cause, ReplyTarget target) {
+    dispatcher.reports().failedElsewhere(command, session, ErrorReplies.textOf(cause));
     dispatcher.refuse(command, cause, target);
   }
 }

@@ -45,6 +45,7 @@ public final class SlotMasters {
   /** This node's slots at each of the last ticks. */
   private final BitSet[] ownAtTick = new BitSet[OVERLAP_TICKS];
 
+  private volatile BitSet lastOwn = new BitSet();
   private volatile BitSet recentlyOwn = new BitSet();
   private volatile List<Run> lastRuns = List.of();
   private volatile long version;
@@ -59,10 +60,7 @@ public final class SlotMasters {
   boolean tick() {
     ticks++;
     List<Run> runs = runs();
-    if (!runs.equals(lastRuns)) {
-      lastRuns = runs;
-      version = ticks;
-    }
+
     boolean hasSettled = false;
     BitSet own = new BitSet(Slots.COUNT);
     for (Run run : runs) {
@@ -78,6 +76,11 @@ public final class SlotMasters {
     BitSet recent = new BitSet(Slots.COUNT);
     Arrays.stream(ownAtTick).forEach(recent::or);
     recentlyOwn = recent;
+    lastOwn = own;
+    if (!runs.equals(lastRuns)) {
+      lastRuns = runs;
+      version = ticks;
+    }
     return hasSettled;
   }
 
@@ -125,6 +128,21 @@ public final class SlotMasters {
 
   private @Nullable NodeId preferredMasterOf(int slot) {
     return state.replicas(slot).stream().filter(state::isNear).findFirst().orElse(null);
+  }
+
+  /** Whether this node was the master of a slot at the last tick. */
+  boolean wasOwnAtTick(int slot) {
+    return lastOwn.get(slot);
+  }
+
+  /** The slots of which this node was the master at the last tick because another has failed. */
+  BitSet inherited() {
+    BitSet slots = new BitSet();
+    for (Run run : lastRuns) {
+      NodeId usual = state.self().equals(run.master()) ? preferredMasterOf(run.from()) : null;
+      slots.set(run.from(), run.to(), usual != null && !state.isLive(usual));
+    }
+    return slots;
   }
 
   /** The slots whose master is none of some nodes. */

@@ -69,6 +69,9 @@ public final class StaleSlotMaps {
   @GuardedBy("this")
   private long ticks;
 
+  /** The id of the newest client at the last tick. */
+  private long lastSession;
+
   public StaleSlotMaps(SlotMasters masters, Sessions sessions) {
     this.masters = masters;
     this.sessions = sessions;
@@ -84,6 +87,15 @@ public final class StaleSlotMaps {
     noteMasters(masters.all());
     long newest = sessions.lastId();
     masters.recentlyOwn().stream().forEach(slot -> ownUntilSession.lazySet(slot, newest));
+    BitSet inherited = masters.inherited();
+    if (newest > lastSession && !inherited.isEmpty()) {
+      for (Session session : sessions.all()) {
+        if (session.id() > lastSession && session.connection().isDirect()) {
+          session.slotMap().connectedWithout(inherited);
+        }
+      }
+    }
+    lastSession = newest;
     if (hasSettled) {
       for (Session session : sessions.all()) {
         if (session.connection().isDirect() && session.subscriptions().shardChannels() > 0) {
@@ -160,12 +172,14 @@ public final class StaleSlotMaps {
 
   /** Notes that a client has sent a command on a slot to this node. */
   void routed(Session session, int slot) {
-    session.slotMap().routed(slot, masters.recentlyOwn().get(slot), masters.version());
+    session.slotMap().routed(slot, masters.wasOwnAtTick(slot), masters.version());
   }
 
   /** The slots of KEYS, whose callers expect no duplicates. */
   BitSet ofKeys(Session session) {
-    return session.slotMap().knows(masters.version()) ? masters.own() : possiblyExpected(session);
+    return session.slotMap().knows(masters.version(), masters.all().size())
+        ? masters.own()
+        : possiblyExpected(session);
   }
 
   /**

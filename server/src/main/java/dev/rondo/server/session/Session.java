@@ -38,7 +38,7 @@ public final class Session {
   private final ChosenLevels levels = new ChosenLevels();
   private final Caching caching = new Caching(this);
   private final OwnCommits ownCommits = new OwnCommits();
-  private @Nullable SlotMapEvidence slotMap;
+  private volatile @Nullable SlotMapEvidence slotMap;
 
   private volatile int database;
   private volatile RespVersion respVersion = RespVersion.RESP2;
@@ -116,7 +116,13 @@ public final class Session {
     return ownCommits;
   }
 
+  /** May be called on any thread. */
   public SlotMapEvidence slotMap() {
+    SlotMapEvidence known = slotMap;
+    return known != null ? known : firstSlotMap();
+  }
+
+  private synchronized SlotMapEvidence firstSlotMap() {
     if (slotMap == null) {
       slotMap = new SlotMapEvidence();
     }

@@ -5,12 +5,16 @@ import org.jspecify.annotations.Nullable;
 
 /** What a connection to the direct port has shown of its client's slot map. */
 public final class SlotMapEvidence {
-  /** Filling so many of 64 buckets takes about 44 different slots. */
-  private static final int CONVINCING_BUCKETS = 32;
+  /**
+   * A map that lacks one of n masters misroutes one slot in n. So it passes with a probability of
+   * e^-15.
+   */
+  private static final int SLOTS_PER_MASTER = 15;
 
   private long version;
-  private long buckets;
+  private final BitSet routed = new BitSet(0);
   private @Nullable BitSet scanned;
+  private volatile @Nullable BitSet ofAbsentMasters;
 
   SlotMapEvidence() {}
 
@@ -21,14 +25,16 @@ public final class SlotMapEvidence {
    * @param mapVersion changes whenever the slot map does
    */
   public void routed(int slot, boolean isOwn, long mapVersion) {
-    long earlier = version == mapVersion ? buckets : 0;
-    buckets = isOwn ? earlier | 1L << (slot % Long.SIZE) : 0;
+    if (version != mapVersion || !isOwn) {
+      routed.clear();
+    }
+    routed.set(slot, isOwn);
     version = mapVersion;
   }
 
   /** Whether the client has routed too many slots correctly to have an older map. */
-  public boolean knows(long mapVersion) {
-    return version == mapVersion && Long.bitCount(buckets) >= CONVINCING_BUCKETS;
+  public boolean knows(long mapVersion, int masters) {
+    return version == mapVersion && routed.cardinality() >= SLOTS_PER_MASTER * masters;
   }
 
   /** Adds the slots that earlier pages of scans covered, so that no scan narrows halfway. */
@@ -37,5 +43,19 @@ public final class SlotMapEvidence {
       slots.or(scanned);
     }
     scanned = (BitSet) slots.clone();
+  }
+
+  /**
+   * Notes the slots that this node had in place of failed nodes when the client connected.
+   * Thread-safe.
+   */
+  public void connectedWithout(BitSet slots) {
+    ofAbsentMasters = slots;
+  }
+
+  /** Whether the client could not connect to the slot's usual master at that time. Thread-safe. */
+  boolean hasMissedMasterOf(int slot) {
+    BitSet slots = ofAbsentMasters;
+    return slots != null && slots.get(slot);
   }
 }

@@ -134,7 +134,7 @@ public final class Subscriptions {
 
   /**
    * Publishes the event of a key. Cluster clients subscribe on every master, so on the direct port
-   * only the master of the key's slot sends it.
+   * only the master of the key's slot sends it, unless that was down when the client connected.
    */
   public void publishEvent(int slot, byte[] channel, byte[] message) {
     publish(
@@ -142,7 +142,10 @@ public final class Subscriptions {
         channel,
         message,
         null,
-        client -> !client.isDirect() || isOwnSlot.test(slot));
+        client ->
+            !client.connection().isDirect()
+                || isOwnSlot.test(slot)
+                || client.slotMap().hasMissedMasterOf(slot));
   }
 
   private int publish(
@@ -150,7 +153,7 @@ public final class Subscriptions {
       byte[] channel,
       byte[] message,
       @Nullable ClientConnection unanswered,
-      Predicate<ClientConnection> isReceiver) {
+      Predicate<Session> isReceiver) {
     String name = new String(channel, StandardCharsets.ISO_8859_1);
     int receivers = send(sessions(kind, name), isReceiver, unanswered, kind, channel, message);
     return kind == SubscriptionKind.CHANNEL
@@ -174,7 +177,7 @@ public final class Subscriptions {
       byte[] channel,
       byte[] message,
       @Nullable ClientConnection unanswered,
-      Predicate<ClientConnection> isReceiver) {
+      Predicate<Session> isReceiver) {
     int receivers = 0;
     for (Map.Entry<String, Subscribers> each : of(SubscriptionKind.PATTERN).entrySet()) {
       GlobPattern pattern = each.getValue().pattern();
@@ -192,7 +195,7 @@ public final class Subscriptions {
   /** Sends a message of these parts, after its type, and returns the number of receivers. */
   private static int send(
       Set<Session> to,
-      Predicate<ClientConnection> isReceiver,
+      Predicate<Session> isReceiver,
       @Nullable ClientConnection unanswered,
       SubscriptionKind kind,
       byte[]... parts) {
@@ -206,7 +209,7 @@ public final class Subscriptions {
         };
     int receivers = 0;
     for (Session session : to) {
-      if (!isReceiver.test(session.connection())) {
+      if (!isReceiver.test(session)) {
         continue;
       }
       if (session.connection() == unanswered) {

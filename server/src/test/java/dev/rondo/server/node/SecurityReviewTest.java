@@ -30,7 +30,7 @@ final class SecurityReviewTest {
   }
 
   @Test
-  void commandsAndRefusalsAreAuditedWithoutSecrets() throws IOException {
+  void commandsAndRefusalsAreAuditedWithoutSecrets() throws IOException, InterruptedException {
     try (LocalNode node = new LocalNode(directory).start()) {
       node.send(
           "ACL SETUSER ann on \">a hush\" +get",
@@ -51,6 +51,7 @@ final class SecurityReviewTest {
           "FLUSHALL");
       node.send("MONITOR");
       node.send("SHUTDOWN");
+      node.awaitShutdown();
       assertThat(events(node, "actions"))
           .containsExactly(
               "default ACL SETUSER [ann, on, >(redacted), +get] OK",
@@ -101,6 +102,14 @@ final class SecurityReviewTest {
       assertThat(events(two, "actions"))
           .isNotEmpty()
           .allMatch(line -> line.matches("default BACKUP (PREPARE|COMMIT) .*"));
+      LocalNode.await()
+          .untilAsserted(
+              () -> {
+                for (int i = 0; i < 8; i++) {
+                  one.send("EVAL \"return redis.call('dump', KEYS[1])\" 1 hush" + i);
+                }
+                assertThat(events(two, "actions")).contains("(forwarded) DUMP [] OK");
+              });
       LocalNode.await()
           .until(
               () ->

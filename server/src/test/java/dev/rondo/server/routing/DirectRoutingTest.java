@@ -281,4 +281,36 @@ final class DirectRoutingTest {
     assertThat(ofLate).contains(RecordingConnection.CLOSED);
     assertThat(ofOthers).isEmpty();
   }
+
+  @Test
+  void aStaleClientProvesNothingJustAfterTheMapHasChanged() {
+    here.run("set " + theirs + " v");
+    cluster.ring.dead.add(there.id);
+    tick(1);
+    cluster.ring.dead.clear();
+    tick(1);
+
+    IntStream.range(0, 200)
+        .forEach(i -> run("get " + cluster.keyOf(i % 2 == 0 ? here : there, i + "-")));
+
+    assertThat(run("keys *")).contains(theirs);
+  }
+
+  @Test
+  void aSubscriberThatMissedAMasterKeepsGettingItsEvents() {
+    List<String> early = new ArrayList<>();
+    List<String> late = new ArrayList<>();
+    here.runAs(direct(early), "psubscribe __key*");
+    tick(1);
+    duringRestart(
+        () -> {
+          here.runAs(direct(late), "psubscribe __key*");
+          tick(1);
+        });
+
+    publishEvent(theirs);
+
+    assertThat(early).isEmpty();
+    assertThat(late).hasSize(2);
+  }
 }

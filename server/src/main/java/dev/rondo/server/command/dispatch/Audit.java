@@ -3,6 +3,7 @@ package dev.rondo.server.command.dispatch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.server.command.Bytes;
+import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.support.audit.AuditLog;
@@ -41,12 +42,14 @@ public final class Audit {
           "cluster|weigh",
           "cluster|cancel");
 
+  private static final String FORWARDED = "(forwarded)";
   private static final int MAX_WORDS = 20;
   private static final int MAX_BULK_ACTIONS = 1024;
 
   /** The digests of bulk commands that are recorded already, with the ids of their clients. */
   private final Set<Map.Entry<Long, String>> bulkActions = ConcurrentHashMap.newKeySet();
 
+  private final boolean isForOtherNodes;
   private final AuditLog log;
 
   private final BiConsumer<String, String> listener;
@@ -58,9 +61,31 @@ public final class Audit {
    */
   public Audit(
       AuditLog log, BiConsumer<String, String> listener, BiConsumer<String, String> flushListener) {
+    this(log, listener, flushListener, false);
+  }
+
+  private Audit(
+      AuditLog log,
+      BiConsumer<String, String> listener,
+      BiConsumer<String, String> flushListener,
+      boolean isForOtherNodes) {
+    this.isForOtherNodes = isForOtherNodes;
     this.flushListener = flushListener;
     this.listener = listener;
     this.log = log;
+  }
+
+  /**
+   * The client's node audits a forwarded command, because it knows the user. But it cannot see what
+   * a script does.
+   */
+  Audit forOtherNodes() {
+    return new Audit(log, listener, flushListener, true);
+  }
+
+  /** Whether a command may have to be recorded, which happens when its reply is encoded. */
+  public static boolean mayRecord(Command command) {
+    return AuditedCommands.includes(command.spec(), command.arguments());
   }
 
   /**
@@ -69,13 +94,13 @@ public final class Audit {
    * @param error null if it has succeeded
    */
   void ran(CommandSpec spec, byte[][] call, Session session, @Nullable String error) {
-    if (!AuditedCommands.includes(spec, call)) {
+    if (!AuditedCommands.includes(spec, call) || (isForOtherNodes && !session.isScript())) {
       return;
     }
     Stream<String> arguments = AuditedCommands.arguments(spec, call, session.database());
     AuditLog.Event event =
         new AuditLog.Event(
-            session.access().user(),
+            isForOtherNodes ? FORWARDED : session.access().user(),
             session.connection().remoteAddress(),
             AuditLog.actionOf(spec.name()),
             // in a mistyped command, a secret can be anywhere

@@ -33,9 +33,9 @@ public final class CommandReports {
     return new CommandReports(CommandObserver.NONE, new Monitors(clock), Audit.NONE, nanoClock);
   }
 
-  /** For forwarded commands. The client's node audits them, because it knows the user. */
-  CommandReports withoutAudit() {
-    return new CommandReports(observer, monitors, Audit.NONE, nanoClock);
+  /** For forwarded commands. */
+  CommandReports forOtherNodes() {
+    return new CommandReports(observer, monitors, audit.forOtherNodes(), nanoClock);
   }
 
   /** The observer of every command. */
@@ -75,6 +75,11 @@ public final class CommandReports {
   /** Audits a command that succeeds without a reply. */
   public void audit(Invocation call) {
     audit.ran(call.spec(), call.arguments(), call.session(), null);
+  }
+
+  /** Audits a command that has failed on its way to another node. */
+  public void failedElsewhere(Command command, Session session, String error) {
+    audit.ran(command.spec(), command.arguments(), session, error);
   }
 
   /** Records in the statistics that a command was rejected. */

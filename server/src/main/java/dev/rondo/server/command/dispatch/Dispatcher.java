@@ -79,7 +79,7 @@ public final class Dispatcher implements CommandContext {
    * the given keyspace, and neither forwards nor blocks them.
    */
   public Dispatcher forOtherNodes(Keyspace target) {
-    return local(table.withOwnNames(), target, checks, reports.withoutAudit(), policy);
+    return local(table.withOwnNames(), target, checks, reports.forOtherNodes(), policy);
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.rondo.server.edge.net;
 import dev.rondo.resp.ProtocolException;
 import dev.rondo.resp.RequestDecoder;
 import dev.rondo.resp.RequestSink;
+import dev.rondo.server.command.dispatch.Audit;
 import dev.rondo.server.command.dispatch.Verdict;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.StreamTarget;
@@ -259,6 +260,7 @@ final class ConnectionInput implements RequestSink {
     ReplyQueue.Place place = new ReplyQueue.Place();
     reply.open = order.begin(command);
     reply.place = place;
+    reply.command = command;
     reply.failedCommits = output.failedCommits();
     reply.weight = flow.opened(command);
     replies.reserve(place, session.replyMode() != ReplyMode.ON);
@@ -333,6 +335,7 @@ final class ConnectionInput implements RequestSink {
     private boolean always;
     private ReplyQueue.@Nullable Place place;
     private PipelineOrder.@Nullable Open open;
+    private @Nullable Command command;
     private long weight;
 
     /** See {@link CommitGate#failures}. */
@@ -353,6 +356,10 @@ final class ConnectionInput implements RequestSink {
         connection.closeNow();
       } else if (channel.isActive()) {
         write(reply);
+        return;
+      }
+      if (command != null && Audit.mayRecord(command)) {
+        replies.give(reply, true); // closing the connection must not hide an action
       }
     }
 

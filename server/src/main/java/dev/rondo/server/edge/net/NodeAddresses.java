@@ -73,13 +73,33 @@ public record NodeAddresses(
     Setting<Integer> mapped =
         plainPort == 0 ? ClusterSettings.ANNOUNCE_TLS_PORT : ClusterSettings.ANNOUNCE_PORT;
     return new NodeAddresses(
-        bound,
+        ofBus(bound, announced),
         busPort,
         new NodeAddress(
             announced,
             ClusterSettings.announced(config, ClusterSettings.ANNOUNCE_BUS_PORT, busPort)),
         new NodeAddress(
             forClients(config, announced), ClusterSettings.announced(config, mapped, port)));
+  }
+
+  /** A further address may be a public one, for clients only. */
+  static List<BindAddress> ofBus(List<BindAddress> bound, String announced) {
+    if (bound.size() == 1 || bound.get(0).isWildcard()) {
+      return bound;
+    }
+    List<InetAddress> told = resolve(announced).toList();
+    List<BindAddress> chosen =
+        bound.stream()
+            .filter(
+                each ->
+                    each.equals(bound.get(0))
+                        || isLoopback(each.host())
+                        || resolve(each.host()).anyMatch(told::contains))
+            .toList();
+    // behind NAT, any of the others may be the announced one
+    return !isLoopback(announced) && chosen.stream().allMatch(each -> isLoopback(each.host()))
+        ? bound
+        : chosen;
   }
 
   private static String forClients(Config config, String announced) {

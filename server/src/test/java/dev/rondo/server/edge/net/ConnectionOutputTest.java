@@ -284,4 +284,15 @@ final class ConnectionOutputTest {
     client.connection.push(out -> out.bulk(new byte[NetFixture.SOFT_PUSH_BYTES]));
     client.channel.runPendingTasks();
   }
+
+  @Test
+  void actionIsAuditedAlthoughItsClientHasLeft() {
+    NetFixture.Client client = net.connect();
+    client.send("ADMIN a");
+    client.leave();
+
+    net.answerNext();
+
+    assertThat(net.audited).containsExactly("ADMIN");
+  }
 }

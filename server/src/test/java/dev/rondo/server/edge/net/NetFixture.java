@@ -77,6 +77,7 @@ final class NetFixture implements AutoCloseable {
   final CommitStore store = new CommitStore();
   final NetworkMemory memory;
   final WaitingMemory waitingMemory;
+  final List<String> audited = new ArrayList<>();
   final Sessions sessions = new Sessions();
   final OpenRequests openRequests = new OpenRequests(1);
 
@@ -134,12 +135,20 @@ final class NetFixture implements AutoCloseable {
                         .transactionsRunBy(Keyspace::transact),
                     row("exec", 2, unanswered::add).flags(CommandFlag.ENDS_TRANSACTION),
                     row("pop", 2, unanswered::add).flags(CommandFlag.BLOCKING),
+                    row("admin", 2, unanswered::add).flags(CommandFlag.ADMIN),
                     row("big", 2, NetFixture::big),
                     row("join", 1, call -> call.replyAlways(out -> out.simple("joined"))),
                     row("bye", 1, NetFixture::bye))),
             new Replica(store, clock, new HybridClock(clock), Deletions.PURGE).keyspace(),
             CommandChecks.withoutLimits(pause, clock),
-            new CommandReports(CommandObserver.NONE, monitors, Audit.NONE, () -> 0),
+            new CommandReports(
+                CommandObserver.NONE,
+                monitors,
+                new Audit(
+                    (kind, event) -> audited.add(event.action()),
+                    (what, who) -> {},
+                    (what, who) -> {}),
+                () -> 0),
             () -> ConsistencyPolicy.of(Consistency.ONE));
     context =
         new NetworkContext(
