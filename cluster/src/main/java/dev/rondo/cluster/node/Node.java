@@ -349,6 +349,11 @@ public final class Node implements Inbox {
         });
   }
 
+  /** Adds a task that runs when a new ring is in use, and the members are those of its cluster. */
+  public void afterRingChange(Runnable task) {
+    rings.addListener((before, after) -> task.run());
+  }
+
   /** Replicas follow from the ring's data centres, so gossip must not name another. */
   private static Member placedAsIn(@Nullable Ring ring, Member member) {
     String placed =

@@ -78,6 +78,11 @@ public final class ClusterMerge {
   /** The keys whose late deletions are in flight. These must not wait for their own handover. */
   private final Set<Key> deleting = ConcurrentHashMap.newKeySet();
 
+  /**
+   * The keys whose late deletions a request has caused. A repetition could wait for that request.
+   */
+  private final Set<Key> deletedOnDemand = ConcurrentHashMap.newKeySet();
+
   // Changed with this object's lock.
   private volatile FormerSlots pending;
   private volatile @Nullable Run running;
@@ -151,6 +156,7 @@ public final class ClusterMerge {
         return;
       }
       run = new Run(node.local().nextHybridTime());
+      deletedOnDemand.clear();
       running = run;
     }
     LOG.info("handing this node's data over to the cluster that it has entered");
@@ -217,8 +223,12 @@ public final class ClusterMerge {
     long deletedAt = row.entry().clock().version().notedDeletion();
     if (deletedAt == 0) {
       send.run();
-      return;
+    } else {
+      delete(key, deletedAt, Completions.then(done, deleted -> send.run()));
     }
+  }
+
+  private void delete(Key key, long deletedAt, Completion<Done> done) {
     deleting.add(key);
     node.keyspace()
         .transact(
@@ -226,8 +236,7 @@ public final class ClusterMerge {
             Consistency.QUORUM,
             Transaction.of(
                 Transaction.Kind.BOUND_HERE, view -> view.update(key, new LateDeletion(deletedAt))),
-            Completions.after(
-                () -> deleting.remove(key), Completions.then(done, deleted -> send.run())));
+            Completions.after(() -> deleting.remove(key), done));
   }
 
   /** Hands over the row of a key that a request needs. The answer is OK if there is none, too. */
@@ -239,12 +248,24 @@ public final class ClusterMerge {
     Consumer<@Nullable Entry> send =
         row -> {
           Run run = running;
+          long deletedAt =
+              row == null || row.isUnreadable() ? 0 : row.clock().version().notedDeletion();
           if (deleting.contains(key) || !(isDue(key, row) || awaitsFormerRing())) {
             done.success(Done.DONE);
           } else if (run == null) {
             answer.accept(Message.Status.NOT_READY);
-          } else {
+          } else if (deletedAt == 0 || deletedOnDemand.contains(key)) {
             node.rows().send(key, run.since(), done);
+          } else {
+            delete(
+                key,
+                deletedAt,
+                Completions.then(
+                    done,
+                    deleted -> {
+                      deletedOnDemand.add(key);
+                      node.rows().send(key, run.since(), done);
+                    }));
           }
         };
     node.local().storedHere(key, false, Completions.<@Nullable Entry>then(done, send));
@@ -262,6 +283,7 @@ public final class ClusterMerge {
   private synchronized void finish(Run run) {
     if (run.equals(running)) {
       running = null;
+      deletedOnDemand.clear();
       save(FormerSlots.NONE);
       announce();
       LOG.info("this node's data is handed over");

@@ -94,7 +94,10 @@ record Grants(Map<Part, List<String>> parts) {
         : all.stream().filter(rule -> all.size() == 1 || !rule.equals(NOPASS)).toList();
   }
 
-  /** Categories overlap, so after the rules that both begin with, every denial wins. */
+  /**
+   * Categories overlap, so after the rules that both begin with, a denial wins unless both make the
+   * same exception.
+   */
   private static List<String> commandsOfBoth(List<String> own, List<String> limit) {
     int common = commonPrefix(own, limit);
     List<String> rest = limit.subList(common, limit.size());
@@ -103,8 +106,18 @@ record Grants(Map<Part, List<String>> parts) {
         .skip(common)
         .filter(rule -> isDenial(rule) || rest.contains(rule) || rest.contains("+@all"))
         .forEach(both::add);
-    rest.stream().filter(Grants::isDenial).forEach(both::add);
+    both.addAll(
+        rest.stream().filter(rule -> isDenial(rule) && !enforces(both, rule, rest)).toList());
     return both;
+  }
+
+  /** Whether some rules have a denial of a limit, with no exception that the limit lacks. */
+  private static boolean enforces(List<String> rules, String denial, List<String> limit) {
+    List<String> exceptions = limit.subList(limit.lastIndexOf(denial), limit.size());
+    return rules.contains(denial)
+        && rules.stream()
+            .skip(rules.lastIndexOf(denial))
+            .allMatch(rule -> isDenial(rule) || exceptions.contains(rule));
   }
 
   /**

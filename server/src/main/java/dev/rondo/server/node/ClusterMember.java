@@ -164,7 +164,8 @@ final class ClusterMember implements OtherNodes {
         config.get(ClusterSettings.DIRECT_PORT) == 0 ? null : followMasters(state, clients);
     this.keyspace = new FanOutKeyspace(peers, node.keyspace(), replica, node.flushes()::flush);
     Metadata metadata = base.data().metadata();
-    node.beforeJoining(ring -> metadata.yieldToCluster(ring.epoch()));
+    node.beforeJoining(ring -> metadata.yieldToCluster(ring.epoch(), node.ring() != null));
+    node.afterRingChange(metadata::joined);
     this.exchange = new MetadataExchange(peers, base.background(), metadata);
     this.sharedUsers =
         new SharedUsers(

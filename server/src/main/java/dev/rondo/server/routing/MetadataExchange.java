@@ -77,17 +77,18 @@ public final class MetadataExchange implements RequestHandlers.Feature, Exchange
 
   private void check() {
     start();
+    long joins = metadata.joins(); // before the partners, which a join changes
     List<NodeId> live = partners();
     pulled.retainAll(Set.copyOf(live));
-    live.stream().filter(node -> !pulled.contains(node)).forEach(this::pull);
+    live.stream().filter(node -> !pulled.contains(node)).forEach(node -> pull(node, joins));
     if (!live.isEmpty() && peers.nanoTime() - turnNanos >= PULL_NANOS) {
       turnNanos = peers.nanoTime();
       turn = (turn + 1) % live.size();
-      pull(live.get(turn));
+      pull(live.get(turn), joins);
     }
   }
 
-  private void pull(NodeId node) {
+  private void pull(NodeId node, long joins) {
     if (!inFlight.add(node)) {
       return;
     }
@@ -105,7 +106,8 @@ public final class MetadataExchange implements RequestHandlers.Feature, Exchange
         node,
         new ForwardRequest.PullMetadata(metadata.items().digest()),
         Function.identity(),
-        Completions.then(done, theirs -> tasks.merge(() -> MetadataCodec.decode(theirs), done)));
+        Completions.then(
+            done, theirs -> tasks.merge(() -> MetadataCodec.decode(theirs), joins, done)));
   }
 
   @Override
@@ -122,7 +124,10 @@ public final class MetadataExchange implements RequestHandlers.Feature, Exchange
         .on(
             ForwardRequest.PushMetadata.class,
             (at, m, done) ->
-                asMember(done, () -> tasks.merge(() -> MetadataCodec.decode(m.items()), done)))
+                asMember(
+                    done,
+                    () ->
+                        tasks.merge(() -> MetadataCodec.decode(m.items()), metadata.joins(), done)))
         .on(
             ForwardRequest.PullMetadata.class,
             (at, m, done) ->

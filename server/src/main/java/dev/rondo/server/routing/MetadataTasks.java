@@ -1,5 +1,6 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.ClusterException;
 import dev.rondo.server.support.metadata.Items;
 import dev.rondo.server.support.metadata.Metadata;
 import dev.rondo.storage.Completion;
@@ -15,13 +16,13 @@ record MetadataTasks(Metadata metadata, Executor background) {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataTasks.class);
 
   /** Completes with an empty reply when the items are in effect. */
-  void merge(Supplier<Items> decoder, Completion<byte[]> done) {
+  void merge(Supplier<Items> decoder, long joins, Completion<byte[]> done) {
     run(
         () -> {
           Items theirs = decoder.get();
           try {
-            if (!theirs.isEmpty()) {
-              metadata.merge(theirs);
+            if (!theirs.isEmpty() && !metadata.merge(theirs, joins)) {
+              throw ClusterException.unavailable("this node is entering another cluster");
             }
           } catch (UncheckedIOException e) {
             LOG.warn("received metadata is in effect, but is not saved yet: {}", e.getMessage());
@@ -38,6 +39,9 @@ record MetadataTasks(Metadata metadata, Executor background) {
             T result;
             try {
               result = task.get();
+            } catch (ClusterException e) {
+              done.failure(e);
+              return;
             } catch (RuntimeException e) {
               LOG.warn("metadata could not be exchanged", e);
               done.failure(e);

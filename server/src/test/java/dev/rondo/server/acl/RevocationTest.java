@@ -220,4 +220,11 @@ final class RevocationTest {
         .filter(number -> setOf(history.get(number).command().revokes()).contains(right))
         .anyMatch(number -> grants.stream().noneMatch(grant -> grant.seen().contains(number)));
   }
+
+  @Test
+  void concurrentRevocationsKeepAnExceptionThatBothHave() throws RuleException {
+    Node one = new Node(1, 0).run("-@all +get +ping -@write +del");
+    Node two = new Node(2, 0).pull(one).run("-ping");
+    assertThat(one.run("-get").pull(two).rights()).isEqualTo(setOf("u del"));
+  }
 }

@@ -264,4 +264,18 @@ final class SharedUsersTest {
     one.start("second", FIRST_FILE);
     assertValid("default", "third");
   }
+
+  @Test
+  void onlyChangesOfThisRunWithoutARingSurviveAJoin() throws RuleException {
+    two.boot("first", FIRST_FILE);
+    two.set("default", "resetpass >third");
+    two.boot("first", FIRST_FILE);
+    two.set("shop", "resetpass >second");
+    two.users.delete(List.of("former"));
+    two.metadata.yieldToCluster(1, false);
+    two.confirm();
+    assertValid("default", "first");
+    assertValid("shop", "second");
+    assertValid("former");
+  }
 }

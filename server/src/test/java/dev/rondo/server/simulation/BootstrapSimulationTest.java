@@ -209,4 +209,31 @@ final class BootstrapSimulationTest {
           assertThat(reply(cluster, empty, "GET a")).isEqualTo("1");
         });
   }
+
+  @Test
+  void aRequestDuringTheHandoverSeesADeletionOfTheProvisionalCluster() {
+    Seeds.run(
+        Seeds.count(1, 3),
+        simulation -> {
+          SimCluster cluster = withSeeds(simulation, 3, 3);
+          SimMember old = cluster.member(0);
+          SimMember lone = cluster.member(2);
+          startApart(cluster, List.of(old, cluster.member(1)));
+          reply(cluster, old, "SET a 1");
+          startApart(cluster, List.of(lone));
+          reply(cluster, lone, "DEL a");
+          // these have a lower slot, so they are handed over first
+          IntStream.range(0, 500).forEach(i -> reply(cluster, lone, "DEL {b}" + i));
+          cluster.network.heal();
+          simulation.runUntil(
+              "all know the donor",
+              LIMIT,
+              () ->
+                  cluster.members.stream()
+                      .noneMatch(each -> each.node().state().donors().isEmpty()));
+          assertThat(reply(cluster, old, "EXISTS a")).isEqualTo("0");
+          cluster.heal();
+          assertThat(reply(cluster, old, "EXISTS a")).isEqualTo("0");
+        });
+  }
 }

@@ -118,7 +118,8 @@ final class SimFrontEnd implements ForwardHandler {
     this.metadata = new Metadata(disk, replica::nextHybridTime, state.self().actor());
     this.exchange = new MetadataExchange(peers, Runnable::run, metadata);
     this.sharedUsers = new SharedUsers(users, metadata, Runnable::run, exchange, () -> true);
-    node.beforeJoining(ring -> metadata.yieldToCluster(ring.epoch()));
+    node.beforeJoining(ring -> metadata.yieldToCluster(ring.epoch(), node.ring() != null));
+    node.afterRingChange(metadata::joined);
     this.forwards = forwardService(pause, awaited);
   }
 

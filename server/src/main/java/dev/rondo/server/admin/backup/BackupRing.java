@@ -74,17 +74,17 @@ public record BackupRing(
         dataCentres.keySet().stream().filter(counts).filter(id -> !parts.contains(id)).toList();
     List<String> present =
         parts.stream().map(dataCentres::get).filter(Objects::nonNull).distinct().toList();
-    if (region == null && present.size() == 1 && Set.copyOf(dataCentres.values()).size() > 1) {
-      return Optional.of(
-          "only the data centre %1$s takes part; --data-centre %1$s backs it up alone"
-              .formatted(present.get(0)));
-    }
+    String advice =
+        region == null && present.size() == 1 && Set.copyOf(dataCentres.values()).size() > 1
+            ? "; --data-centre %s backs up that data centre alone".formatted(present.get(0))
+            : "";
     for (List<String> ofSlots : replicas) {
       if (2 * ofSlots.stream().filter(missing::contains).count()
           >= ofSlots.stream().filter(counts).count()) {
         return Optional.of(
             "some slots lack a majority of their replicas, because these nodes have no part: "
-                + String.join(" ", missing));
+                + String.join(" ", missing)
+                + advice);
       }
     }
     return Optional.empty();

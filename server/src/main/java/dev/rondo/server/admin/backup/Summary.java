@@ -46,6 +46,11 @@ public record Summary(
 
   /** Why the number of keys in the parts is implausible; empty if it is not. */
   public Optional<String> shortfall(long found) {
+    return shortfall(keys, found);
+  }
+
+  /** The same for the cluster's number of keys, which is null if it is unknown. */
+  public static Optional<String> shortfall(@Nullable Long keys, long found) {
     return keys == null || found >= keys - keys / 10 - COUNT_TOLERANCE
         ? Optional.empty()
         : Optional.of("the parts have %,d keys, but the cluster had %,d".formatted(found, keys));

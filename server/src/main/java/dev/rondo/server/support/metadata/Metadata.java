@@ -2,6 +2,7 @@ package dev.rondo.server.support.metadata;
 
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,6 +33,9 @@ public final class Metadata {
   private final Object saving = new Object();
   private volatile Items items;
   private volatile Items saved;
+  private final Map<String, Item> usersAtStart;
+  private long joins;
+  private boolean isJoining;
 
   /**
    * @param nextTime gives a hybrid time after everything that this node knows of
@@ -43,6 +47,7 @@ public final class Metadata {
     this.node = node;
     this.items = disk.load();
     this.saved = items;
+    this.usersAtStart = items.in(Namespace.USERS);
   }
 
   public long node() {
@@ -121,8 +126,41 @@ public final class Metadata {
   /** Merges and saves another node's items. They take effect even if the disk fails. */
   public void merge(Items theirs) {
     add(theirs);
+    applyMerged();
+  }
+
+  /**
+   * As {@link #merge(Items)}, but returns false instead if the items may be of a former cluster.
+   *
+   * @param joinsBefore the {@link #joins} when their sender was known to be a member
+   */
+  public boolean merge(Items theirs, long joinsBefore) {
+    synchronized (this) {
+      if (isJoining || joins != joinsBefore) {
+        return false;
+      }
+      add(theirs);
+    }
+    applyMerged();
+    return true;
+  }
+
+  private void applyMerged() {
     listeners.forEach(Runnable::run);
     save();
+  }
+
+  /** How many clusters this node has joined since its start. */
+  public synchronized long joins() {
+    return joins;
+  }
+
+  /** Ends a {@link #yieldToCluster}, once the nodes of the former cluster are refused. */
+  public synchronized void joined() {
+    if (isJoining) {
+      isJoining = false;
+      joins++;
+    }
   }
 
   /**
@@ -130,11 +168,20 @@ public final class Metadata {
    * about to join. The listeners run at the first {@link #merge}.
    *
    * @param epoch of its ring; what a node brought earlier wins, whatever the clocks say
+   * @param hadRing if not, the changes of users since the start were meant for this cluster, and
+   *     stay
    */
-  public void yieldToCluster(long epoch) {
+  public void yieldToCluster(long epoch, boolean hadRing) {
     synchronized (saving) {
       synchronized (this) {
-        items = items.yielding(new Stamp(Long.MIN_VALUE / 2 - epoch, node));
+        Map<String, Item> kept = new HashMap<>(hadRing ? Map.of() : items(Namespace.USERS));
+        usersAtStart.forEach(kept::remove);
+        kept.replaceAll((name, item) -> Item.of(item.stamp(), item.text())); // without versions
+        items =
+            items
+                .yielding(new Stamp(Long.MIN_VALUE / 2 - epoch, node))
+                .merge(Namespace.USERS, kept);
+        isJoining = true;
       }
       save();
     }

@@ -142,6 +142,12 @@ final class BackupRun {
     }
   }
 
+  /** The lower of two counts, because a flush since the first must not look like a loss. */
+  private @Nullable Long recount(@Nullable Long keys) {
+    Long after = keys == null ? null : countKeys();
+    return keys != null && after != null && after < keys ? after : keys;
+  }
+
   private List<Address> liveNodes(Map<Address, String> down)
       throws IOException, InterruptedException {
     if (isSingleNode()) {
@@ -176,7 +182,13 @@ final class BackupRun {
     Map<Address, RedisValue> parts = Map.of();
     List<BackupRing> rings = outcome == Outcome.TAKEN ? snapshot.rings() : List.of();
     boolean hasAllRings = !rings.isEmpty() && rings.size() == snapshot.participants().size();
-    if (hasAllRings && isReported(gap(rings, rings.stream().map(BackupRing::node).toList()))) {
+    long found = rings.stream().mapToLong(BackupRing::keys).sum();
+    Long expected =
+        hasAllRings && Summary.shortfall(keys, found).isPresent() ? recount(keys) : keys;
+    if (hasAllRings
+        && isReported(
+            gap(rings, rings.stream().map(BackupRing::node).toList())
+                .or(() -> Summary.shortfall(expected, found)))) {
       snapshot.cancel(); // no retention would delete the parts of scheduled runs that keep failing
     } else if (outcome == Outcome.TAKEN) {
       parts = snapshot.write();
@@ -186,19 +198,18 @@ final class BackupRun {
               + " one snapshot, and no old backup is deleted");
       parts = snapshot.writeIndependently(List.of());
     }
-    Summary summary = summaryOf(parts, keys);
+    Summary summary = summaryOf(parts, expected);
     boolean hasAllKeys =
         !parts.isEmpty()
             && snapshot.failures().isEmpty()
-            && !isReported(rings.isEmpty() ? gapByGossip(snapshot) : gap(rings, summary.nodes()))
-            && !(hasAllRings
-                && isReported(summary.shortfall(rings.stream().mapToLong(BackupRing::keys).sum())));
+            && !isReported(rings.isEmpty() ? gapByGossip(snapshot) : gap(rings, summary.nodes()));
     if (hasAllKeys && !snapshot.absent().isEmpty()) {
-      warnings.accept("unreachable nodes have no part; most replicas of each key have one");
+      warnings.accept(
+          "unreachable nodes have no part; most replicas of each key have one."
+              + " Writes that only those nodes have, as at LOCAL_QUORUM in a lost data centre, are missing");
     }
     Map<Address, IOException> undeleted = Map.of();
     if (hasAllKeys && outcome == Outcome.TAKEN) {
-
       snapshot.failures().putAll(snapshot.commit(summary.encode(), List.of()));
       // old backups are deleted only once the new one is complete in all repositories
       if (!keep.isEmpty() && snapshot.failures().isEmpty()) {
@@ -245,10 +256,7 @@ final class BackupRun {
       nodes.add(ClusterQueries.field(part.fields(), "node").toString());
       bytes += ClusterQueries.field(part.fields(), "bytes").number();
     }
-    // a flush since the first count must not look like a loss
-    Long after = keys == null || parts.isEmpty() ? null : countKeys();
-    Summary summary =
-        Summary.of(nodes, bytes, keys != null && after != null && after < keys ? after : keys);
+    Summary summary = Summary.of(nodes, bytes, parts.isEmpty() ? keys : recount(keys));
     return region == null ? summary : summary.limitedTo(region);
   }
 

@@ -30,7 +30,7 @@ final class BackupRingTest {
     "abx,, true",
     "ax,, false",
     "axqr,, false",
-    "abc,, false",
+    "abc,, true",
     "ab, east, true",
     "ax, east, false",
     "x, west, true",

@@ -132,4 +132,17 @@ final class MetadataTest {
             .merge(one(Namespace.USER_VERSIONS, "dropped 1", 1, ""));
     assertThat(all.withoutOrphans().in(Namespace.USER_VERSIONS)).containsOnlyKeys("kept 1");
   }
+
+  @Test
+  void itemsRequestedBeforeAJoinHasEndedAreDropped() {
+    Items former = one(Namespace.SETTINGS, "maxmemory", 5, "1");
+    metadata.yieldToCluster(1, true);
+    long joins = metadata.joins();
+    assertThat(metadata.merge(former, joins)).isFalse();
+    metadata.joined();
+    assertThat(metadata.merge(former, joins)).isFalse();
+    assertThat(metadata.items()).isEqualTo(Items.EMPTY);
+    assertThat(metadata.merge(former, metadata.joins())).isTrue();
+    assertThat(metadata.items()).isEqualTo(former);
+  }
 }

@@ -3,6 +3,8 @@ package dev.rondo.server.tools.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.server.admin.backup.BackupRing;
+import dev.rondo.server.support.json.Json;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -293,6 +295,7 @@ class ClusterViewsTest {
                     "*2\r\n:0\r\n:16383\r\n",
                     shardNode(server.getLocalPort(), "online") + shardNode(1, "fail"))
                 .replace(bulk("::1"), bulk("127.0.0.1")));
+    answers.put("INFO", bulk("redis_version:7.0.0\r\n"));
     answers.put("SELECT 0", "+OK\r\n");
     answers.put(
         "ENTRY k",
@@ -318,6 +321,7 @@ class ClusterViewsTest {
   @Test
   void aNodeAloneShowsWhatItHasUnderAKey() {
     answers.put("INFO cluster", bulk("# Cluster\r\ncluster_enabled:0\r\n"));
+    answers.put("INFO", bulk("redis_version:7.0.0\r\n"));
     answers.put("SELECT 0", "+OK\r\n");
     answers.put(
         "ENTRY k",
@@ -408,5 +412,18 @@ class ClusterViewsTest {
         .isEqualTo(
             "rondo: 127.0.0.1:%d: ERR This instance has cluster support disabled"
                 .formatted(server.getLocalPort()));
+  }
+
+  @Test
+  void aBackupWithTooFewKeysIsNotWritten() {
+    answerBackups(3);
+    answers.put("PING", "+PONG\r\n");
+    answers.put("INFO", bulk("redis_version:7.0.0\r\n"));
+    answers.put("SELECT 0", "+OK\r\n");
+    answers.put("DBSIZE", ":1000\r\n");
+    answers.put("BACKUP RING", bulk(Json.of(BackupRing.single("b", 3))));
+    assertThat(run("backup", "--all-nodes")).as("%s after %s", err, requests).isEqualTo(1);
+    assertThat(err.toString()).contains("the parts have 3 keys");
+    assertThat(requests).contains("BACKUP STEP CANCEL").doesNotContain("BACKUP STEP WRITE");
   }
 }
