@@ -173,4 +173,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 50Gi}
-# Written by "scripts/chart generate" from deploy/chart: 4ddd379846b2ae22
+# Written by "scripts/chart generate" from deploy/chart: 9531d62fea4bbc43
