@@ -130,12 +130,16 @@ final class RegionSimulationTest {
         }
         case LOSS -> {
           in(away).forEach(SimMember::vanish);
+
           operate(survivor, away);
           users.restarts(away);
           cluster.endFaults();
-          simulation.runUntil(
-              away + " serves", LIMIT, () -> in(away).stream().allMatch(this::serves));
-          users.readAll(away);
+          long endNanos = simulation.nowNanos() + LIMIT.toNanos();
+          do {
+            assertThat(simulation.nowNanos()).as("%s serves", away).isLessThan(endNanos);
+            simulation.runFor(Duration.ofMillis(100));
+            users.readAll(away);
+          } while (!in(away).stream().allMatch(this::serves));
         }
         case NEW_NODE -> {
           SimMember fresh = cluster.addIn(away);

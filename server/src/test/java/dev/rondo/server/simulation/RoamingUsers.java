@@ -25,6 +25,7 @@ final class RoamingUsers {
   private static final long SLACK_NANOS = 500_000_000;
 
   private static final String WHOLE = "ada";
+  private static final int LASTING_SESSIONS = 16;
   private static final long NEVER = Long.MAX_VALUE;
 
   private final SimCluster cluster;
@@ -43,6 +44,12 @@ final class RoamingUsers {
     /** Until when each region has promised to keep it. */
     final Map<String, Long> keptUntilNanos = new HashMap<>();
 
+    /** Some must outlast a whole partition. */
+    final boolean logsOut = sessions.size() >= LASTING_SESSIONS;
+
+    /** Some copies must outlast the loss of their region. */
+    final Duration ttl = logsOut && random.nextBoolean() ? Duration.ofHours(1) : TTL;
+
     String region = anyRegion();
     boolean mayBeDeleted;
     long deletedNanos = NEVER;
@@ -57,10 +64,10 @@ final class RoamingUsers {
           ? List.of(
               "MULTI",
               "HSET " + key + field,
-              "PEXPIRE " + key + " " + TTL.toMillis(),
+              "PEXPIRE " + key + " " + ttl.toMillis(),
               read(),
               "EXEC")
-          : List.of("SET " + key + " " + WHOLE + " PX " + TTL.toMillis() + (isNew ? "" : " XX"));
+          : List.of("SET " + key + " " + WHOLE + " PX " + ttl.toMillis() + (isNew ? "" : " XX"));
     }
   }
 
@@ -117,7 +124,7 @@ final class RoamingUsers {
                 Collections.max(session.keptUntilNanos.values()) < simulation.nowNanos();
             session.region = anyRegion();
             later(isOver ? this::logIn : () -> visit(session));
-          } else if (random.nextInt(16) == 0) {
+          } else if (session.logsOut && random.nextInt(16) == 0) {
             logOut(session, region);
           } else {
             session.region = region;
@@ -133,7 +140,7 @@ final class RoamingUsers {
         session.save(isNew),
         answer -> {
           if (answer.text().equals("OK") || answer.text().endsWith(WHOLE)) {
-            session.keptUntilNanos.put(region, beganNanos + TTL.toNanos() - SLACK_NANOS);
+            session.keptUntilNanos.put(region, beganNanos + session.ttl.toNanos() - SLACK_NANOS);
           }
           next.run();
         });
