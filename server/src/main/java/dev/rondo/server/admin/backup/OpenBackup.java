@@ -151,7 +151,7 @@ public final class OpenBackup implements AutoCloseable {
         : Optional.of(Files.readAllBytes(latest.resolve(BackupWriter.FUNCTIONS)));
   }
 
-  /** Empty for data directories, and for a backup of the previous release. */
+  /** Empty for data directories, and for a backup of release 0.1.0. */
   public Optional<SavedSettings> settings() throws IOException {
     Path file = latest == null ? null : latest.resolve(SavedSettings.FILE);
     return file == null || !Files.exists(file)

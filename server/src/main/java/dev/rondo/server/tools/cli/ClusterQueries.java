@@ -126,7 +126,7 @@ final class ClusterQueries {
     return ranges;
   }
 
-  /** Nodes of the previous release have the exact replicas in CLUSTER SHARDS. */
+  /** Nodes of release 0.1.0 have the exact replicas in CLUSTER SHARDS. */
   private RedisValue askForRanges() throws IOException, InterruptedException {
     try {
       return ask(List.of("CLUSTER", "RANGES"));

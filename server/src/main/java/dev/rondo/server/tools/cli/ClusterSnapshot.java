@@ -32,7 +32,7 @@ final class ClusterSnapshot implements AutoCloseable {
     MISSED,
     /** A node refuses backups, or is writing another one. */
     REFUSED,
-    /** A node runs the previous release, or the user may send only BACKUP WRITE. */
+    /** A node runs release 0.1.0, or the user may send only BACKUP WRITE. */
     UNSUPPORTED
   }
 
