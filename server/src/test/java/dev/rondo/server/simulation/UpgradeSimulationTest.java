@@ -3,9 +3,12 @@ package dev.rondo.server.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.ClusterVersion;
+import dev.rondo.cluster.antientropy.RepairSettings;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -81,6 +84,45 @@ final class UpgradeSimulationTest {
           late.start();
           cluster.awaitService(LIMIT);
           assertThat(cluster.members).allMatch(member -> version(member) == ClusterVersion.CURRENT);
+        });
+  }
+
+  /** The LOCAL levels get their leases at that moment. */
+  @Test
+  void noLocalRequestFailsWhenTheUpgradeOfTwoRegionsEnds() {
+    Seeds.run(
+        Seeds.count(1, 6),
+        simulation -> {
+          SimCluster cluster =
+              new SimCluster(
+                  simulation,
+                  6,
+                  6,
+                  true,
+                  0,
+                  RepairSettings.DEFAULT,
+                  List.of("east", "west"),
+                  SimCluster.REPLICAS);
+          SimMember last = cluster.in("west").get(0);
+          last.protocolVersion = ClusterVersion.PREVIOUS;
+          cluster.members.forEach(SimMember::start);
+          cluster.awaitService(LIMIT);
+          simulation.runFor(A_WHILE);
+          last.crash();
+          last.protocolVersion = ClusterVersion.CURRENT;
+          last.start();
+
+          List<SimMember> east = cluster.in("east");
+          long endNanos = simulation.nowNanos() + A_WHILE.multipliedBy(2).toNanos();
+          for (int i = 0; simulation.nowNanos() < endNanos; i++) {
+            String key = "k" + i % 20;
+            assertThat(
+                    cluster
+                        .ask(east.get(i % 3), Level.Named.LOCAL_QUORUM, List.of("INCR " + key))
+                        .text())
+                .isEqualTo("" + (i / 20 + 1));
+          }
+          assertThat(east).allMatch(member -> member.node().state().hasRegions());
         });
   }
 }
