@@ -178,13 +178,14 @@ class MembersTest {
   @Test
   void probesFailWithoutARingAndWithoutAMajority() throws IOException {
     String seed = seeds("127.0.0.1", 1);
-    RondoProcess watched = start(1, seed, "--admin-port", port(3));
+    // only a cluster with regions has all metrics
+    RondoProcess watched = start(1, seed, "--admin-port", port(3), "--data-centre", "west");
     assertServesNothing(watched);
 
     RondoProcess other = start(0, seed);
     await(() -> RondoCluster.upNodes(watched) == 2 && probe("/health") == 200);
     assertThat(probe("/ready")).isEqualTo(200);
-    assertHasMonitoredMetrics(watched);
+    Awaitility.await().atMost(LIMIT).untilAsserted(() -> assertHasMonitoredMetrics(watched));
 
     lose(other);
     await(() -> RondoCluster.upNodes(watched) == 1);
