@@ -21,7 +21,7 @@ final class MishapSimulationTest {
 
   @Test
   void guaranteesHoldWhateverOperatorsAndMachinesDo() {
-    Seeds.run(Seeds.count(3, 24), MishapSimulationTest::play);
+    Seeds.run(Seeds.count(3, 40), MishapSimulationTest::play);
   }
 
   private static void play(Simulation simulation) {
