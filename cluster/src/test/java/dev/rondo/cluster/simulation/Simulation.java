@@ -88,6 +88,14 @@ public final class Simulation {
     return random.split();
   }
 
+  /**
+   * A source of randomness that depends only on the seed and a name. What it decides stays the same
+   * when other code changes.
+   */
+  public RandomGenerator randomFor(String name) {
+    return new SplittableRandom(new SplittableRandom(seed).nextLong() + name.hashCode()).split();
+  }
+
   /** Virtual nanoseconds since the beginning. */
   public long nowNanos() {
     return nowNanos;

@@ -29,9 +29,7 @@ final class AbsenceSimulationTest {
             .findFirst()
             .orElseThrow();
     SimCommand command = new SimCommand(id, Kind.SET, key, "v", Level.Named.ALL);
-    Operation operation = cluster.history.begin(command, cluster.member(0), ended -> {});
-    cluster.member(0).run(command, operation);
-    return operation;
+    return SimClient.send(cluster, cluster.member(0), command, ended -> {});
   }
 
   private static void awaitLoss(SimCluster cluster, SimMember lost) {
@@ -50,7 +48,7 @@ final class AbsenceSimulationTest {
     Seeds.run(
         Seeds.count(10),
         simulation -> {
-          SimCluster cluster = FormedRings.formed(new SimCluster(simulation, 3, false, 0));
+          SimCluster cluster = SimCluster.of(simulation, 3).formed();
           SimMember busy = cluster.member(2);
           busy.pause();
           awaitLoss(cluster, busy);
@@ -70,7 +68,7 @@ final class AbsenceSimulationTest {
     Seeds.run(
         Seeds.count(10),
         simulation -> {
-          SimCluster cluster = FormedRings.formed(new SimCluster(simulation, 3, false, 0));
+          SimCluster cluster = SimCluster.of(simulation, 3).formed();
           SimMember gone = cluster.member(2);
           gone.vanish();
           awaitLoss(cluster, gone);
@@ -87,7 +85,7 @@ final class AbsenceSimulationTest {
     Seeds.run(
         Seeds.count(2),
         simulation -> {
-          SimCluster cluster = FormedRings.formed(new SimCluster(simulation, 5, true, 0));
+          SimCluster cluster = SimCluster.of(simulation, 5).sloppy(true).formed();
           simulation.runFor(Duration.ofSeconds(1));
           Key key = new Key(0, SimCommand.bytes("k"));
           List<SimMember> replicas =

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * A flush that lasts for a round of {@link Mishaps}, and is then undone. Meanwhile clients use only
- * keys of this class, so the histories of all other keys continue as if nothing had happened.
+ * A flush that lasts for a round of {@link RandomFaults}, and is then undone. Meanwhile clients use
+ * only keys of this class, so the histories of all other keys continue as if nothing had happened.
  */
 final class AccidentalFlush {
   private static final int KEYS = 60;

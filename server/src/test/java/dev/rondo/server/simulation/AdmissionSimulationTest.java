@@ -24,7 +24,7 @@ final class AdmissionSimulationTest {
   private static final int KEYS = 1500;
 
   private static SimCluster serving(Simulation simulation) {
-    SimCluster cluster = new SimCluster(simulation, 3, 3, false, 0);
+    SimCluster cluster = SimCluster.of(simulation, 3).seeds(3).build();
     cluster.shareMetadata();
     FormedRings.formed(cluster).awaitTime();
     assertThat(reply(cluster, "SET session ada")).isEqualTo("OK");
@@ -97,7 +97,7 @@ final class AdmissionSimulationTest {
     Seeds.run(
         Seeds.count(1, 3),
         simulation -> {
-          SimCluster cluster = new SimCluster(simulation, 4, 3, false, 0);
+          SimCluster cluster = SimCluster.of(simulation, 4).seeds(3).build();
           SimMember old = cluster.member(3);
           FormedRings.leaveOver(old, false, true);
           cluster.left.add(old);

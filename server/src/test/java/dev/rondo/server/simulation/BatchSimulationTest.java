@@ -34,7 +34,8 @@ final class BatchSimulationTest {
   private static final int SLOW_PERCENT = 20;
 
   private SimCluster formed(Simulation simulation, int nodes) {
-    SimCluster cluster = FormedRings.formed(new SimCluster(simulation, nodes, true, SLOW_PERCENT));
+    SimCluster cluster =
+        SimCluster.of(simulation, nodes).sloppy(true).slowPercent(SLOW_PERCENT).formed();
     simulation.runFor(Duration.ofSeconds(2));
     return cluster;
   }

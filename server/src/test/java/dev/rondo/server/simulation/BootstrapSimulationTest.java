@@ -18,7 +18,7 @@ final class BootstrapSimulationTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   private static SimCluster withSeeds(Simulation simulation, int nodes, int seeds) {
-    return new SimCluster(simulation, nodes, seeds, true, 0);
+    return SimCluster.of(simulation, nodes).seeds(seeds).sloppy(true).build();
   }
 
   private static ClusterIdentity identity(SimMember member) {

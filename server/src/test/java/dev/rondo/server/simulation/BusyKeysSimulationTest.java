@@ -34,7 +34,7 @@ final class BusyKeysSimulationTest {
   }
 
   private static SimCluster fiveNodes(Simulation simulation, int hopMillis) {
-    SimCluster cluster = new SimCluster(simulation, 5, 3, true, 0);
+    SimCluster cluster = SimCluster.of(simulation, 5).seeds(3).sloppy(true).build();
     cluster.shares = ShareSettings.DEFAULT;
     FormedRings.formed(cluster).awaitTime();
     Duration hop = Duration.ofMillis(hopMillis);

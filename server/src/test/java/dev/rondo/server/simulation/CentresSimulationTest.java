@@ -7,7 +7,6 @@ import dev.rondo.cluster.ringchange.ForgetResult;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import dev.rondo.storage.Effort;
 import java.time.Duration;
@@ -24,7 +23,7 @@ final class CentresSimulationTest {
       new LinkQuality(ONE_WAY, ONE_WAY.plus(Duration.ofMillis(1)), 0, 0);
 
   private SimCluster centres(Simulation simulation) {
-    SimCluster cluster = SimCluster.inCentres(simulation, 6, List.of(EAST, WEST));
+    SimCluster cluster = SimCluster.of(simulation, 6).seeds(2).centres(List.of(EAST, WEST)).build();
     for (SimMember east : cluster.in(EAST)) {
       for (SimMember west : cluster.in(WEST)) {
         cluster.network.setQuality(east.machine, west.machine, FAR);
@@ -107,9 +106,9 @@ final class CentresSimulationTest {
           SimCluster cluster = centres(simulation);
           Duration time = Duration.ofSeconds(Effort.of(1, 4));
           Duration thinking = Duration.ofMillis(20);
-          SimClient.start(cluster, inBoth("near", Level.Named.LOCAL_QUORUM, thinking), time);
-          SimClient.start(cluster, inBoth("one", Level.Named.LOCAL_ONE, thinking), time);
-          SimClient.start(cluster, inBoth("far", Level.Named.EACH_QUORUM, thinking), time);
+          Workload.start(cluster, inBoth("near", Level.Named.LOCAL_QUORUM, thinking), time);
+          Workload.start(cluster, inBoth("one", Level.Named.LOCAL_ONE, thinking), time);
+          Workload.start(cluster, inBoth("far", Level.Named.EACH_QUORUM, thinking), time);
           simulation.runFor(time.plusSeconds(Effort.of(2, 5)));
           assertLocal(at(cluster, Level.Named.LOCAL_QUORUM));
           assertLocal(at(cluster, Level.Named.LOCAL_ONE));
@@ -137,7 +136,7 @@ final class CentresSimulationTest {
                   Duration.ofMillis(5),
                   Level.Named.LOCAL_QUORUM,
                   WEST);
-          SimClient.start(cluster, List.of(counting, counting, counting), time);
+          Workload.start(cluster, List.of(counting, counting, counting), time);
           simulation.runFor(time.plusSeconds(1));
           List<Operation> counted = at(cluster, Level.Named.LOCAL_QUORUM);
           assertLocal(counted);
@@ -155,14 +154,14 @@ final class CentresSimulationTest {
           SimCluster cluster = centres(simulation);
           Duration cut = Duration.ofSeconds(simulation.seed() == 1 ? Effort.of(15, 120) : 15);
           Duration afterwards = Duration.ofSeconds(Effort.of(5, 20));
-          SimClient.start(
+          Workload.start(
               cluster,
               inBoth("k", Level.Named.LOCAL_QUORUM, SimClient.thinking(200)),
               cut.plus(afterwards));
           simulation.runFor(Duration.ofSeconds(3));
           cluster.network.isolate(cluster.in(WEST).stream().map(west -> west.machine).toList());
           simulation.runFor(cut);
-          SimClient.start(
+          Workload.start(
               cluster,
               inBoth("busy", Level.Named.LOCAL_QUORUM, Duration.ofMillis(Effort.of(40, 2))),
               Duration.ofSeconds(3));
@@ -188,7 +187,7 @@ final class CentresSimulationTest {
         simulation -> {
           SimCluster cluster = centres(simulation);
           Duration thinking = SimClient.thinking(30);
-          SimClient.start(
+          Workload.start(
               cluster, inBoth("k", Level.Named.EACH_QUORUM, thinking), Duration.ofSeconds(5));
           simulation.runFor(Duration.ofSeconds(3));
           List<SimMember> lost = cluster.in(EAST);
@@ -201,7 +200,7 @@ final class CentresSimulationTest {
                   thinking,
                   Level.Named.LOCAL_QUORUM,
                   WEST);
-          SimClient.start(cluster, List.of(reading, reading), Duration.ofSeconds(2));
+          Workload.start(cluster, List.of(reading, reading), Duration.ofSeconds(2));
           simulation.runFor(Duration.ofSeconds(3));
           assertLocal(at(cluster, Level.Named.LOCAL_QUORUM));
           cluster.history.checkNoReaderGoesBack();

@@ -34,7 +34,7 @@ final class ClaimSimulationTest {
     final SimMember c;
 
     Scene(Simulation simulation, int slowPercent) {
-      cluster = FormedRings.formed(new SimCluster(simulation, 3, false, slowPercent));
+      cluster = SimCluster.of(simulation, 3).slowPercent(slowPercent).formed();
       a = cluster.member(0);
       b = cluster.member(1);
       c = cluster.member(2);

@@ -28,7 +28,7 @@ final class CleanSlotSimulationTest {
     final Key key;
 
     Scene(Simulation simulation) {
-      cluster = FormedRings.formed(new SimCluster(simulation, 3, false, 0));
+      cluster = SimCluster.of(simulation, 3).formed();
       simulation.runFor(Duration.ofSeconds(1));
       first = cluster.member(0);
       other = cluster.member(1);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.simulation.Seeds;
-import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.Entry;
@@ -27,7 +26,7 @@ final class ClockSimulationTest {
     Seeds.run(
         Seeds.count(2, 10),
         simulation -> {
-          SimCluster cluster = new SimCluster(simulation, size, false, 10);
+          SimCluster cluster = SimCluster.of(simulation, size).slowPercent(10).build();
           Duration by = Duration.ofHours(simulation.seed() % 2 == 0 ? 2 : -2);
           SimMember member = cluster.member((int) simulation.seed() % size);
           scenario.accept(cluster, new Wrong(member, by));
@@ -49,7 +48,7 @@ final class ClockSimulationTest {
   }
 
   private static void write(SimCluster cluster, Duration duration) {
-    SimClient.start(cluster, Collections.nCopies(4, WRITING), duration);
+    Workload.start(cluster, Collections.nCopies(4, WRITING), duration);
   }
 
   private static void checkAllAreThere(SimCluster cluster) {
@@ -62,9 +61,8 @@ final class ClockSimulationTest {
       for (SimMember member : cluster.members) {
         for (Level level : List.of(Level.Named.ONE, Level.Named.QUORUM)) {
           SimCommand get = new SimCommand(1_000_000_000L + reads.size(), Kind.GET, key, "", level);
-          Operation read = cluster.history.begin(get, member, ended -> {});
+          Operation read = SimClient.send(cluster, member, get, ended -> {});
           reads.add(read);
-          member.run(get, read);
         }
       }
       for (Entry copy : cluster.copies(key)) {
@@ -147,7 +145,7 @@ final class ClockSimulationTest {
     Seeds.run(
         Seeds.count(3),
         simulation -> {
-          SimCluster cluster = new SimCluster(simulation, 3, false, 10);
+          SimCluster cluster = SimCluster.of(simulation, 3).slowPercent(10).build();
           FormedRings.formed(cluster);
           long flushedAt = cluster.member(0).machine.wallClock().millis();
           cluster.members.forEach(member -> member.flush(flushedAt << 16));

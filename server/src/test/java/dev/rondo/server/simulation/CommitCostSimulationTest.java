@@ -85,8 +85,8 @@ final class CommitCostSimulationTest {
   }
 
   private void count(Message message) {
-    Class<?> family = message.getClass().getEnclosingClass();
-    messages += family != null && COUNTED.contains(family) ? 1 : 0;
+    Class<?> mix = message.getClass().getEnclosingClass();
+    messages += mix != null && COUNTED.contains(mix) ? 1 : 0;
   }
 
   private void measure(CommitScene s, Row row, SoftAssertions all) {

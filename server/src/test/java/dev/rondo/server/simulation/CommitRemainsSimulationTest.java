@@ -113,7 +113,7 @@ final class CommitRemainsSimulationTest {
           assertThat(s.reply(s.c, "MGET %s %s", kept, deleted)).isEqualTo("2, 2");
           s.reply(s.c, "DEL %s", deleted);
           s.awaitEmptyLedgers();
-          s.pass(Stage.SETTLE_AGE_MILLIS + 500);
+          s.pass(FaultInjector.SETTLE_AGE_MILLIS + 500);
           s.cluster.repair();
           s.simulation.runUntil(
               "the tombstone is purged",

@@ -45,8 +45,12 @@ final class CommitScene {
   CommitScene(Simulation simulation, int nodes, int replicas) {
     this.simulation = simulation;
     this.cluster =
-        FormedRings.formed(
-            new SimCluster(simulation, nodes, nodes, true, 0, Stage.REPAIR, List.of(""), replicas));
+        SimCluster.of(simulation, nodes)
+            .seeds(nodes)
+            .sloppy(true)
+            .repair(FaultInjector.REPAIR)
+            .replicas(replicas)
+            .formed();
     List<SimMember> ofLastSlot = replicas(Slots.COUNT - 1);
     this.a = ofLastSlot.get(0);
     this.b = ofLastSlot.get(1);

@@ -293,7 +293,7 @@ final class CommitSimulationTest {
           s.untilCommitted(s.a, "MSET %s 1 %s 1".formatted(x, y));
           s.restartAll();
           assertThat(s.isMarked(s.b, y)).isTrue();
-          s.pass(Stage.SETTLE_AGE_MILLIS + 500);
+          s.pass(FaultInjector.SETTLE_AGE_MILLIS + 500);
           s.cluster.repair();
           s.simulation.runUntil(
               "another tombstone of the slot is purged",

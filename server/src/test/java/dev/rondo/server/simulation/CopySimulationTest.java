@@ -51,7 +51,7 @@ final class CopySimulationTest {
     long sentBytes;
 
     Scene(Simulation simulation, int nodes) {
-      cluster = FormedRings.formed(new SimCluster(simulation, nodes, false, 20));
+      cluster = SimCluster.of(simulation, nodes).slowPercent(20).formed();
       await(push(SOURCE, items));
       simulation.runFor(Duration.ofMillis(500));
       cluster.network.addTap(

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.antientropy.RepairSettings;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.Entry;
@@ -57,9 +56,12 @@ final class DamageSimulationTest {
     RandomGenerator random = simulation.newRandom();
     int size = 3 + random.nextInt(2);
     SimCluster cluster =
-        FormedRings.formed(
-            new SimCluster(simulation, size, 1, random.nextBoolean(), random.nextInt(30), NEVER));
-    SimClient.start(cluster, workloads, WORK);
+        SimCluster.of(simulation, size)
+            .sloppy(random.nextBoolean())
+            .slowPercent(random.nextInt(30))
+            .repair(NEVER)
+            .formed();
+    Workload.start(cluster, workloads, WORK);
     Map<Key, Long> damagedAtNanos = new HashMap<>();
     int damaged = 0;
     for (long end = simulation.nowNanos() + WORK.toNanos(); simulation.nowNanos() < end; ) {

@@ -2,7 +2,6 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.antientropy.RepairSettings;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
@@ -17,15 +16,7 @@ final class DegradedRegionSimulationTest {
 
   private static SimCluster twoRegions(Simulation simulation) {
     SimCluster cluster =
-        new SimCluster(
-            simulation,
-            6,
-            6,
-            false,
-            0,
-            RepairSettings.DEFAULT,
-            List.of("east", "west"),
-            SimCluster.REPLICAS);
+        SimCluster.of(simulation, 6).seeds(6).centres(List.of("east", "west")).build();
     FormedRings.formed(cluster);
     simulation.runFor(Duration.ofSeconds(3));
     return cluster;

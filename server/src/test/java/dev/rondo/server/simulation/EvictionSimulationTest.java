@@ -27,7 +27,8 @@ final class EvictionSimulationTest {
     Seeds.run(
         Seeds.count(2, 20),
         simulation -> {
-          SimCluster cluster = FormedRings.formed(new SimCluster(simulation, 3, 3, true, 10));
+          SimCluster cluster =
+              SimCluster.of(simulation, 3).seeds(3).sloppy(true).slowPercent(10).formed();
           simulation.runFor(Duration.ofSeconds(1));
           SimMember full = cluster.member(0);
           List<String> keys =

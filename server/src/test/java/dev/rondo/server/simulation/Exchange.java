@@ -1,26 +1,60 @@
 package dev.rondo.server.simulation;
 
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.linearizability.Call;
 import dev.rondo.cluster.linearizability.Command;
 import dev.rondo.cluster.linearizability.Model;
 
-/** One command or transaction of a {@link Traffic}, with its answer. */
-final class Exchange {
-  private final String client;
+/** One command or transaction of a {@link SimClient}, with its answer. */
+sealed class Exchange permits Operation {
+  /** The name of the node that received it. */
+  final String node;
+
+  final long beganNanos;
+  private final Level level;
   private final String line;
-  private final long beganNanos;
   private Answer answer = new Answer(Answer.Outcome.UNDER_WAY, "");
   private long endedNanos;
 
-  Exchange(String client, String line, long beganNanos) {
-    this.client = client;
+  Exchange(String node, Level level, String line, long beganNanos) {
+    this.node = node;
+    this.level = level;
     this.line = line;
     this.beganNanos = beganNanos;
   }
 
   void end(Answer given, long nowNanos) {
-    answer = given.isDone() ? new Answer(given.outcome(), Model.sorted(line, given.text())) : given;
+    answer = given.isDone() ? new Answer(given.outcome(), normalized(given.text())) : given;
     endedNanos = nowNanos;
+  }
+
+  /** A reply in the form that the checker expects. */
+  String normalized(String reply) {
+    return Model.sorted(line, reply);
+  }
+
+  Answer.Outcome outcome() {
+    return answer.outcome();
+  }
+
+  boolean isDone() {
+    return answer.isDone();
+  }
+
+  boolean isRefused() {
+    return outcome() == Answer.Outcome.REFUSED;
+  }
+
+  String reply() {
+    return answer.text();
+  }
+
+  long endedNanos() {
+    return endedNanos;
+  }
+
+  String word(int i) {
+    return line.split(" ", -1)[i];
   }
 
   Answer answer() {
@@ -34,8 +68,8 @@ final class Exchange {
   /** The effect on some keys, for a command that concerns all. */
   Call asPart(String part) {
     return answer.isDone()
-        ? Call.answered(client, Model.quiet(part), beganNanos, endedNanos, "")
-        : Call.unanswered(client, Model.quiet(part), beganNanos);
+        ? Call.answered(node, Model.quiet(part), beganNanos, endedNanos, "")
+        : Call.unanswered(node, Model.quiet(part), beganNanos);
   }
 
   /** Something that may happen at any time after this command began. */
@@ -54,7 +88,7 @@ final class Exchange {
   /**
    * @param mayBeRepeated whether a node may have sent it again; a repeated HSET finds no new field
    */
-  Call asCall(boolean mayBeRepeated) {
+  Call asCall(String client, boolean mayBeRepeated) {
     boolean isQuiet = mayBeRepeated && line.startsWith("HSET ");
     Command command = isQuiet ? Model.quiet(line) : Model.command(line);
     return answer.isDone()
@@ -64,6 +98,14 @@ final class Exchange {
 
   @Override
   public String toString() {
-    return "%s at %.1f ms (%s): %s".formatted(client, beganNanos / 1e6, line, answer);
+    return "%s: %s%s -> %s (%s)"
+        .formatted(
+            node,
+            level == Level.Named.QUORUM ? "" : "AT " + level + " ",
+            line,
+            reply(),
+            hasEnded()
+                ? "%.1f to %.1f ms".formatted(beganNanos / 1e6, endedNanos / 1e6)
+                : "no answer");
   }
 }

@@ -38,7 +38,7 @@ final class FailedWriteSimulationTest {
 
     Scene(Simulation simulation) {
       this.simulation = simulation;
-      this.cluster = FormedRings.formed(new SimCluster(simulation, 3, 3, true, 0));
+      this.cluster = SimCluster.of(simulation, 3).seeds(3).sloppy(true).formed();
       List<SimMember> replicas =
           cluster.member(0).node().state().replicas(ONE.slot()).stream()
               .map(id -> cluster.member((int) id.actor() - 1))

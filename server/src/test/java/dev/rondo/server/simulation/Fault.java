@@ -14,8 +14,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * What can happen to machines and the network. Three schedules draw from this list: {@link Plot}
- * enumerates, {@link Faults} makes random storms, and {@link Mishaps} adds an operator's steps.
+ * What can happen to machines and the network. Three schedules draw from this list: {@link
+ * FaultSchedule} enumerates, {@link Faults} makes random storms, and {@link RandomFaults} adds an
+ * operator's steps.
  */
 enum Fault {
   CRASH("%s crashes"),
@@ -41,7 +42,7 @@ enum Fault {
   FULL_DISK("the disk of %s is full"),
   SCARCE_MEMORY("%s has little memory for transactions"),
 
-  // A plot carries these out itself.
+  // A schedule carries these out itself.
   RESTORE("%s starts again from a copy of its disk, made before the first step"),
   PURGE("anti-entropy runs, and purges tombstones"),
   FLUSH("a client sends FLUSHDB"),
@@ -67,7 +68,7 @@ enum Fault {
     return text.formatted(nodes);
   }
 
-  /** This fault as a step of a plot, for each of some nodes or links. */
+  /** This fault as a step of a schedule, for each of some nodes or links. */
   List<Step> of(String... nodes) {
     return Stream.of(nodes).map(each -> new Step(this, each, Step.USUAL_MILLIS, false)).toList();
   }
@@ -147,7 +148,7 @@ enum Fault {
       case SCARCE_MEMORY ->
           lasting.accept(() -> node.isMemoryScarce = true, () -> node.isMemoryScarce = false);
       case RESTORE, PURGE, FLUSH, CALM ->
-          throw new IllegalArgumentException(this + " needs a plot");
+          throw new IllegalArgumentException(this + " needs a schedule");
     }
   }
 

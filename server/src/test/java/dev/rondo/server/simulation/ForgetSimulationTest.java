@@ -33,8 +33,7 @@ final class ForgetSimulationTest {
 
   private static void withNodes(int size, Consumer<SimCluster> test) {
     Seeds.run(
-        Seeds.count(1, 4),
-        simulation -> test.accept(FormedRings.formed(new SimCluster(simulation, size, false, 0))));
+        Seeds.count(1, 4), simulation -> test.accept(SimCluster.of(simulation, size).formed()));
   }
 
   /** Stores sessions of which all these nodes are replicas. */

@@ -13,11 +13,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
 
 /**
- * Rings by the data centres of their nodes, for clusters that have formed before: making one takes
- * longer than most simulations of it.
+ * Rings by their nodes, for clusters that have formed before: making one takes longer than most
+ * simulations of it.
  */
 final class FormedRings {
-  private record Layout(List<String> centres, int replicas) {}
+  private record Layout(List<RingNode> nodes, int replicas) {}
 
   private static final Map<Layout, byte[]> RINGS = new ConcurrentHashMap<>();
 
@@ -46,7 +46,7 @@ final class FormedRings {
     List<RingNode> nodes =
         LongStream.range(0, wins ? 7 : 3)
             .mapToObj(i -> i == 1 && isMember ? node.id() : new NodeId(founder.actor() + i))
-            .map(id -> new RingNode(id, 100, "", ""))
+            .map(id -> new RingNode(id, 100, node.rack, node.dataCentre()))
             .toList();
     ClusterIdentity identity =
         new ClusterIdentity(founder, ClusterVersion.CURRENT, wins ? 0 : 1, false);
@@ -62,16 +62,13 @@ final class FormedRings {
   }
 
   private static byte[] encoded(SimCluster cluster) {
-    return RINGS.computeIfAbsent(
-        new Layout(cluster.members.stream().map(SimMember::dataCentre).toList(), cluster.replicas),
-        layout -> RingCodec.encode(ring(cluster)));
-  }
-
-  private static Ring ring(SimCluster cluster) {
     List<RingNode> nodes =
         cluster.members.stream()
-            .map(member -> new RingNode(member.id(), 100, "", member.dataCentre()))
+            .map(member -> new RingNode(member.id(), 100, member.rack, member.dataCentre()))
             .toList();
-    return new TokenAllocator(new NodeId(1)).create(nodes, cluster.replicas);
+    return RINGS.computeIfAbsent(
+        new Layout(nodes, cluster.replicas),
+        layout ->
+            RingCodec.encode(new TokenAllocator(new NodeId(1)).create(nodes, cluster.replicas)));
   }
 }

@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -97,8 +96,8 @@ final class History {
   // What happens.
 
   /** A client's command begins. */
-  Operation begin(SimCommand command, SimMember at, Consumer<Operation> ended) {
-    Operation operation = new Operation(simulation, command, at, ended);
+  Operation begin(SimCommand command, SimMember at) {
+    Operation operation = new Operation(command, at, simulation.nowNanos());
     operations.put(command.id(), operation);
     inOrder.add(operation);
     byKey.computeIfAbsent(command.key(), key -> new ArrayList<>()).add(operation);

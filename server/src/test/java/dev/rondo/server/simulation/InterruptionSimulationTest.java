@@ -72,8 +72,7 @@ final class InterruptionSimulationTest {
           cluster.network.cut(asked.machine, cluster.member(2).machine);
 
           SimCommand command = new SimCommand(1, Kind.GET_AND_SET, key, "v", Level.Named.QUORUM);
-          Operation write = cluster.history.begin(command, asked, ended -> {});
-          asked.run(command, write);
+          Operation write = SimClient.send(cluster, asked, command, ended -> {});
 
           simulation.runUntil(
               "it ends", Duration.ofSeconds(5), () -> write.outcome() != Answer.Outcome.UNDER_WAY);
@@ -146,7 +145,7 @@ final class InterruptionSimulationTest {
   }
 
   private SimCluster formed(Simulation simulation, int nodes) {
-    SimCluster cluster = FormedRings.formed(new SimCluster(simulation, nodes, false, 0));
+    SimCluster cluster = SimCluster.of(simulation, nodes).formed();
     simulation.runFor(Duration.ofSeconds(2));
     return cluster;
   }
@@ -160,8 +159,7 @@ final class InterruptionSimulationTest {
         long id = cluster.simulation.nowNanos() / 1000 + writes.size(); // unique in a simulation
         Key key = new Key(0, SimCommand.bytes("k" + id));
         SimCommand command = new SimCommand(id, Kind.SET_NX, key, "v", level);
-        Operation write = cluster.history.begin(command, member, ended -> {});
-        member.run(command, write);
+        Operation write = SimClient.send(cluster, member, command, ended -> {});
         writes.add(write);
       }
       cluster.simulation.runFor(PAUSE);

@@ -29,7 +29,7 @@ final class LeaseScene {
 
   LeaseScene(Simulation simulation, int nodes) {
     this.simulation = simulation;
-    this.cluster = FormedRings.formed(new SimCluster(simulation, nodes, nodes, true, 0));
+    this.cluster = SimCluster.of(simulation, nodes).seeds(nodes).sloppy(true).formed();
     List<SimMember> replicas =
         cluster.member(0).node().state().replicas(KEY.slot()).stream()
             .map(id -> cluster.member((int) id.actor() - 1))
@@ -59,9 +59,7 @@ final class LeaseScene {
 
   Operation begin(SimMember at, Kind kind, String value) {
     SimCommand command = new SimCommand(++commands, kind, KEY, value, level);
-    Operation operation = cluster.history.begin(command, at, ended -> {});
-    at.run(command, operation);
-    return operation;
+    return SimClient.send(cluster, at, command, ended -> {});
   }
 
   Operation ended(SimMember at, Kind kind, String value) {

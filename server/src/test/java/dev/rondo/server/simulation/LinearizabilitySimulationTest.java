@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import dev.rondo.storage.Effort;
 import java.time.Duration;
@@ -66,9 +65,10 @@ final class LinearizabilitySimulationTest {
 
   private SimCluster formed(Simulation simulation) {
     RandomGenerator random = simulation.newRandom();
-    return FormedRings.formed(
-        new SimCluster(
-            simulation, 3 + random.nextInt(3), random.nextBoolean(), random.nextInt(20)));
+    return SimCluster.of(simulation, 3 + random.nextInt(3))
+        .sloppy(random.nextBoolean())
+        .slowPercent(random.nextInt(20))
+        .formed();
   }
 
   private static void check(SimCluster cluster) {
@@ -85,7 +85,7 @@ final class LinearizabilitySimulationTest {
         Seeds.count(2),
         simulation -> {
           SimCluster cluster = formed(simulation);
-          SimClient.start(cluster, busy(), STORM);
+          Workload.start(cluster, busy(), STORM);
           simulation.runFor(STORM);
           check(cluster);
         });
@@ -97,7 +97,7 @@ final class LinearizabilitySimulationTest {
         Seeds.count(2),
         simulation -> {
           SimCluster cluster = formed(simulation);
-          SimClient.start(cluster, busy(), STORM);
+          Workload.start(cluster, busy(), STORM);
           changeRing(cluster);
           cluster.runOut(STORM);
           check(cluster);
@@ -123,7 +123,7 @@ final class LinearizabilitySimulationTest {
         Seeds.count(2, 10),
         simulation -> {
           SimCluster cluster = formed(simulation);
-          SimClient.start(cluster, busy(), STORM);
+          Workload.start(cluster, busy(), STORM);
           Faults.startOneAtATime(cluster, Faults.THAT_KEEP_DISKS, STORM);
           simulation.runFor(STORM);
           check(cluster);
@@ -136,7 +136,7 @@ final class LinearizabilitySimulationTest {
         Seeds.count(5),
         simulation -> {
           SimCluster cluster = formed(simulation);
-          SimClient.start(cluster, busy(), STORM);
+          Workload.start(cluster, busy(), STORM);
           Faults.startOneAtATime(cluster, Faults.THAT_KEEP_DISKS, STORM);
           changeRing(cluster);
           cluster.runOut(STORM);
@@ -153,7 +153,7 @@ final class LinearizabilitySimulationTest {
         Seeds.count(2, 10),
         simulation -> {
           SimCluster cluster = formed(simulation);
-          SimClient.start(cluster, busy(Level.Named.SERIAL), STORM);
+          Workload.start(cluster, busy(Level.Named.SERIAL), STORM);
           Faults.start(cluster, harms, STORM);
           simulation.runFor(STORM);
           check(cluster);

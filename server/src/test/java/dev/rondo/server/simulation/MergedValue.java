@@ -1,6 +1,5 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.server.simulation.Transcript.Request;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,11 +14,11 @@ final class MergedValue {
   /** The later of two values wins by hybrid time, which counts milliseconds. */
   private static final long SAME_TIME_NANOS = 2_000_000;
 
-  private final Plot plot;
-  private final List<Request> requests;
+  private final FaultSchedule schedule;
+  private final List<Exchange> requests;
 
   private MergedValue(Transcript transcript) {
-    this.plot = transcript.plot;
+    this.schedule = transcript.schedule;
     this.requests = transcript.requests.stream().filter(each -> !each.isRefused()).toList();
   }
 
@@ -35,9 +34,9 @@ final class MergedValue {
         return "no client has written " + element;
       }
     }
-    for (Request write : requests) {
+    for (Exchange write : requests) {
       for (String element : writtenBy(write).keySet()) {
-        if (write.answer.isDone()
+        if (write.isDone()
             && !isKept(write, element, merged.get(element))
             && requests.stream().noneMatch(other -> mayRemove(other, write, element))) {
           return "the merged value misses " + write;
@@ -48,44 +47,45 @@ final class MergedValue {
   }
 
   /** Whether an element has the value of a write, or of one that was not clearly before it. */
-  private boolean isKept(Request write, String element, @Nullable String value) {
+  private boolean isKept(Exchange write, String element, @Nullable String value) {
     return value != null
         && requests.stream()
             .filter(other -> value.equals(writtenBy(other).get(element)))
             .anyMatch(other -> mayFollow(other, write));
   }
 
-  private static boolean mayFollow(Request later, Request earlier) {
-    return !later.answer.isDone() || later.endedNanos + SAME_TIME_NANOS >= earlier.beganNanos;
+  private static boolean mayFollow(Exchange later, Exchange earlier) {
+    return !later.isDone() || later.endedNanos() + SAME_TIME_NANOS >= earlier.beganNanos;
   }
 
-  private boolean mayRemove(Request removal, Request write, String element) {
+  private boolean mayRemove(Exchange removal, Exchange write, String element) {
     boolean concernsIt =
         switch (removal.word(0)) {
           case "DEL" -> true;
           case "HDEL", "SREM" -> removal.word(2).equals(element);
-          case "RPOP" -> !removal.answer.isDone() || removal.answer.text().equals(element);
+          case "RPOP" -> !removal.isDone() || removal.reply().equals(element);
           default -> false;
         };
     // SADD of a member changes nothing, so it is no newer than the member
-    boolean changedNothing = write.word(0).equals("SADD") && write.answer.text().equals("0");
+    boolean changedNothing = write.word(0).equals("SADD") && write.reply().equals("0");
     return concernsIt
         && (changedNothing || (mayFollow(removal, write) && !areApart(removal, write)));
   }
 
-  private boolean areApart(Request removal, Request write) {
-    return removal.answer.isDone()
-        && plot.separates(removal.node, write.node, write.beganNanos, removal.endedNanos);
+  private boolean areApart(Exchange removal, Exchange write) {
+    return removal.isDone()
+        && schedule.separates(
+            removal.node.charAt(0), write.node.charAt(0), write.beganNanos, removal.endedNanos());
   }
 
   /** The elements that a request writes, with their values. A string is one without a name. */
-  private static Map<String, String> writtenBy(Request request) {
-    List<String> words = List.of(request.line.split(" "));
+  private static Map<String, String> writtenBy(Exchange request) {
+    List<String> words = List.of(request.line().split(" "));
     return elements(request.word(0), words.subList(2, words.size()), "SET", "HSET", "SADD|LPUSH");
   }
 
-  private static Map<String, String> shownBy(Request read) {
-    String text = read.answer.text();
+  private static Map<String, String> shownBy(Exchange read) {
+    String text = read.reply();
     return text.isEmpty() || text.equals(Answer.NIL)
         ? Map.of()
         : elements(read.word(0), List.of(text.split(", ")), "GET", "HGETALL", "SMEMBERS|LRANGE");

@@ -13,7 +13,6 @@ import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.transport.RepairMessages;
 import dev.rondo.cluster.transport.RingMessages;
-import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.Entry;
@@ -66,9 +65,11 @@ final class MovementSimulationTest {
           RandomGenerator random = simulation.newRandom();
           SimCluster cluster =
               formed(
-                  new SimCluster(
-                      simulation, 3 + random.nextInt(2), random.nextBoolean(), random.nextInt(20)));
-          SimClient.start(cluster, counting(), Duration.ofSeconds(Effort.of(10, 16)));
+                  SimCluster.of(simulation, 3 + random.nextInt(2))
+                      .sloppy(random.nextBoolean())
+                      .slowPercent(random.nextInt(20))
+                      .build());
+          Workload.start(cluster, counting(), Duration.ofSeconds(Effort.of(10, 16)));
           simulation.runFor(Duration.ofMillis(random.nextInt(2000)));
           for (int i = random.nextInt(2); i < 2; i++) {
             cluster.add().start();
@@ -92,7 +93,7 @@ final class MovementSimulationTest {
     Seeds.run(
         Seeds.count(3),
         simulation -> {
-          SimCluster cluster = formed(new SimCluster(simulation, 3, false, 0));
+          SimCluster cluster = formed(SimCluster.of(simulation, 3).build());
           SimMember joining = cluster.add();
           joining.start();
           simulation.runUntil(
@@ -119,7 +120,7 @@ final class MovementSimulationTest {
     Seeds.run(
         Seeds.count(3),
         simulation -> {
-          SimCluster cluster = formed(new SimCluster(simulation, 4, false, 0));
+          SimCluster cluster = formed(SimCluster.of(simulation, 4).build());
           SimMember holder = cluster.member(0);
           SimMember staying = cluster.member(1);
           SimMember leaving = cluster.member(2);
@@ -230,10 +231,12 @@ final class MovementSimulationTest {
           RandomGenerator random = simulation.newRandom();
           SimCluster cluster =
               formed(
-                  new SimCluster(
-                      simulation, 3 + random.nextInt(2), random.nextBoolean(), random.nextInt(30)));
+                  SimCluster.of(simulation, 3 + random.nextInt(2))
+                      .sloppy(random.nextBoolean())
+                      .slowPercent(random.nextInt(30))
+                      .build());
           Duration storm = Duration.ofSeconds(20);
-          SimClient.start(cluster, mixed(), storm);
+          Workload.start(cluster, mixed(), storm);
           simulation.runFor(Duration.ofMillis(random.nextInt(1000)));
           Faults.start(cluster, Faults.THAT_KEEP_DISKS, storm.minusSeconds(2));
           for (int i = 0; i < 6; i++) {
@@ -284,8 +287,11 @@ final class MovementSimulationTest {
         simulation -> {
           RandomGenerator random = simulation.newRandom();
           SimCluster cluster =
-              formed(new SimCluster(simulation, 4 + random.nextInt(2), false, random.nextInt(20)));
-          SimClient.start(cluster, List.of(INCREMENTS, READS), Duration.ofSeconds(20));
+              formed(
+                  SimCluster.of(simulation, 4 + random.nextInt(2))
+                      .slowPercent(random.nextInt(20))
+                      .build());
+          Workload.start(cluster, List.of(INCREMENTS, READS), Duration.ofSeconds(20));
           cluster.add().start();
           for (int i = 0; i < MOVED_WITHIN.toMillis() && !isSwitching(cluster.running()); i++) {
             simulation.runFor(Duration.ofMillis(1));
@@ -331,7 +337,7 @@ final class MovementSimulationTest {
     Seeds.run(
         Seeds.count(3),
         simulation -> {
-          SimCluster cluster = formed(new SimCluster(simulation, 3, 2, false, 0));
+          SimCluster cluster = formed(SimCluster.of(simulation, 3).seeds(2).build());
           cluster.add().start();
           int switchingMillis = 0;
           for (int step = 0; step < 1000; step++) {
@@ -353,7 +359,7 @@ final class MovementSimulationTest {
         Seeds.count(3),
         simulation -> {
           RandomGenerator random = simulation.newRandom();
-          SimCluster cluster = formed(new SimCluster(simulation, 3, 2, false, 0));
+          SimCluster cluster = formed(SimCluster.of(simulation, 3).seeds(2).build());
           List<String> names = IntStream.range(0, 60).mapToObj(i -> "session" + i).toList();
           for (String name : names) {
             cluster.ask(
@@ -365,7 +371,7 @@ final class MovementSimulationTest {
               (from, to, connectionClass, message) -> {
                 if (message instanceof RingMessages.FetchBodiesReply chunk
                     && bodyBytes.getAndAdd(chunk.rows().length) == 0) {
-                  SimClient.start(cluster, mixed(), Duration.ofSeconds(2));
+                  Workload.start(cluster, mixed(), Duration.ofSeconds(2));
                 }
               });
           SimMember fresh = cluster.add();
@@ -395,7 +401,7 @@ final class MovementSimulationTest {
     Seeds.run(
         Seeds.count(1),
         simulation -> {
-          SimCluster cluster = formed(new SimCluster(simulation, 1, 1, false, 0));
+          SimCluster cluster = formed(SimCluster.of(simulation, 1).build());
           for (int i = 0; i < 60; i++) {
             cluster.ask(cluster.member(0), "SET s" + i + " " + "v".repeat(i % 4 == 0 ? 5 : 2000));
           }
@@ -421,7 +427,7 @@ final class MovementSimulationTest {
     Seeds.run(
         Seeds.count(2, 4),
         simulation -> {
-          SimCluster cluster = formed(new SimCluster(simulation, 3, true, 0));
+          SimCluster cluster = formed(SimCluster.of(simulation, 3).sloppy(true).build());
           SimMember lost = cluster.member(2);
           SimMember lagging = cluster.member(Math.floorMod(simulation.seed(), 2));
           String name = cluster.keyOf(lost, "k");
@@ -452,8 +458,11 @@ final class MovementSimulationTest {
           RandomGenerator random = simulation.newRandom();
           SimCluster cluster =
               formed(
-                  new SimCluster(simulation, 3 + random.nextInt(3), 2, false, random.nextInt(30)));
-          SimClient.start(cluster, mixed(), Duration.ofSeconds(12));
+                  SimCluster.of(simulation, 3 + random.nextInt(3))
+                      .seeds(2)
+                      .slowPercent(random.nextInt(30))
+                      .build());
+          Workload.start(cluster, mixed(), Duration.ofSeconds(12));
           simulation.runFor(Duration.ofSeconds(2));
           SimMember lost = cluster.member(random.nextInt(cluster.members.size()));
           cluster.lose(lost);
@@ -489,8 +498,8 @@ final class MovementSimulationTest {
     Seeds.run(
         Seeds.count(1),
         simulation -> {
-          SimCluster cluster = formed(new SimCluster(simulation, 4, 2, false, 0));
-          SimClient.start(cluster, mixed(), Duration.ofSeconds(3));
+          SimCluster cluster = formed(SimCluster.of(simulation, 4).seeds(2).build());
+          Workload.start(cluster, mixed(), Duration.ofSeconds(3));
           simulation.runFor(Duration.ofSeconds(1));
           SimMember keeper = cluster.member(0);
           SimMember lost = cluster.member(3);

@@ -10,7 +10,6 @@ import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.cluster.transport.NodeAddress;
-import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.Entry;
@@ -33,8 +32,10 @@ final class NodeSimulationTest {
 
   private static SimCluster cluster(Simulation simulation) {
     RandomGenerator random = simulation.newRandom();
-    return new SimCluster(
-        simulation, 3 + random.nextInt(3), random.nextBoolean(), random.nextInt(40));
+    return SimCluster.of(simulation, 3 + random.nextInt(3))
+        .sloppy(random.nextBoolean())
+        .slowPercent(random.nextInt(40))
+        .build();
   }
 
   /** All kinds of commands, on some keys that are overwritten and some that count. */
@@ -65,7 +66,7 @@ final class NodeSimulationTest {
   }
 
   private static void storm(SimCluster cluster, List<Workload> workloads, List<Fault> harms) {
-    SimClient.start(cluster, workloads, STORM);
+    Workload.start(cluster, workloads, STORM);
     Faults.start(cluster, harms, STORM);
     cluster.simulation.runFor(STORM);
     cluster.heal();
@@ -123,7 +124,7 @@ final class NodeSimulationTest {
         Seeds.count(15),
         simulation -> {
           int size = 3 + (int) (simulation.seed() % 3);
-          SimCluster cluster = formed(new SimCluster(simulation, size, false, 20));
+          SimCluster cluster = formed(SimCluster.of(simulation, size).slowPercent(20).build());
           storm(cluster, collecting());
           cluster.history.checkNoReaderGoesBack();
         });
@@ -142,7 +143,7 @@ final class NodeSimulationTest {
         Seeds.count(1, 40),
         simulation -> {
           int size = 3 + (int) (simulation.seed() % 3);
-          SimCluster cluster = formed(new SimCluster(simulation, size, false, 20));
+          SimCluster cluster = formed(SimCluster.of(simulation, size).slowPercent(20).build());
           storm(cluster, hot());
           cluster.history.checkNoReaderGoesBack();
         });
@@ -159,7 +160,7 @@ final class NodeSimulationTest {
           }
           Workload workload =
               new Workload(List.of(Kind.SET), SimClient.keys("k", 10), SimClient.thinking(40));
-          SimClient.start(cluster, Collections.nCopies(4, workload), Duration.ofSeconds(60));
+          Workload.start(cluster, Collections.nCopies(4, workload), Duration.ofSeconds(60));
           RandomGenerator random = simulation.newRandom();
           for (int i = 0; i < 3; i++) {
             goAwayForAWhile(cluster, random);
@@ -210,7 +211,10 @@ final class NodeSimulationTest {
         simulation -> {
           RandomGenerator random = simulation.newRandom();
           SimCluster cluster =
-              formed(new SimCluster(simulation, SimCluster.REPLICAS, false, random.nextInt(20)));
+              formed(
+                  SimCluster.of(simulation, SimCluster.REPLICAS)
+                      .slowPercent(random.nextInt(20))
+                      .build());
           Workload counting =
               new Workload(List.of(Kind.INCR), SimClient.keys("n", 20), Duration.ofMillis(20));
           Workload locking =
@@ -218,7 +222,7 @@ final class NodeSimulationTest {
                   List.of(Kind.SET_NX), SimClient.keys("lock", 200), Duration.ofMillis(20));
           List<Workload> workloads =
               List.of(counting, counting, counting, counting, locking, locking);
-          SimClient.start(cluster, workloads, Duration.ofSeconds(Effort.of(2, 4)));
+          Workload.start(cluster, workloads, Duration.ofSeconds(Effort.of(2, 4)));
           simulation.runFor(Duration.ofMillis(500));
           int leaving = random.nextInt(SimCluster.REPLICAS);
           int lagging = (leaving + 1 + random.nextInt(SimCluster.REPLICAS - 1)) % 3;
@@ -241,9 +245,9 @@ final class NodeSimulationTest {
               new Workload(List.of(Kind.INCR), SimClient.keys("n", 2), Duration.ofMillis(5));
           Workload locking =
               new Workload(List.of(Kind.SET_NX), SimClient.keys("lock", 20), Duration.ofMillis(5));
-          SimClient.start(
+          Workload.start(
               cluster, Collections.nCopies(4, counting), Duration.ofMillis(Effort.of(400, 2000)));
-          SimClient.start(
+          Workload.start(
               cluster, Collections.nCopies(4, locking), Duration.ofMillis(Effort.of(400, 2000)));
           simulation.runFor(Duration.ofSeconds(Effort.of(2, 5)));
           cluster.history.checkAllAnswered();
@@ -295,7 +299,7 @@ final class NodeSimulationTest {
                   List.of(Kind.SET, Kind.SET, Kind.DEL),
                   SimClient.keys("k", 60),
                   SimClient.thinking(10));
-          SimClient.start(cluster, Collections.nCopies(4, filling), Duration.ofSeconds(8));
+          Workload.start(cluster, Collections.nCopies(4, filling), Duration.ofSeconds(8));
           simulation.runFor(Duration.ofSeconds(2));
           if (random.nextBoolean()) {
             cluster.network.setQuality(LOSSY);
@@ -319,7 +323,7 @@ final class NodeSimulationTest {
         Seeds.count(2),
         simulation -> {
           int size = 3 + (int) (simulation.seed() % 3);
-          SimCluster cluster = new SimCluster(simulation, size, 2, true, 0);
+          SimCluster cluster = SimCluster.of(simulation, size).seeds(2).sloppy(true).build();
           cluster.network.isolate(List.of(cluster.member(0).machine));
           cluster.members.forEach(SimMember::start);
           simulation.runUntil(
@@ -328,7 +332,7 @@ final class NodeSimulationTest {
               () -> cluster.members.stream().allMatch(member -> member.node().ring() != null));
           Workload workload =
               new Workload(List.of(Kind.SET), SimClient.keys("k", 20), SimClient.thinking(20));
-          SimClient.start(cluster, Collections.nCopies(3, workload), Duration.ofSeconds(3));
+          Workload.start(cluster, Collections.nCopies(3, workload), Duration.ofSeconds(3));
           simulation.runFor(Duration.ofSeconds(3));
           cluster.heal();
           cluster.history.checkAllAnswered();
@@ -343,7 +347,7 @@ final class NodeSimulationTest {
     Seeds.run(
         Seeds.count(2),
         simulation -> {
-          SimCluster cluster = new SimCluster(simulation, 3, 3, true, 0);
+          SimCluster cluster = SimCluster.of(simulation, 3).seeds(3).sloppy(true).build();
           for (SimMember member : cluster.members) {
             member.announce(new NodeAddress("bridge", 16379));
             member.start();
@@ -365,7 +369,7 @@ final class NodeSimulationTest {
     Seeds.run(
         Seeds.count(2),
         simulation -> {
-          SimCluster cluster = new SimCluster(simulation, 3, 3, true, 0);
+          SimCluster cluster = SimCluster.of(simulation, 3).seeds(3).sloppy(true).build();
           cluster.member(0).start();
           cluster.member(1).start();
           simulation.runUntil(
@@ -385,7 +389,7 @@ final class NodeSimulationTest {
           Workload workload =
               new Workload(
                   List.of(Kind.SET, Kind.GET), SimClient.keys("k", 20), SimClient.thinking(20));
-          SimClient.start(cluster, Collections.nCopies(3, workload), Duration.ofSeconds(20));
+          Workload.start(cluster, Collections.nCopies(3, workload), Duration.ofSeconds(20));
           simulation.runFor(Duration.ofSeconds(2));
           cluster.members.forEach(SimMember::vanish);
           simulation.runFor(Duration.ofMillis(random.nextInt(3000)));
@@ -413,11 +417,15 @@ final class NodeSimulationTest {
         simulation -> {
           RandomGenerator random = simulation.newRandom();
           SimCluster cluster =
-              formed(new SimCluster(simulation, 3, random.nextBoolean(), random.nextInt(20)));
+              formed(
+                  SimCluster.of(simulation, 3)
+                      .sloppy(random.nextBoolean())
+                      .slowPercent(random.nextInt(20))
+                      .build());
           Workload workload =
               new Workload(
                   List.of(Kind.SET, Kind.GET), SimClient.keys("k", 20), SimClient.thinking(20));
-          SimClient.start(cluster, Collections.nCopies(3, workload), Duration.ofSeconds(2));
+          Workload.start(cluster, Collections.nCopies(3, workload), Duration.ofSeconds(2));
           simulation.runFor(Duration.ofSeconds(5));
           SimMember survivor = cluster.member(random.nextInt(3));
           List<SimMember> gone =
@@ -440,7 +448,7 @@ final class NodeSimulationTest {
               Duration.ofSeconds(10),
               () -> survivor.node().members().self().state() == MemberState.UP);
           int before = cluster.history.operations().size();
-          SimClient.start(cluster, List.of(workload), Duration.ofSeconds(2));
+          Workload.start(cluster, List.of(workload), Duration.ofSeconds(2));
           simulation.runFor(Duration.ofSeconds(3));
           List<Operation> after =
               cluster.history.operations().subList(before, cluster.history.operations().size());
@@ -459,11 +467,14 @@ final class NodeSimulationTest {
         simulation -> {
           RandomGenerator random = simulation.newRandom();
           SimCluster cluster =
-              formed(new SimCluster(simulation, 4 + random.nextInt(2), false, random.nextInt(20)));
+              formed(
+                  SimCluster.of(simulation, 4 + random.nextInt(2))
+                      .slowPercent(random.nextInt(20))
+                      .build());
           Workload workload =
               new Workload(
                   List.of(Kind.SET, Kind.GET), SimClient.keys("k", 30), SimClient.thinking(20));
-          SimClient.start(cluster, Collections.nCopies(3, workload), Duration.ofSeconds(12));
+          Workload.start(cluster, Collections.nCopies(3, workload), Duration.ofSeconds(12));
           simulation.runFor(Duration.ofSeconds(2));
           SimMember gone = cluster.member(random.nextInt(cluster.members.size()));
           gone.vanish();

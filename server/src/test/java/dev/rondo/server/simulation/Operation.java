@@ -2,22 +2,19 @@ package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.linearizability.Call;
-import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.server.simulation.Answer.Outcome;
+import dev.rondo.cluster.linearizability.Model;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A command of a client from its beginning to its one end. */
-final class Operation {
+/** A single-key command, with the versions that it read and wrote. */
+final class Operation extends Exchange {
 
   final SimCommand command;
   final SimMember at;
-  final long beganNanos;
 
   /** By the time of its node, which goes back if most clocks are set back. */
   final long beganMillis;
@@ -25,36 +22,17 @@ final class Operation {
   /** The events it left in its key's clock. */
   final List<Dot> dots = new ArrayList<>();
 
-  private final Simulation simulation;
-  private final Consumer<Operation> ended;
-  private Outcome outcome = Outcome.UNDER_WAY;
-  private long endedNanos;
   private long endedMillis;
-  private String reply = "";
   private @Nullable VectorClock seen;
   private boolean wasReadHere;
   private int readers;
   private @Nullable VectorClock base;
 
-  Operation(Simulation simulation, SimCommand command, SimMember at, Consumer<Operation> ended) {
-    this.simulation = simulation;
+  Operation(SimCommand command, SimMember at, long beganNanos) {
+    super(at.toString(), command.level(), String.join(Model.THEN, command.lines()), beganNanos);
     this.command = command;
     this.at = at;
-    this.beganNanos = simulation.nowNanos();
     this.beganMillis = at.timeMillis();
-    this.ended = ended;
-  }
-
-  Outcome outcome() {
-    return outcome;
-  }
-
-  boolean isDone() {
-    return outcome == Outcome.DONE;
-  }
-
-  long endedNanos() {
-    return endedNanos;
   }
 
   /** The latest known time of its node while it ran: it may have waited for the others' time. */
@@ -81,11 +59,6 @@ final class Operation {
     return base;
   }
 
-  /** What it was answered. */
-  String reply() {
-    return reply;
-  }
-
   /** The version that a read saw; null when it saw none, be it for a deletion. */
   @Nullable VectorClock seen() {
     return seen;
@@ -102,32 +75,34 @@ final class Operation {
 
   /** A node has read its key. If its own node has, that is the answer. */
   void read(NodeId node, @Nullable VectorClock version) {
-    if (outcome == Outcome.UNDER_WAY && !wasReadHere) {
+    if (!hasEnded() && !wasReadHere) {
       wasReadHere = node.equals(at.id());
       // of two other nodes either may be the first to answer
       seen = wasReadHere || readers++ == 0 ? version : null;
     }
   }
 
-  void end(Answer answer) {
-    outcome = answer.outcome();
-    reply = answer.isDone() ? command.asOfOneKey(answer.text()) : answer.text();
-    endedNanos = simulation.nowNanos();
+  @Override
+  void end(Answer given, long nowNanos) {
+    super.end(given, nowNanos);
     endedMillis = at.isServing() ? at.timeMillis() : beganMillis;
-    simulation.trace(toString(), command.id());
-    ended.accept(this);
+  }
+
+  @Override
+  String normalized(String reply) {
+    return command.asOfOneKey(reply);
   }
 
   /** What the client knows of it. */
   Call asCall() {
-    String client = "%d at %s".formatted(command.id() / SimClient.MAX_COMMANDS, at);
+    String client = "%d at %s".formatted(command.id() / Workload.MAX_COMMANDS, at);
     return isDone()
-        ? Call.answered(client, command.inRedis(), beganNanos, endedNanos, reply)
+        ? Call.answered(client, command.inRedis(), beganNanos, endedNanos(), reply())
         : Call.unanswered(client, command.inRedis(), beganNanos);
   }
 
   @Override
   public String toString() {
-    return command + " at " + at + ": " + outcome + " " + reply;
+    return command + " at " + at + ": " + outcome() + " " + reply();
   }
 }

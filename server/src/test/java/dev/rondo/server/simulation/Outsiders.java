@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/** Data directories with a past, which a run of {@link Mishaps} starts beside its cluster. */
+/** Data directories with a past, which a run of {@link RandomFaults} starts beside its cluster. */
 final class Outsiders {
   private static final int KEYS = 150;
   private static final List<String> USES = List.of("GET #", "INCRBY # 1", "DEL #");

@@ -7,7 +7,6 @@ import dev.rondo.cluster.antientropy.RepairSettings;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -37,20 +36,20 @@ final class PurgeSimulationTest {
   }
 
   private static SimCluster formed(Simulation simulation, int size, RepairSettings repair) {
-    return FormedRings.formed(new SimCluster(simulation, size, 1, false, 0, repair));
+    return SimCluster.of(simulation, size).repair(repair).formed();
   }
 
   /** Sends commands of one kind to some keys for a second. */
   private static void send(SimCluster cluster, Kind kind, List<String> keys) {
     Workload workload = new Workload(List.of(kind), keys, Duration.ofMillis(10));
-    SimClient.start(cluster, List.of(workload, workload), Duration.ofSeconds(1));
+    Workload.start(cluster, List.of(workload, workload), Duration.ofSeconds(1));
     cluster.simulation.runFor(Duration.ofMillis(1200));
   }
 
   private static void writeHotKey(
       SimCluster cluster, int clients, Level level, Duration thinking, Duration duration) {
     Workload hot = new Workload(List.of(Kind.SET), List.of("{hot}"), thinking, level, "");
-    SimClient.start(cluster, Collections.nCopies(clients, hot), duration);
+    Workload.start(cluster, Collections.nCopies(clients, hot), duration);
   }
 
   private static long tombstones(SimCluster cluster) {
@@ -182,7 +181,7 @@ final class PurgeSimulationTest {
           Workload churning = new Workload(kinds, keys, Duration.ofMillis(600));
           Workload reading = new Workload(List.of(Kind.GET), keys, Duration.ofMillis(100));
           Duration load = Duration.ofSeconds(40);
-          SimClient.start(cluster, List.of(churning, churning, reading), load);
+          Workload.start(cluster, List.of(churning, churning, reading), load);
           writeHotKey(cluster, 4, Level.Named.QUORUM, SimClient.thinking(40), load);
           for (int storm = 0; storm < 2; storm++) {
             Faults.start(cluster, Faults.THAT_KEEP_DISKS, Duration.ofSeconds(6));

@@ -17,7 +17,6 @@ import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.cluster.transport.RepairMessages;
 import dev.rondo.cluster.transport.RingMessages;
 import dev.rondo.cluster.transport.WriteMessages;
-import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
@@ -58,7 +57,7 @@ final class RangeSimulationTest {
     Scene(Simulation simulation) {
       RepairSettings onlyWhenAsked =
           new RepairSettings(() -> repairBytesPerSecond, 3_600_000, 3_600_000, 200, 4000, 2000);
-      cluster = FormedRings.formed(new SimCluster(simulation, 3, 1, false, 20, onlyWhenAsked));
+      cluster = SimCluster.of(simulation, 3).slowPercent(20).repair(onlyWhenAsked).formed();
       List<NodeId> replicas = cluster.member(0).node().state().replicas(KEY.slot());
       coordinator = cluster.member((int) replicas.get(0).actor() - 1);
       stale = cluster.member((int) replicas.get(2).actor() - 1);
@@ -103,8 +102,7 @@ final class RangeSimulationTest {
 
     void run(SimMember at, Kind kind, Level level) {
       SimCommand command = new SimCommand(++commands, kind, KEY, "v", level);
-      Operation operation = cluster.history.begin(command, at, ended -> {});
-      at.run(command, operation);
+      Operation operation = SimClient.send(cluster, at, command, ended -> {});
       cluster.simulation.runUntil(
           "the answer",
           Duration.ofSeconds(3),
@@ -280,7 +278,7 @@ final class RangeSimulationTest {
         scene -> {
           Entry concurrent = scene.written(scene.old, 99, 30);
           scene.stale.alter(KEY, concurrent);
-          SimClient.start(
+          Workload.start(
               scene.cluster,
               List.of(
                   new Workload(
@@ -312,13 +310,16 @@ final class RangeSimulationTest {
         simulation -> {
           Duration storm = Duration.ofSeconds(10);
           SimCluster cluster =
-              FormedRings.formed(new SimCluster(simulation, 3, simulation.seed() % 2 == 0, 20));
+              SimCluster.of(simulation, 3)
+                  .sloppy(simulation.seed() % 2 == 0)
+                  .slowPercent(20)
+                  .formed();
           Workload growing =
               new Workload(
                   List.of(Kind.XADD, Kind.XADD, Kind.XTRIM, Kind.XRANGE),
                   SimClient.keys("stream", 4),
                   Duration.ofMillis(40));
-          SimClient.start(cluster, Collections.nCopies(4, growing), storm.plusSeconds(3));
+          Workload.start(cluster, Collections.nCopies(4, growing), storm.plusSeconds(3));
           simulation.runFor(Duration.ofSeconds(3));
           cluster.add().start();
           Faults.start(cluster, Faults.THAT_KEEP_DISKS, storm);

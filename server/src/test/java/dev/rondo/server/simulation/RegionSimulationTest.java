@@ -2,7 +2,6 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.antientropy.RepairSettings;
 import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.ClusterState;
@@ -41,8 +40,8 @@ final class RegionSimulationTest {
     final List<String> regions;
     final Duration oneWay;
     final SimCluster cluster;
-    final Map<Family, Traffic> traffics = new LinkedHashMap<>();
-    final Map<Family, Traffic> onlookers = new LinkedHashMap<>();
+    final Map<CommandMix, Traffic> traffics = new LinkedHashMap<>();
+    final Map<CommandMix, Traffic> onlookers = new LinkedHashMap<>();
     final RoamingUsers users;
 
     /** The keys that were written at a level of the whole cluster. */
@@ -55,25 +54,21 @@ final class RegionSimulationTest {
       oneWay = Duration.ofMillis(random.nextInt(5, 60));
       int nodes = 3 * regions.size() + random.nextInt(2);
       cluster =
-          new SimCluster(
-              simulation,
-              nodes,
-              nodes,
-              false,
-              random.nextInt(20),
-              RepairSettings.DEFAULT,
-              regions,
-              SimCluster.REPLICAS);
+          SimCluster.of(simulation, nodes)
+              .seeds(nodes)
+              .slowPercent(random.nextInt(20))
+              .centres(regions)
+              .build();
       if (random.nextBoolean()) {
         cluster.shares = ShareSettings.DEFAULT;
       }
       delayWan();
       FormedRings.formed(cluster);
-      for (Family kind : Family.ALL) {
-        Family family = kind.named(random);
+      for (CommandMix kind : CommandMix.ALL) {
+        CommandMix mix = kind.named(random);
         String home = anyOf(regions);
-        traffics.put(family, new Traffic(cluster, LOCAL, node -> node.dataCentre().equals(home)));
-        onlookers.put(family, new Traffic(cluster, LOCAL, node -> !node.dataCentre().equals(home)));
+        traffics.put(mix, new Traffic(cluster, LOCAL, node -> node.dataCentre().equals(home)));
+        onlookers.put(mix, new Traffic(cluster, LOCAL, node -> !node.dataCentre().equals(home)));
       }
       users = new RoamingUsers(cluster, regions, 40);
     }
@@ -106,9 +101,9 @@ final class RegionSimulationTest {
       String survivor = anyOf(regions.stream().filter(region -> !region.equals(away)).toList());
       simulation.trace(disaster + " of " + away, 0);
       traffics.forEach(
-          (family, traffic) -> traffic.start(3, family.writes(), SimClient.thinking(200), ROUND));
+          (mix, traffic) -> traffic.start(3, mix.writes(), SimClient.thinking(200), ROUND));
       onlookers.forEach(
-          (family, traffic) -> traffic.start(1, family.reads(), SimClient.thinking(200), ROUND));
+          (mix, traffic) -> traffic.start(1, mix.reads(), SimClient.thinking(200), ROUND));
       writeGlobally();
       switch (disaster) {
         case STORM -> {
@@ -242,11 +237,11 @@ final class RegionSimulationTest {
       simulation.runFor(Duration.ofSeconds(2));
 
       traffics.forEach(
-          (family, traffic) -> {
-            for (String read : family.reads()) {
+          (mix, traffic) -> {
+            for (String read : mix.reads()) {
               String atHome = traffic.ask(read);
               simulation.runFor(oneWay.multipliedBy(4)); // for its write-back
-              assertThat(onlookers.get(family).ask(read)).as(read).isEqualTo(atHome);
+              assertThat(onlookers.get(mix).ask(read)).as(read).isEqualTo(atHome);
             }
             traffic.checkIsAsOnOneServerThatFails();
           });

@@ -6,7 +6,6 @@ import dev.rondo.cluster.antientropy.RepairSettings;
 import dev.rondo.cluster.ringchange.ForgetResult;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.DataType;
@@ -42,8 +41,11 @@ final class RepairSimulationTest {
   private SimCluster formed(
       Simulation simulation, int size, boolean sloppy, RepairSettings repair) {
     RandomGenerator random = simulation.newRandom();
-    return FormedRings.formed(
-        new SimCluster(simulation, size, 1, sloppy, random.nextInt(30), repair));
+    return SimCluster.of(simulation, size)
+        .sloppy(sloppy)
+        .slowPercent(random.nextInt(30))
+        .repair(repair)
+        .formed();
   }
 
   @Test
@@ -59,7 +61,7 @@ final class RepairSimulationTest {
                   List.of(Kind.SET, Kind.SET, Kind.DEL),
                   SimClient.keys("k", 80),
                   SimClient.thinking(20));
-          SimClient.start(cluster, Collections.nCopies(4, filling), Duration.ofSeconds(4));
+          Workload.start(cluster, Collections.nCopies(4, filling), Duration.ofSeconds(4));
           simulation.runFor(Duration.ofSeconds(12));
           if (random.nextBoolean()) {
             cluster.repair(); // everything is settled: what is missing then is not taken for purged
@@ -126,10 +128,10 @@ final class RepairSimulationTest {
               List.of(Kind.SET, Kind.SET_PX, Kind.DEL, Kind.DEL, Kind.GET, Kind.SET_NX, Kind.GET);
           // so many that some are left alone after they were deleted, and show it if they return
           Workload churning = new Workload(kinds, SimClient.keys("c", 60), Duration.ofMillis(300));
-          SimClient.start(cluster, Collections.nCopies(6, churning), Duration.ofSeconds(22));
+          Workload.start(cluster, Collections.nCopies(6, churning), Duration.ofSeconds(22));
           Workload reading =
               new Workload(List.of(Kind.GET), SimClient.keys("c", 60), Duration.ofMillis(100));
-          SimClient.start(cluster, Collections.nCopies(2, reading), STORM);
+          Workload.start(cluster, Collections.nCopies(2, reading), STORM);
           Faults.start(cluster, HARMS, STORM);
           awayForLong(cluster, random, Duration.ofSeconds(3));
           awayForLong(cluster, random, Duration.ofSeconds(17));
@@ -166,7 +168,7 @@ final class RepairSimulationTest {
               formed(simulation, 3 + random.nextInt(2), random.nextBoolean(), BUSY);
           List<Kind> kinds = List.of(Kind.SET, Kind.SET_PX, Kind.DEL, Kind.DEL, Kind.SET_NX);
           Workload churning = new Workload(kinds, SimClient.keys("c", 60), Duration.ofMillis(300));
-          SimClient.start(cluster, Collections.nCopies(6, churning), Duration.ofSeconds(40));
+          Workload.start(cluster, Collections.nCopies(6, churning), Duration.ofSeconds(40));
           Faults.start(cluster, HARMS, Duration.ofSeconds(25));
           for (int i = 0; i < 6; i++) {
             simulation.runFor(Duration.ofMillis(2000 + random.nextInt(5000)));
@@ -221,13 +223,13 @@ final class RepairSimulationTest {
           SimCluster cluster = formed(simulation, 3, true, BUSY);
           Workload setting =
               new Workload(List.of(Kind.SET), SimClient.keys("k", 10), Duration.ofMillis(20));
-          SimClient.start(cluster, List.of(setting), Duration.ofSeconds(1));
+          Workload.start(cluster, List.of(setting), Duration.ofSeconds(1));
           simulation.runFor(Duration.ofSeconds(2));
           SimMember away = cluster.member(random.nextInt(3));
           away.vanish();
           Workload deleting =
               new Workload(List.of(Kind.DEL), SimClient.keys("k", 10), Duration.ofMillis(20));
-          SimClient.start(cluster, List.of(deleting), Duration.ofSeconds(4));
+          Workload.start(cluster, List.of(deleting), Duration.ofSeconds(4));
           simulation.runFor(Duration.ofSeconds(Effort.of(20, 40)));
           for (SimMember member : cluster.running()) {
             assertThat(member.rows().values()).isNotEmpty().allMatch(Entry::isTombstone);
@@ -252,7 +254,7 @@ final class RepairSimulationTest {
           SimCluster cluster = formed(simulation, 4, false, BUSY);
           List<String> keys = SimClient.keys("k", 40);
           Workload setting = new Workload(List.of(Kind.SET), keys, Duration.ofMillis(10));
-          SimClient.start(cluster, List.of(setting, setting), Duration.ofSeconds(2));
+          Workload.start(cluster, List.of(setting, setting), Duration.ofSeconds(2));
           simulation.runFor(Duration.ofSeconds(4));
           SimMember lost = cluster.member(1 + random.nextInt(3)); // the first is the only seed
           lost.vanish();
@@ -261,13 +263,13 @@ final class RepairSimulationTest {
               .isEqualTo(ForgetResult.DONE);
           cluster.left.add(lost);
           Workload deleting = new Workload(List.of(Kind.DEL), keys, Duration.ofMillis(10));
-          SimClient.start(cluster, List.of(deleting, deleting), Duration.ofSeconds(4));
+          Workload.start(cluster, List.of(deleting, deleting), Duration.ofSeconds(4));
           cluster.awaitRows(
               "everything is purged",
               Duration.ofSeconds(60),
               () -> cluster.running().stream().allMatch(member -> member.rows().isEmpty()));
           Workload reading = new Workload(List.of(Kind.GET), keys, SimClient.thinking(5));
-          SimClient.start(
+          Workload.start(
               cluster, Collections.nCopies(Effort.of(1, 4), reading), Duration.ofSeconds(25));
           // a node that takes slots does not know what the others had settled
           cluster.add().start();

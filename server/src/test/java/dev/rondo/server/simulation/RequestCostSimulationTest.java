@@ -32,8 +32,7 @@ final class RequestCostSimulationTest {
       Key key = new Key(0, SimCommand.bytes("k" + i));
       SimCommand command = new SimCommand(++commands, kind, key, "v", Level.Named.QUORUM);
       SimMember member = cluster.member(i % cluster.members.size());
-      Operation operation = cluster.history.begin(command, member, ended -> {});
-      member.run(command, operation);
+      Operation operation = SimClient.send(cluster, member, command, ended -> {});
       cluster.simulation.runFor(Duration.ofMillis(20));
       assertThat(operation.isDone()).as("%s", operation).isTrue();
     }
@@ -46,7 +45,7 @@ final class RequestCostSimulationTest {
     Seeds.run(
         1,
         simulation -> {
-          SimCluster cluster = FormedRings.formed(new SimCluster(simulation, nodes, false, 0));
+          SimCluster cluster = SimCluster.of(simulation, nodes).formed();
           AtomicInteger sent = new AtomicInteger();
           cluster.network.addTap(
               (from, to, connectionClass, message) -> {

@@ -23,7 +23,7 @@ final class RestatementSimulationTest {
   }
 
   private static void play(Simulation simulation) {
-    SimCluster cluster = FormedRings.formed(new SimCluster(simulation, 5, 3, true, 0));
+    SimCluster cluster = SimCluster.of(simulation, 5).seeds(3).sloppy(true).formed();
     ClusterState ring = cluster.member(0).node().state();
     List<NodeId> replicas = ring.replicas(SLOT);
     SimMember holder = memberOf(cluster, replicas.get(0));

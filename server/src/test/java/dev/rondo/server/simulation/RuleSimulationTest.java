@@ -34,12 +34,12 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The rules of {@code cluster/WRITES.md} whose absence shows only in an order of messages that
- * stories rarely have. A holds the lease of the key K, and B is the next replica.
+ * client scripts rarely have. A holds the lease of the key K, and B is the next replica.
  */
 final class RuleSimulationTest {
   private static final class Scene {
     final Simulation simulation;
-    final Stage stage;
+    final FaultInjector injector;
     final SimNetwork network;
     final String name;
     final Key key;
@@ -49,13 +49,14 @@ final class RuleSimulationTest {
 
     Scene(Simulation simulation, int replicas) {
       this.simulation = simulation;
-      this.stage = new Stage(simulation, Stage.Shape.of(replicas, replicas, QUORUM));
-      this.network = stage.cluster.network;
-      this.name = stage.tags(1).get(0);
+      this.injector =
+          new FaultInjector(simulation, FaultInjector.Shape.of(replicas, replicas, QUORUM));
+      this.network = injector.cluster.network;
+      this.name = injector.tags(1).get(0);
       this.key = new Key(0, SimCommand.bytes(name));
-      this.a = stage.node('A');
-      this.b = stage.node('B');
-      this.c = stage.node('C');
+      this.a = injector.node('A');
+      this.b = injector.node('B');
+      this.c = injector.node('C');
       awaitLease(a);
     }
 
@@ -118,12 +119,12 @@ final class RuleSimulationTest {
     }
 
     void assertThatReplicasBecomeEqual() {
-      stage.cluster.heal();
+      injector.cluster.heal();
       for (int pass = 0; pass < 2; pass++) {
-        stage.cluster.running().forEach(member -> member.node().repair().begin());
+        injector.cluster.running().forEach(member -> member.node().repair().begin());
         pass(3000);
       }
-      assertThat(stage.cluster.copies(key)).allMatch(copy -> SimCluster.same(copy, row(a)));
+      assertThat(injector.cluster.copies(key)).allMatch(copy -> SimCluster.same(copy, row(a)));
     }
   }
 
@@ -172,8 +173,8 @@ final class RuleSimulationTest {
     play(
         5,
         s -> {
-          SimMember d = s.stage.node('D');
-          SimMember e = s.stage.node('E');
+          SimMember d = s.injector.node('D');
+          SimMember e = s.injector.node('E');
           s.pass(1000);
           s.network.drop((from, to, message) -> from == s.a.machine && to != d.machine);
           Supplier<String> first = s.send(s.a, QUORUM, "SET K a NX");
@@ -285,7 +286,7 @@ final class RuleSimulationTest {
     play(
         5,
         s -> {
-          SimMember e = s.stage.node('E');
+          SimMember e = s.injector.node('E');
           s.reply(s.a, "HSET K x 1 y 1");
           s.pass(100);
           s.cutOff(e);

@@ -1,12 +1,10 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.antientropy.RepairSettings;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.storage.Effort;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -17,44 +15,39 @@ import org.junit.jupiter.api.Test;
 final class SeveralKeysSimulationTest {
   private static final Duration STORM = Duration.ofSeconds(Effort.of(6, 8));
 
-  /** Clients of each family in a cluster. */
+  /** Clients of each mix in a cluster. */
   private static final class Scene {
     final SimCluster cluster;
     final RandomGenerator random;
-    final Map<Family, Traffic> traffics = new LinkedHashMap<>();
+    final Map<CommandMix, Traffic> traffics = new LinkedHashMap<>();
 
     Scene(Simulation simulation, int nodes, int replicas) {
       random = simulation.newRandom();
       // with one replica, any fault is the loss of a majority, and fallback nodes would take writes
       boolean sloppy = random.nextBoolean() && replicas > 1;
       cluster =
-          FormedRings.formed(
-              new SimCluster(
-                  simulation,
-                  nodes,
-                  1,
-                  sloppy,
-                  random.nextInt(20),
-                  RepairSettings.DEFAULT,
-                  List.of(""),
-                  replicas));
+          SimCluster.of(simulation, nodes)
+              .sloppy(sloppy)
+              .slowPercent(random.nextInt(20))
+              .replicas(replicas)
+              .formed();
       simulation.runFor(Duration.ofSeconds(1)); // until the leases are granted
-      Family.ALL.forEach(family -> traffics.put(family.named(random), new Traffic(cluster)));
+      CommandMix.ALL.forEach(mix -> traffics.put(mix.named(random), new Traffic(cluster)));
     }
 
     void write(Duration thinking, Duration duration) {
-      traffics.forEach((family, traffic) -> traffic.start(4, family.writes(), thinking, duration));
+      traffics.forEach((mix, traffic) -> traffic.start(4, mix.writes(), thinking, duration));
     }
 
     void read(Duration thinking, Duration duration) {
-      traffics.forEach((family, traffic) -> traffic.start(1, family.reads(), thinking, duration));
+      traffics.forEach((mix, traffic) -> traffic.start(1, mix.reads(), thinking, duration));
     }
 
     void check(Consumer<Traffic> check) {
       cluster.healAndFinishPlans();
       traffics.forEach(
-          (family, traffic) -> {
-            family.reads().forEach(traffic::ask);
+          (mix, traffic) -> {
+            mix.reads().forEach(traffic::ask);
             check.accept(traffic);
           });
     }

@@ -28,7 +28,7 @@ final class ShareSimulationTest {
 
   /** A cluster whose nodes have run long enough to count as warm. */
   private static SimCluster warm(Simulation simulation, int size) {
-    SimCluster cluster = new SimCluster(simulation, size, 3, false, 0);
+    SimCluster cluster = SimCluster.of(simulation, size).seeds(3).build();
     cluster.shares = ShareSettings.DEFAULT;
     FormedRings.formed(cluster);
     assertThat(cluster.members).noneMatch(member -> member.node().shares().isCold());
@@ -95,7 +95,7 @@ final class ShareSimulationTest {
           SimCluster cluster = warm(simulation, 3);
           SimMember node = cluster.member(1);
           int all = leases(node);
-          SimClient.start(cluster, LinearizabilitySimulationTest.busy(), Duration.ofSeconds(9));
+          Workload.start(cluster, LinearizabilitySimulationTest.busy(), Duration.ofSeconds(9));
           node.shutDown();
           assertThat(leasesUntil(cluster, node, () -> leases(node) == 0)).hasSizeGreaterThan(4);
           assertThat(node.machine.isRunning()).isTrue();
@@ -188,7 +188,7 @@ final class ShareSimulationTest {
           SimCluster cluster = warm(simulation, size);
           RandomGenerator random = simulation.newRandom();
           for (int round = 0; round < Effort.of(2, 4); round++) {
-            SimClient.start(cluster, LinearizabilitySimulationTest.busy(), Duration.ofSeconds(8));
+            Workload.start(cluster, LinearizabilitySimulationTest.busy(), Duration.ofSeconds(8));
             SimMember node = cluster.member(random.nextInt(size));
             switch (random.nextInt(4)) {
               case 0 -> node.throttle(Duration.ofSeconds(7));

@@ -69,68 +69,115 @@ final class SimCluster {
   final int replicas;
 
   private final Witnesses witnesses = new Witnesses();
-  private final int seeds;
-  private final boolean sloppy;
-  private final int slowPercent;
-  private final RepairSettings repair;
-  private final List<String> centres;
+  private final Builder options;
 
-  /** One seed; see the other constructor. */
-  SimCluster(Simulation simulation, int size, boolean sloppy, int slowPercent) {
-    this(simulation, size, 1, sloppy, slowPercent);
+  /** The level of the clients that choose none. */
+  Level level = Level.Named.QUORUM;
+
+  /** Whether the clients of a node share one connection, as the threads of a Lettuce client do. */
+  boolean sharesConnections;
+
+  /** By default there is one seed and one data centre, no fallback node, and no slow store. */
+  static final class Builder {
+    private final Simulation simulation;
+    private final int nodes;
+    private int seeds = 1;
+    private int replicas = REPLICAS;
+    private List<String> centres = List.of("");
+    private List<String> racks = List.of("");
+    private Duration wanDelay = Duration.ZERO;
+    private boolean sloppy;
+    private int slowPercent;
+    private RepairSettings repair = RepairSettings.DEFAULT;
+
+    private Builder(Simulation simulation, int nodes) {
+      this.simulation = simulation;
+      this.nodes = nodes;
+    }
+
+    Builder seeds(int seeds) {
+      this.seeds = seeds;
+      return this;
+    }
+
+    Builder replicas(int replicas) {
+      this.replicas = replicas;
+      return this;
+    }
+
+    /** The nodes are in these data centres in turn. */
+    Builder centres(List<String> centres) {
+      this.centres = centres;
+      return this;
+    }
+
+    /** The nodes of each data centre are in these racks in turn. */
+    Builder racks(List<String> racks) {
+      this.racks = racks;
+      return this;
+    }
+
+    /** The one-way delay between data centres. */
+    Builder wanDelay(Duration wanDelay) {
+      this.wanDelay = wanDelay;
+      return this;
+    }
+
+    /** Whether fallback nodes take writes for replicas that are down. */
+    Builder sloppy(boolean sloppy) {
+      this.sloppy = sloppy;
+      return this;
+    }
+
+    /** How many of a hundred operations of a store complete later. */
+    Builder slowPercent(int slowPercent) {
+      this.slowPercent = slowPercent;
+      return this;
+    }
+
+    Builder repair(RepairSettings repair) {
+      this.repair = repair;
+      return this;
+    }
+
+    /** A cluster whose nodes are yet to be started. */
+    SimCluster build() {
+      return new SimCluster(this);
+    }
+
+    /** A cluster that is in service. */
+    SimCluster formed() {
+      return FormedRings.formed(build());
+    }
   }
 
-  /**
-   * @param seeds how many of the nodes are seeds
-   * @param sloppy whether fallback nodes take writes for replicas that are down
-   * @param slowPercent how many of a hundred operations of a store complete later
-   */
-  SimCluster(Simulation simulation, int size, int seeds, boolean sloppy, int slowPercent) {
-    this(simulation, size, seeds, sloppy, slowPercent, RepairSettings.DEFAULT);
+  static Builder of(Simulation simulation, int nodes) {
+    return new Builder(simulation, nodes);
   }
 
-  /** As the other, with an anti-entropy of its own. */
-  SimCluster(
-      Simulation simulation,
-      int size,
-      int seeds,
-      boolean sloppy,
-      int slowPercent,
-      RepairSettings repair) {
-    this(simulation, size, seeds, sloppy, slowPercent, repair, List.of(""), REPLICAS);
-  }
-
-  /**
-   * Nodes in data centres in turn; each has a seed, stores are fast, and there are no fallback
-   * nodes.
-   */
-  static SimCluster inCentres(Simulation simulation, int size, List<String> centres) {
-    return new SimCluster(
-        simulation, size, centres.size(), false, 0, RepairSettings.DEFAULT, centres, REPLICAS);
-  }
-
-  /** As the others, with data centres and a number of replicas of its own. */
-  SimCluster(
-      Simulation simulation,
-      int size,
-      int seeds,
-      boolean sloppy,
-      int slowPercent,
-      RepairSettings repair,
-      List<String> centres,
-      int replicas) {
-    this.replicas = replicas;
-    this.repair = repair;
-    this.centres = centres;
-    this.seeds = seeds;
-    this.simulation = simulation;
+  private SimCluster(Builder options) {
+    this.options = options;
+    this.replicas = options.replicas;
+    this.simulation = options.simulation;
     this.network = new SimNetwork(simulation, Frames::passed);
     this.history = new History(simulation);
-    this.sloppy = sloppy;
-    this.slowPercent = slowPercent;
-    for (int i = 0; i < size; i++) {
+    for (int i = 0; i < options.nodes; i++) {
       add();
     }
+  }
+
+  List<String> centres() {
+    return options.centres;
+  }
+
+  /** Whether clients at {@link #level} use a node. At a LOCAL level they stay in one region. */
+  boolean isHome(SimMember node) {
+    return level != Level.Named.LOCAL_QUORUM || node.dataCentre().equals(centres().get(0));
+  }
+
+  /** The nodes that can answer these clients at present. */
+  List<SimMember> serving() {
+    return running().stream().filter(node -> isHome(node) && node.takesClients()).toList();
   }
 
   /** Lets all nodes exchange metadata; to be called before they start. */
@@ -141,18 +188,21 @@ final class SimCluster {
 
   /** Adds a node that is yet to be started. */
   SimMember add() {
-    return add(address(members.size() + 1));
+    return addIn(centres().get(members.size() % centres().size()));
   }
 
-  /** As {@link #add}, at the lowest address that is free, so that the seeds stay in the cluster. */
-  SimMember addInPlaceOfAFormerNode() {
+  /**
+   * As {@link #addIn}, at the lowest address that is free, so that the seeds stay in the cluster.
+   */
+  SimMember addInPlaceOfAFormerNode(String centre) {
     Map<NodeAddress, SimMember> latest = new LinkedHashMap<>();
     members.forEach(member -> latest.put(member.machine.address(), member));
     return latest.values().stream()
         .filter(member -> left.contains(member) && !member.machine.isRunning())
+        .filter(member -> member.dataCentre().equals(centre))
         .findFirst()
         .map(this::wipe)
-        .orElseGet(this::add);
+        .orElseGet(() -> addIn(centre));
   }
 
   /**
@@ -161,22 +211,19 @@ final class SimCluster {
   SimMember wipe(SimMember lost) {
     lose(lost);
     network.removeNode(lost.machine);
-    return add(lost.machine.address());
+    return add(lost.machine.address(), lost.dataCentre(), lost.rack);
   }
 
   /** Adds a node of a data centre that is yet to be started. */
   SimMember addIn(String centre) {
-    return add(address(members.size() + 1), centre);
+    String rack = options.racks.get(in(centre).size() % options.racks.size());
+    return add(address(members.size() + 1), centre, rack);
   }
 
-  private SimMember add(NodeAddress address) {
-    return add(address, centres.get(members.size() % centres.size()));
-  }
-
-  private SimMember add(NodeAddress address, String centre) {
+  private SimMember add(NodeAddress address, String centre, String rack) {
     int number = members.size() + 1;
     List<NodeAddress> seedAddresses =
-        IntStream.rangeClosed(1, seeds).mapToObj(SimCluster::address).toList();
+        IntStream.rangeClosed(1, options.seeds).mapToObj(SimCluster::address).toList();
     SimMember member =
         new SimMember(
             simulation,
@@ -185,9 +232,17 @@ final class SimCluster {
             witnesses,
             () -> settings(seedAddresses.contains(address)),
             seedAddresses,
-            slowPercent,
+            options.slowPercent,
             centre);
+    member.rack = rack;
     member.sharesMetadata = sharesMetadata;
+    LinkQuality wan = new LinkQuality(options.wanDelay, options.wanDelay.plusMillis(1), 0, 0);
+    for (SimMember other : present()) {
+      if (!options.wanDelay.isZero() && !other.dataCentre().equals(centre)) {
+        network.setQuality(member.machine, other.machine, wan);
+        network.setQuality(other.machine, member.machine, wan);
+      }
+    }
     members.add(member);
     return member;
   }
@@ -210,8 +265,8 @@ final class SimCluster {
         JOIN_PATIENCE_MILLIS,
         NodeSettings.MOVE_BYTES_PER_SECOND,
         MembershipConfig.DEFAULTS,
-        RequestSettings.DEFAULT.withSloppy(sloppy).withBusyWrites(busyWrites),
-        repair,
+        RequestSettings.DEFAULT.withSloppy(options.sloppy).withBusyWrites(busyWrites),
+        options.repair,
         shares);
   }
 
@@ -274,9 +329,9 @@ final class SimCluster {
     return answer.join();
   }
 
-  /** As the other, for one command at QUORUM. */
+  /** Sends one command at {@link #level}, and waits for the answer. */
   Answer ask(SimMember at, String line) {
-    return ask(at, Level.Named.QUORUM, List.of(line));
+    return ask(at, level, List.of(line));
   }
 
   SimMember member(int index) {
@@ -330,6 +385,10 @@ final class SimCluster {
   /** Those that have not left. */
   List<SimMember> present() {
     return members.stream().filter(member -> !left.contains(member)).toList();
+  }
+
+  List<SimMember> presentIn(String centre) {
+    return in(centre).stream().filter(member -> !left.contains(member)).toList();
   }
 
   private boolean isInService(SimMember member, Ring expected) {

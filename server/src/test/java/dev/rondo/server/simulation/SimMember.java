@@ -71,6 +71,7 @@ final class SimMember implements Inbox {
 
   final SimNode machine;
   final SimDisk disk;
+  String rack = "";
 
   /** What the node reports from its next start on. */
   int protocolVersion = ClusterVersion.CURRENT;
@@ -82,6 +83,7 @@ final class SimMember implements Inbox {
   private final History history;
   private final Witnesses witnesses;
   private final Set<SimConnection> busy = new LinkedHashSet<>();
+  private final Map<Level, SimConnection> shared = new HashMap<>();
   private final Supplier<NodeSettings> settings;
   private final List<NodeAddress> seeds;
   private final int slowPercent;
@@ -431,7 +433,7 @@ final class SimMember implements Inbox {
         MemberState.JOINING,
         announced,
         announced,
-        "",
+        rack,
         dataCentre,
         100,
         0,
@@ -523,6 +525,7 @@ final class SimMember implements Inbox {
     iterations = null;
     busy.forEach(SimConnection::breakOff);
     busy.clear();
+    shared.clear();
     awaited.clear();
     node = null;
     frontEnd = null;
@@ -635,9 +638,9 @@ final class SimMember implements Inbox {
     return new SimConnection(this, frontEnd(), witnesses, witness, level);
   }
 
-  /** Runs a command of a client that connects here for it. */
-  void run(SimCommand command, Operation operation) {
-    connect(history.witnessOf(operation), command.level()).send(command.lines(), operation::end);
+  /** The connection that all clients of a level share during this run of the node. */
+  SimConnection sharedConnection(Level level) {
+    return shared.computeIfAbsent(level, same -> connect(Witness.NONE, level));
   }
 
   /** A connection waits for a reply. */

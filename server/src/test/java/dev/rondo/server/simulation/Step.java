@@ -1,8 +1,8 @@
 package dev.rondo.server.simulation;
 
 /**
- * A step of a {@link Plot}: a fault, and the time until the next step. Nodes are letters: A is the
- * first replica of all keys, B the second, and so on.
+ * A step of a {@link FaultSchedule}: a fault, and the time until the next step. Nodes are letters:
+ * A is the first replica of all keys, B the second, and so on.
  *
  * @param nodes those that it harms; for a link, its two ends
  * @param overlaps whether the faults before it go on; otherwise they end as it begins

@@ -3,7 +3,6 @@ package dev.rondo.server.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import dev.rondo.storage.table.Family;
 import java.time.Duration;
@@ -17,10 +16,10 @@ final class StoreSimulationTest {
 
   @Test
   void fewRowsReachEveryPartOfTheTableAndComeBack() {
-    SimCluster cluster = FormedRings.formed(new SimCluster(new Simulation(1), 5, false, 10));
+    SimCluster cluster = SimCluster.of(new Simulation(1), 5).slowPercent(10).formed();
     List<Kind> ofStrings = List.of(Kind.GET, Kind.SET_EX);
     List<Kind> ofHashes = List.of(Kind.HGETALL, Kind.HSET);
-    SimClient.start(
+    Workload.start(
         cluster,
         List.of(
             new Workload(ofStrings, SimClient.keys("k", 20), THINKING),

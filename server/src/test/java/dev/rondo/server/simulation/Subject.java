@@ -3,9 +3,9 @@ package dev.rondo.server.simulation;
 import java.util.List;
 
 /**
- * What a {@link Story} is about: the commands for one type of value. In them {@code @} stands for
- * the story's hash tag, {@code &} for a prefix of keys in any slots, {@code $} for a new number,
- * and {@code ~} for so many bytes that a collection with them is large.
+ * What a {@link ClientScript} is about: the commands for one type of value. In them {@code @}
+ * stands for the script's hash tag, {@code &} for a prefix of keys in any slots, {@code $} for a
+ * new number, and {@code ~} for so many bytes that a collection with them is large.
  *
  * @param keys all that the commands use
  * @param beginnings one of them runs before the first fault; empty for none

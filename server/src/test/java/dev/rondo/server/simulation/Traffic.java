@@ -11,28 +11,23 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** Clients that send commands on a few keys to varying nodes, and the checks of their answers. */
+/** Commands on a few keys, whose answers are checked against the {@link Model} of one server. */
 final class Traffic {
   private static final int MEMBERS = 6;
 
-  /** Between two values, so that increments do not make one out of the other. */
-  private static final int INCREMENTS = 1000;
-
   private final SimCluster cluster;
   private final Simulation simulation;
-  private final RandomGenerator random;
+  private final SimClient client;
   private final List<Exchange> exchanges = new ArrayList<>();
   private final List<Call> unseen = new ArrayList<>();
   private final Linearizability check = new Linearizability(Duration.ZERO);
 
   private final Level level;
-  private final Predicate<SimMember> isUsed;
 
   Traffic(SimCluster cluster) {
-    this(cluster, Level.Named.QUORUM, member -> true);
+    this(cluster, cluster.level, cluster::isHome);
   }
 
   /**
@@ -40,10 +35,10 @@ final class Traffic {
    */
   Traffic(SimCluster cluster, Level level, Predicate<SimMember> isUsed) {
     this.level = level;
-    this.isUsed = isUsed;
+
     this.cluster = cluster;
     this.simulation = cluster.simulation;
-    this.random = simulation.newRandom();
+    this.client = new SimClient(cluster, isUsed);
   }
 
   /**
@@ -54,51 +49,16 @@ final class Traffic {
    * @param thinking the longest pause between an answer and the next command
    */
   Traffic start(int clients, List<String> patterns, Duration thinking, Duration duration) {
-    long endNanos = cluster.clientEndNanos(duration);
+
     for (int i = 0; i < clients; i++) {
-      think("client " + ++cluster.clients, patterns, thinking, endNanos);
+      client.repeat(thinking, duration, next -> sendAny(patterns, next));
     }
     return this;
   }
 
-  private void think(String client, List<String> patterns, Duration thinking, long endNanos) {
-    Runnable again = () -> think(client, patterns, thinking, endNanos);
-    var unused =
-        simulation.after(
-            1 + random.nextLong(thinking.toNanos()),
-            client,
-            () -> {
-              if (simulation.nowNanos() < endNanos) {
-                send(client, patterns.get(random.nextInt(patterns.size())), again);
-              }
-            });
-  }
-
-  private void send(String client, String pattern, Runnable next) {
-    List<SimMember> present = cluster.present().stream().filter(isUsed).toList();
-    SimMember at = present.get(random.nextInt(present.size()));
-    if (at.takesClients()) {
-      String line =
-          pattern
-              .replace("$", "" + (exchanges.size() + 1) * INCREMENTS)
-              .replace("%", "m" + random.nextInt(MEMBERS));
-      send(client, at, line, next);
-    } else {
-      next.run();
-    }
-  }
-
-  private Exchange send(String client, SimMember at, String line, Runnable next) {
-    Exchange exchange = new Exchange(client + " at " + at, line, simulation.nowNanos());
+  private Exchange send(SimMember at, String line, Runnable next) {
+    Exchange exchange = SimClient.send(cluster, at, level, line, ended -> next.run());
     exchanges.add(exchange);
-    at.connect(Witness.NONE, level)
-        .send(
-            List.of(line.split(Model.THEN)),
-            answer -> {
-              exchange.end(answer, simulation.nowNanos());
-              simulation.trace(exchange.toString(), 0);
-              next.run();
-            });
     return exchange;
   }
 
@@ -109,7 +69,17 @@ final class Traffic {
 
   /** The same, and runs {@code next} after the answer, or at once if the node takes no clients. */
   void sendAny(List<String> patterns, Runnable next) {
-    send("a visitor", patterns.get(random.nextInt(patterns.size())), next);
+    String pattern = client.any(patterns);
+    SimMember at = client.anyNode();
+    if (at.takesClients()) {
+      String number = "" + (exchanges.size() + 1) * SimClient.INCREMENTS;
+      send(
+          at,
+          pattern.replace("$", number).replace("%", "m" + client.random().nextInt(MEMBERS)),
+          next);
+    } else {
+      next.run();
+    }
   }
 
   /** Something has changed these keys without being one of this traffic's commands, or may have. */
@@ -124,13 +94,12 @@ final class Traffic {
 
   /** Sends one command to a node that runs. */
   Exchange begin(SimMember at, String line) {
-    return send("a client", at, line, () -> {});
+    return send(at, line, () -> {});
   }
 
   /** Sends one command to any node, and returns its reply. */
   String ask(String line) {
-    send("the last client", line, () -> {});
-    Exchange last = exchanges.get(exchanges.size() - 1);
+    Exchange last = begin(client.anyNode(), line);
     simulation.runUntil("the answer to " + line, Duration.ofSeconds(5), last::hasEnded);
     assertThat(last.answer().isDone()).as("%s", last).isTrue();
     return last.answer().text();
@@ -160,8 +129,8 @@ final class Traffic {
     List<Call> calls =
         Stream.concat(
                 exchanges.stream()
-                    .filter(exchange -> exchange.answer().outcome() != Answer.Outcome.REFUSED)
-                    .map(exchange -> exchange.asCall(hadFaults)),
+                    .filter(exchange -> !exchange.isRefused())
+                    .map(exchange -> exchange.asCall(exchange.node, hadFaults)),
                 unseen.stream())
             .toList();
     assertThat(check.contradiction(calls)).isNull();

@@ -6,7 +6,6 @@ import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import dev.rondo.storage.Effort;
 import java.time.Duration;
@@ -34,7 +33,11 @@ final class TransactionSimulationTest {
 
   private SimCluster together(Simulation simulation) {
     int slowPercent = simulation.newRandom().nextInt(20);
-    return FormedRings.together(new SimCluster(simulation, SimCluster.REPLICAS, true, slowPercent));
+    return FormedRings.together(
+        SimCluster.of(simulation, SimCluster.REPLICAS)
+            .sloppy(true)
+            .slowPercent(slowPercent)
+            .build());
   }
 
   private static void check(SimCluster cluster) {
@@ -49,7 +52,7 @@ final class TransactionSimulationTest {
         Seeds.count(10),
         simulation -> {
           SimCluster cluster = together(simulation);
-          SimClient.start(cluster, transactions(), STORM);
+          Workload.start(cluster, transactions(), STORM);
           Faults.startOneAtATime(cluster, Faults.THAT_KEEP_DISKS, STORM);
           simulation.runFor(STORM);
           check(cluster);
@@ -62,7 +65,7 @@ final class TransactionSimulationTest {
         Seeds.count(5),
         simulation -> {
           SimCluster cluster = together(simulation);
-          SimClient.start(cluster, transactions(), Duration.ofSeconds(Effort.of(4, 10)));
+          Workload.start(cluster, transactions(), Duration.ofSeconds(Effort.of(4, 10)));
           for (int i = 0; i < 6; i++) {
             cluster.member(i % SimCluster.REPLICAS).node().admin().keepTogether(i % 2 != 0);
             simulation.runUntil(
@@ -83,8 +86,12 @@ final class TransactionSimulationTest {
           RandomGenerator random = simulation.newRandom();
           SimCluster cluster =
               FormedRings.together(
-                  new SimCluster(simulation, SimCluster.REPLICAS, 2, true, random.nextInt(20)));
-          SimClient.start(cluster, transactions(), STORM);
+                  SimCluster.of(simulation, SimCluster.REPLICAS)
+                      .seeds(2)
+                      .sloppy(true)
+                      .slowPercent(random.nextInt(20))
+                      .build());
+          Workload.start(cluster, transactions(), STORM);
           simulation.runFor(Duration.ofMillis(random.nextInt(2000)));
           SimMember lost = cluster.member(random.nextInt(SimCluster.REPLICAS));
           cluster.lose(lost);

@@ -1,10 +1,7 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.linearizability.Call;
-import dev.rondo.cluster.linearizability.Command;
 import dev.rondo.cluster.linearizability.Linearizability;
-import dev.rondo.cluster.linearizability.Model;
 import dev.rondo.cluster.time.ClockComparison;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,81 +13,28 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What the clients of one {@link Story} have sent and received. */
+/** What the clients of one {@link ClientScript} have sent and received. */
 final class Transcript {
-  /** A command and its answer. Times count from the first step; keys are as the story has them. */
-  static final class Request {
-    final char node;
-    final Level level;
-    final String line;
-    final long beganNanos;
-    long endedNanos = Long.MAX_VALUE;
-    Answer answer = new Answer(Answer.Outcome.UNDER_WAY, "no answer");
-
-    Request(char node, Level level, String line, long beganNanos) {
-      this.node = node;
-      this.level = level;
-      this.line = line;
-      this.beganNanos = beganNanos;
-    }
-
-    String word(int i) {
-      return line.split(" ", -1)[i];
-    }
-
-    boolean isRefused() {
-      return answer.outcome() == Answer.Outcome.REFUSED;
-    }
-
-    private boolean isRead() {
-      return word(0).matches("M?GET|H?PTTL|SMEMBERS|HGETALL|LRANGE");
-    }
-
-    private boolean overlaps(Request other) {
-      return beganNanos <= other.endedNanos && other.beganNanos <= endedNanos;
-    }
-
-    private Call asCall() {
-      // a repeated HSET finds no new field
-      boolean isQuiet = word(0).equals("HSET");
-      Command command = isQuiet ? Model.quiet(line) : Model.command(line);
-      String reply = isQuiet ? "" : answer.text();
-      return answer.isDone()
-          ? Call.answered(toString(), command, beganNanos, endedNanos, reply)
-          : Call.unanswered(toString(), command, beganNanos);
-    }
-
-    @Override
-    public String toString() {
-      return "%c: %s%s -> %s (%.1f ms)"
-          .formatted(
-              node,
-              level == Level.Named.QUORUM ? "" : "AT " + level + " ",
-              line,
-              answer.text().isEmpty() ? "(empty)" : answer.text(),
-              endedNanos == Long.MAX_VALUE ? Double.NaN : (endedNanos - beganNanos) / 1e6)
-          .replace('@', 'k');
-    }
-  }
 
   private static final Linearizability CHECK =
       new Linearizability(Duration.ofMillis(ClockComparison.TOLERANCE_MILLIS));
 
-  final Story story;
-  final Plot plot;
+  final ClientScript script;
+  final FaultSchedule schedule;
 
   /** The hash tag of its keys. */
   final String tag;
 
-  final List<Request> requests = new ArrayList<>();
+  /** Times count from the first step; keys are as the script has them. */
+  final List<Exchange> requests = new ArrayList<>();
 
-  Transcript(Story story, Plot plot, String tag) {
-    this.story = story;
-    this.plot = plot;
+  Transcript(ClientScript script, FaultSchedule schedule, String tag) {
+    this.script = script;
+    this.schedule = schedule;
     this.tag = tag;
   }
 
-  /** A line or a key of the story, with the real names. */
+  /** A line or a key of the script, with the real names. */
   String named(String text) {
     return text.replace("@", tag).replace("&", prefix());
   }
@@ -110,16 +54,14 @@ final class Transcript {
    * may remain.
    */
   @Nullable String unlikeOneNode() {
-    List<Request> possible = requests.stream().filter(request -> !request.isRefused()).toList();
-    List<Request> flushes =
-        possible.stream()
-            .filter(each -> each.line.equals("FLUSHDB") && !each.answer.isDone())
-            .toList();
+    List<Exchange> possible = requests.stream().filter(request -> !request.isRefused()).toList();
+    List<Exchange> flushes =
+        possible.stream().filter(each -> each.line().equals("FLUSHDB") && !each.isDone()).toList();
     List<Call> calls = new ArrayList<>();
-    for (Request request : possible) {
-      if (flushes.stream().noneMatch(flush -> flush != request && flush.overlaps(request))) {
-        calls.add(request.asCall());
-      } else if (!request.isRead()) {
+    for (Exchange request : possible) {
+      if (flushes.stream().noneMatch(flush -> flush != request && overlap(flush, request))) {
+        calls.add(request.asCall(request.toString(), true));
+      } else if (!request.word(0).matches("M?GET|H?PTTL|SMEMBERS|HGETALL|LRANGE")) {
         return null;
       }
     }
@@ -127,12 +69,16 @@ final class Transcript {
     return unexplained == null ? null : "no single node would reply " + unexplained.client();
   }
 
+  private static boolean overlap(Exchange one, Exchange other) {
+    return one.beganNanos <= other.endedNanos() && other.beganNanos <= one.endedNanos();
+  }
+
   /** The faults and the commands, in the order of their times. */
   @Override
   public String toString() {
     Stream<Map.Entry<Long, String>> steps =
-        IntStream.range(0, plot.steps().size())
-            .mapToObj(i -> Map.entry(plot.beginNanos(i), "-- " + plot.steps().get(i)));
+        IntStream.range(0, schedule.steps().size())
+            .mapToObj(i -> Map.entry(schedule.beginNanos(i), "-- " + schedule.steps().get(i)));
     Stream<Map.Entry<Long, String>> commands =
         requests.stream().map(request -> Map.entry(request.beganNanos, request.toString()));
     return Stream.concat(steps, commands)

@@ -40,16 +40,11 @@ final class UndoSimulationTest {
     Scene(Simulation simulation, int nodes) {
       this.simulation = simulation;
       this.cluster =
-          FormedRings.formed(
-              new SimCluster(
-                  simulation,
-                  nodes,
-                  nodes,
-                  false,
-                  10,
-                  Stage.REPAIR,
-                  List.of(""),
-                  SimCluster.REPLICAS));
+          SimCluster.of(simulation, nodes)
+              .seeds(nodes)
+              .slowPercent(10)
+              .repair(FaultInjector.REPAIR)
+              .formed();
       this.a = cluster.member(0);
       this.b = cluster.member(1);
       this.c = cluster.member(2);
@@ -218,7 +213,7 @@ final class UndoSimulationTest {
               scene.b,
               Level.Named.QUORUM,
               List.of("MULTI", "HSET multi new 3", "HDEL multi seen", "SET other 1", "EXEC"));
-          scene.pass(3L * Stage.SETTLE_AGE_MILLIS);
+          scene.pass(3L * FaultInjector.SETTLE_AGE_MILLIS);
           scene.cluster.repair();
           scene.pass(1000);
           scene.client().undo(scene.client().latest(false), Slots.COUNT / 2);

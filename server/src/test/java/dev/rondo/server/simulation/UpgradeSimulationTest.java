@@ -3,7 +3,6 @@ package dev.rondo.server.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.ClusterVersion;
-import dev.rondo.cluster.antientropy.RepairSettings;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
@@ -19,7 +18,7 @@ final class UpgradeSimulationTest {
   private static final Duration A_WHILE = Duration.ofSeconds(3);
 
   private static SimCluster founded(Simulation simulation, int olderNodes) {
-    SimCluster cluster = new SimCluster(simulation, 3, 3, true, 0);
+    SimCluster cluster = SimCluster.of(simulation, 3).seeds(3).sloppy(true).build();
     cluster.members.stream()
         .skip(3L - olderNodes)
         .forEach(member -> member.protocolVersion = ClusterVersion.PREVIOUS);
@@ -94,15 +93,11 @@ final class UpgradeSimulationTest {
         Seeds.count(1, 6),
         simulation -> {
           SimCluster cluster =
-              new SimCluster(
-                  simulation,
-                  6,
-                  6,
-                  true,
-                  0,
-                  RepairSettings.DEFAULT,
-                  List.of("east", "west"),
-                  SimCluster.REPLICAS);
+              SimCluster.of(simulation, 6)
+                  .seeds(6)
+                  .sloppy(true)
+                  .centres(List.of("east", "west"))
+                  .build();
           SimMember last = cluster.in("west").get(0);
           last.protocolVersion = ClusterVersion.PREVIOUS;
           cluster.members.forEach(SimMember::start);

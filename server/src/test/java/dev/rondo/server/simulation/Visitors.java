@@ -12,8 +12,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * The clients of a {@link Mishaps} run: many sessions that are used now and then, and a few busy
- * keys for transactions. All replies must be those of one Redis server.
+ * The clients of a {@link RandomFaults} run: many sessions that are used now and then, and a few
+ * busy keys for transactions. All replies must be those of one Redis server.
  */
 final class Visitors {
   private static final int SESSIONS = 120;
@@ -97,11 +97,12 @@ final class Visitors {
     sessions.forEach(
         each -> each.traffic.start(1, each.commands, Duration.ofSeconds(20), duration));
     for (int i = 0; i < 2; i++) {
-      Family family = Family.ALL.get(random.nextInt(Family.ALL.size())).named(random, all.size());
+      CommandMix mix =
+          CommandMix.ALL.get(random.nextInt(CommandMix.ALL.size())).named(random, all.size());
       Traffic traffic = new Traffic(cluster);
-      traffic.start(2, family.writes(), Duration.ofMillis(300), duration);
-      traffic.start(1, family.reads(), Duration.ofMillis(300), duration);
-      all.add(new Group(family.keys(), family.reads(), family.writes(), traffic));
+      traffic.start(2, mix.writes(), Duration.ofMillis(300), duration);
+      traffic.start(1, mix.reads(), Duration.ofMillis(300), duration);
+      all.add(new Group(mix.keys(), mix.reads(), mix.writes(), traffic));
     }
   }
 

@@ -10,14 +10,14 @@
  *     |     |-- WatchedStore    the real DiskStore on SimThreads; shows changes to the History
  *     |     '-- SimDisk         its SimLog and SimTable: what survives the process, the machine
  *     |-- Faults         harms nodes, clocks and network with a random Fault
- *     |-- Mishaps        mixes faults with the steps of operators, under the requests of Visitors
+ *     |-- RandomFaults        mixes faults with the steps of operators, under the requests of Visitors
  *     |-- SimClient      sends commands on one key; History records and checks them
  *     |-- Traffic        sends, records and checks commands on several keys, against the Model
  *     |-- CommitScene    stops a transaction between two of its steps
- *     '-- Performance    plays many stories at once, and judges them by their replies alone
- *           |-- Stage          harms the nodes, in each Step of a Plot
- *           |-- Story          a few commands of a Subject, chosen by their place in an enumeration
- *           '-- Transcript     what a story's clients saw; MergedValue checks it for weak writes
+ *     '-- ScenarioRunner    plays many scripts at once, and judges them by their replies alone
+ *           |-- FaultInjector          harms the nodes, in each Step of a FaultSchedule
+ *           |-- ClientScript          a few commands of a Subject, chosen by their place in an enumeration
+ *           '-- Transcript     what a script's clients saw; MergedValue checks it for weak writes
  * </pre>
  *
  * <p>Each task of a store's threads is one event, so races within the store, and crashes while it

@@ -9,9 +9,9 @@ import java.util.stream.Stream;
  *
  * @param read of one key
  */
-record Family(String name, String read, List<String> writes) {
-  static final Family SESSIONS =
-      new Family(
+record CommandMix(String name, String read, List<String> writes) {
+  static final CommandMix SESSIONS =
+      new CommandMix(
           "session",
           "GET %s",
           List.of(
@@ -31,8 +31,8 @@ record Family(String name, String read, List<String> writes) {
               "MSET <0 $ <1 $",
               "MGET <0 <1 <2",
               "MSETNX <2 $ <1 $"));
-  static final Family QUEUES =
-      new Family(
+  static final CommandMix QUEUES =
+      new CommandMix(
           "queue",
           "LRANGE %s 0 -1",
           List.of(
@@ -47,8 +47,8 @@ record Family(String name, String read, List<String> writes) {
               "RPOP <1",
               "RPOP <2",
               "LMPOP 2 <2 <1 RIGHT"));
-  static final Family SETS =
-      new Family(
+  static final CommandMix SETS =
+      new CommandMix(
           "set",
           "SMEMBERS %s",
           List.of(
@@ -63,13 +63,13 @@ record Family(String name, String read, List<String> writes) {
               "SUNIONSTORE <2 <0 <1",
               "SDIFFSTORE <2 <0 <1",
               "DEL <1 <2"));
-  static final Family HASHES =
-      new Family(
+  static final CommandMix HASHES =
+      new CommandMix(
           "hash",
           "HGETALL %s",
           List.of("HSET <0 % $", "HSET <1 % $", "HSET <0 % $", "HDEL <0 %", "DEL <0 <1"));
-  static final Family BANK =
-      new Family(
+  static final CommandMix BANK =
+      new CommandMix(
           "account",
           "GET %s",
           List.of(
@@ -86,21 +86,21 @@ record Family(String name, String read, List<String> writes) {
               "SET <0 $",
               "SET <1 $",
               "GETDEL <2"));
-  static final List<Family> ALL = List.of(SESSIONS, QUEUES, SETS, HASHES, BANK);
+  static final List<CommandMix> ALL = List.of(SESSIONS, QUEUES, SETS, HASHES, BANK);
 
   /** With names that the seed chooses; for one in four they have the same slot. */
-  Family named(RandomGenerator random) {
+  CommandMix named(RandomGenerator random) {
     return withWord(random, name + random.nextInt(1000) + ":");
   }
 
-  /** The same with names that no family with another number has. */
-  Family named(RandomGenerator random, int number) {
+  /** The same with names that no mix with another number has. */
+  CommandMix named(RandomGenerator random, int number) {
     return withWord(random, name + random.nextInt(1000) + "-" + number + ":");
   }
 
-  private Family withWord(RandomGenerator random, String word) {
+  private CommandMix withWord(RandomGenerator random, String word) {
     String prefix = random.nextInt(4) == 0 ? "{" + word + "}" : word;
-    return new Family(
+    return new CommandMix(
         prefix, read, writes.stream().map(line -> line.replace("<", prefix)).toList());
   }
 

@@ -22,14 +22,17 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A cluster for a {@link Plot}: it names the nodes by letters, and harms them step by step. */
-final class Stage {
+/**
+ * A cluster for a {@link FaultSchedule}: it names the nodes by letters, and harms them step by
+ * step.
+ */
+final class FaultInjector {
   /**
    * The shape of a cluster.
    *
    * @param replicas in each data centre
    * @param level of most commands
-   * @param weak the level of the commands that a story marks as weak
+   * @param weak the level of the commands that a script marks as weak
    */
   record Shape(int nodes, int replicas, List<String> centres, Level level, Level weak) {
     /** One data centre, and one level. With more nodes than replicas, there are fallback nodes. */
@@ -56,21 +59,19 @@ final class Stage {
   private final List<SimMember> byLetter;
   private final Map<SimMember, Runnable> snapshots = new HashMap<>();
 
-  Stage(Simulation simulation, Shape shape) {
+  FaultInjector(Simulation simulation, Shape shape) {
     this.random = simulation.newRandom();
     int slowPercent = random.nextInt(20);
     this.shape = shape;
     this.cluster =
-        FormedRings.formed(
-            new SimCluster(
-                simulation,
-                shape.nodes(),
-                shape.nodes(),
-                true,
-                slowPercent,
-                REPAIR,
-                shape.centres(),
-                shape.replicas()));
+        SimCluster.of(simulation, shape.nodes())
+            .seeds(shape.nodes())
+            .sloppy(true)
+            .slowPercent(slowPercent)
+            .repair(REPAIR)
+            .centres(shape.centres())
+            .replicas(shape.replicas())
+            .formed();
     this.network = cluster.network;
     this.preferenceList = ring().preferenceList(Slots.of(SimCommand.bytes("" + simulation.seed())));
     String firstCentre = withId(preferenceList.get(0)).dataCentre();
@@ -121,9 +122,9 @@ final class Stage {
         .toList();
   }
 
-  /** Copies the disks that a plot restores later. */
-  void takeSnapshots(Plot plot) {
-    plot.steps().stream()
+  /** Copies the disks that a schedule restores later. */
+  void takeSnapshots(FaultSchedule schedule) {
+    schedule.steps().stream()
         .filter(step -> step.kind() == Fault.RESTORE)
         .map(step -> node(step.nodes().charAt(0)))
         .forEach(member -> snapshots.put(member, member.disk.snapshot()));

@@ -6,32 +6,33 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * The faults that many {@link Story stories} share, one after the other. All is well at the end.
+ * The faults that many {@link ClientScript scripts} share, one after the other. All is well at the
+ * end.
  */
-record Plot(List<Step> steps) {
+record FaultSchedule(List<Step> steps) {
   private static final int STORM_STEPS = 8;
   private static final int MAX_STORM_MILLIS = 3000;
   private static final Step END = Fault.CALM.of("A").get(0);
 
   /** All sequences of so many faults. */
-  static List<Plot> all(List<Step> faults, int shortest, int longest) {
-    List<Plot> plots = new ArrayList<>();
+  static List<FaultSchedule> all(List<Step> faults, int shortest, int longest) {
+    List<FaultSchedule> schedules = new ArrayList<>();
     List<List<Step>> sequences = List.of(List.of());
     for (int length = 1; length <= longest; length++) {
       sequences =
           sequences.stream()
               .flatMap(first -> faults.stream().map(last -> with(first, last)))
-              .filter(Plot::keepsAMajorityOfDisks)
+              .filter(FaultSchedule::keepsAMajorityOfDisks)
               .toList();
       if (length >= shortest) {
-        sequences.forEach(sequence -> plots.add(of(sequence)));
+        sequences.forEach(sequence -> schedules.add(of(sequence)));
       }
     }
-    return plots;
+    return schedules;
   }
 
   /** Random faults that follow each other closely, or overlap. */
-  static Plot storm(List<Step> faults, RandomGenerator random) {
+  static FaultSchedule storm(List<Step> faults, RandomGenerator random) {
     List<Step> steps = List.of();
     while (steps.size() < STORM_STEPS) {
       int millis = 10 + random.nextInt(random.nextBoolean() ? 700 : MAX_STORM_MILLIS);
@@ -42,8 +43,8 @@ record Plot(List<Step> steps) {
     return of(steps);
   }
 
-  static Plot of(List<Step> faults) {
-    return new Plot(with(faults, END));
+  static FaultSchedule of(List<Step> faults) {
+    return new FaultSchedule(with(faults, END));
   }
 
   /** A write is on two disks at least, so only one machine may lose data. */

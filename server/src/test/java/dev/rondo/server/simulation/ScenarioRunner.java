@@ -1,10 +1,8 @@
 package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.linearizability.Model;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.cluster.transport.ConnectionClass;
-import dev.rondo.server.simulation.Transcript.Request;
 import dev.rondo.storage.key.Key;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,14 +14,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plays many stories at once in one cluster, and judges each by what its clients saw. In the end
+ * Plays many scripts at once in one cluster, and judges each by what its clients saw. In the end
  * the keys are read, anti-entropy runs, the keys are read again, and the replicas must be equal.
  */
-final class Performance {
-  /** The system property with the number of the only story to play. */
-  static final String STORY = "rondo.simulation.story";
+final class ScenarioRunner {
+  /** The system property with the number of the only script to play. */
+  static final String SCRIPT = "rondo.simulation.script";
 
-  /** The system property with the number of a story whose commands and rows are printed. */
+  /** The system property with the number of a script whose commands and rows are printed. */
   static final String TRACE = "rondo.simulation.trace";
 
   /** What {@code ~} stands for. */
@@ -34,10 +32,10 @@ final class Performance {
   private static final int FLUSH_TRIES = 30;
   private static final Duration PAUSE = Duration.ofMillis(50);
 
-  private final Stage stage;
+  private final FaultInjector injector;
   private final SimCluster cluster;
   private final Simulation simulation;
-  private final Plot plot;
+  private final FaultSchedule schedule;
   private final List<Transcript> transcripts = new ArrayList<>();
   private final Map<Integer, String> failures = new TreeMap<>();
 
@@ -50,38 +48,38 @@ final class Performance {
   private int unanswered;
   private @Nullable Transcript traced;
 
-  Performance(Stage stage, Plot plot, List<Story> stories) {
-    this.stage = stage;
-    this.cluster = stage.cluster;
+  ScenarioRunner(FaultInjector injector, FaultSchedule schedule, List<ClientScript> scripts) {
+    this.injector = injector;
+    this.cluster = injector.cluster;
     this.simulation = cluster.simulation;
-    this.plot = plot;
-    List<String> tags = stage.tags(stories.size());
-    for (Story story : stories) {
-      Transcript transcript = new Transcript(story, plot, tags.get(story.number()));
-      if (Integer.getInteger(STORY, story.number()) == story.number()) {
+    this.schedule = schedule;
+    List<String> tags = injector.tags(scripts.size());
+    for (ClientScript script : scripts) {
+      Transcript transcript = new Transcript(script, schedule, tags.get(script.number()));
+      if (Integer.getInteger(SCRIPT, script.number()) == script.number()) {
         transcripts.add(transcript);
       }
-      if (Integer.getInteger(TRACE, -1) == story.number()) {
+      if (Integer.getInteger(TRACE, -1) == script.number()) {
         trace(transcript);
       }
     }
   }
 
   /**
-   * Returns the failed stories as texts, the shortest first.
+   * Returns the failed scripts as texts, the shortest first.
    *
-   * @param judge says what is wrong with a story so far; null for nothing
+   * @param judge says what is wrong with a script so far; null for nothing
    */
   List<String> play(Function<Transcript, @Nullable String> judge) {
     cluster.awaitTime();
     zeroNanos = simulation.nowNanos() + PROLOGUE.toNanos();
     transcripts.forEach(this::schedule);
-    at(-PAUSE.toNanos(), () -> stage.takeSnapshots(plot));
-    for (int i = 0; i < plot.steps().size(); i++) {
-      Step step = plot.steps().get(i);
-      at(plot.beginNanos(i), () -> begin(step));
+    at(-PAUSE.toNanos(), () -> injector.takeSnapshots(schedule));
+    for (int i = 0; i < schedule.steps().size(); i++) {
+      Step step = schedule.steps().get(i);
+      at(schedule.beginNanos(i), () -> begin(step));
     }
-    simulation.runFor(PROLOGUE.plusNanos(plot.beginNanos(plot.steps().size())));
+    simulation.runFor(PROLOGUE.plusNanos(schedule.beginNanos(schedule.steps().size())));
     awaitAnswers();
     cluster.awaitService(Duration.ofMinutes(2));
     cluster.awaitHintsDelivered(Duration.ofMinutes(2));
@@ -98,7 +96,7 @@ final class Performance {
   }
 
   private void at(long nanos, Runnable action) {
-    var unused = simulation.after(zeroNanos + nanos - simulation.nowNanos(), "story", action);
+    var unused = simulation.after(zeroNanos + nanos - simulation.nowNanos(), "script", action);
   }
 
   private long nowNanos() {
@@ -106,12 +104,12 @@ final class Performance {
   }
 
   private void schedule(Transcript transcript) {
-    String beginning = transcript.story.beginning();
+    String beginning = transcript.script.beginning();
     if (!beginning.isEmpty()) {
       send(List.of(transcript), 'A', Level.Named.ALL, beginning, answer -> false, 1);
     }
-    for (Story.Line line : transcript.story.lines()) {
-      Level level = line.isWeak() ? stage.shape.weak() : stage.shape.level();
+    for (ClientScript.Line line : transcript.script.lines()) {
+      Level level = line.isWeak() ? injector.shape.weak() : injector.shape.level();
       at(
           line.atNanos(),
           () -> send(List.of(transcript), line.node(), level, line.command(), answer -> false, 1));
@@ -122,59 +120,53 @@ final class Performance {
     if (traced != null) {
       print("-- " + step);
     }
-    stage.begin(step);
+    injector.begin(step);
     if (step.kind() == Fault.FLUSH) {
       char node = step.nodes().charAt(0);
-      send(transcripts, node, Level.Named.QUORUM, "FLUSHDB", Performance::isRefused, FLUSH_TRIES);
+      send(transcripts, node, Level.Named.QUORUM, "FLUSHDB", Exchange::isRefused, FLUSH_TRIES);
     }
   }
 
-  private static boolean isRefused(Answer answer) {
-    return answer.outcome() == Answer.Outcome.REFUSED;
-  }
-
-  /** Sends a command that concerns some stories, with the keys of the first. */
+  /** Sends a command that concerns some scripts, with the keys of the first. */
   private void send(
       List<Transcript> concerned,
       char node,
       Level level,
       String line,
-      Predicate<Answer> isRepeated,
+      Predicate<Exchange> isRepeated,
       int tries) {
-    if (!stage.node(node).machine.isRunning()) {
+    if (!injector.node(node).machine.isRunning()) {
       return;
     }
-    Request request = new Request(node, level, line, nowNanos());
+    Exchange request = new Exchange("" + node, level, line, nowNanos());
     boolean isTraced = traced != null && concerned.contains(traced);
     if (isTraced) {
-      print(node + " receives " + line.replace('@', 'k'));
+      print(node + " receives " + line);
     }
     unanswered++;
     String sent = concerned.get(0).named(line).replace("~", FILLING);
-    stage
-        .node(node)
-        .connect(Witness.NONE, level)
-        .send(
-            List.of(sent.split(Model.THEN)),
-            answer -> {
-              String text = answer.text().replace(FILLING, "~");
-              request.answer = new Answer(answer.outcome(), Model.sorted(line, text));
-              request.endedNanos = nowNanos();
-              if (isTraced) {
-                print(request.toString());
-              }
-              if (tries > 1 && isRepeated.test(answer)) {
-                at(
-                    nowNanos() + PAUSE.toNanos(),
-                    () -> {
-                      unanswered--;
-                      send(concerned, node, level, line, isRepeated, tries - 1);
-                    });
-              } else {
-                unanswered--;
-                concerned.forEach(transcript -> transcript.requests.add(request));
-              }
-            });
+    SimClient.send(
+        cluster,
+        injector.node(node),
+        level,
+        sent,
+        ended -> {
+          request.end(new Answer(ended.outcome(), ended.reply().replace(FILLING, "~")), nowNanos());
+          if (isTraced) {
+            print(request.toString());
+          }
+          if (tries > 1 && isRepeated.test(request)) {
+            at(
+                nowNanos() + PAUSE.toNanos(),
+                () -> {
+                  unanswered--;
+                  send(concerned, node, level, line, isRepeated, tries - 1);
+                });
+          } else {
+            unanswered--;
+            concerned.forEach(transcript -> transcript.requests.add(request));
+          }
+        });
   }
 
   private void awaitAnswers() {
@@ -183,10 +175,10 @@ final class Performance {
 
   /** Each round asks another node. */
   private void readAll(int round) {
-    String nodes = stage.letters();
+    String nodes = injector.letters();
     for (Transcript transcript : transcripts) {
-      char node = nodes.charAt((transcript.story.number() + round) % nodes.length());
-      for (String read : transcript.story.subject().reads()) {
+      char node = nodes.charAt((transcript.script.number() + round) % nodes.length());
+      for (String read : transcript.script.subject().reads()) {
         send(List.of(transcript), node, Level.Named.QUORUM, read, any -> !any.isDone(), READ_TRIES);
       }
     }
@@ -194,42 +186,43 @@ final class Performance {
   }
 
   private void judge(Transcript transcript, Function<Transcript, @Nullable String> judge) {
-    List<Request> requests = transcript.requests;
-    int lastReads = 2 * transcript.story.subject().reads().size();
+    List<Exchange> requests = transcript.requests;
+    int lastReads = 2 * transcript.script.subject().reads().size();
     boolean isReadable =
         requests.subList(requests.size() - lastReads, requests.size()).stream()
-            .allMatch(read -> read.answer.isDone());
+            .allMatch(read -> read.isDone());
     String mistake = isReadable ? judge.apply(transcript) : "the healed cluster fails a read";
-    for (String name : transcript.story.subject().keys()) {
+    for (String name : transcript.script.subject().keys()) {
       Key key = new Key(0, SimCommand.bytes(transcript.named(name)));
       if (mistake == null && !cluster.hasEqualCopies(key)) {
         mistake = "the replicas differ after a repair: " + cluster.copies(key);
       }
     }
     if (mistake != null) {
-      int number = transcript.story.number();
+      int number = transcript.script.number();
       failures.put(
           number,
-          "story %d (k is %s): %s%n%s".formatted(number, transcript.tag, mistake, transcript));
+          "script %d (@ is %s): %s%n%s".formatted(number, transcript.tag, mistake, transcript));
     }
   }
 
-  /** Printing changes nothing in the run. Messages are shown only for a story that plays alone. */
+  /** Printing changes nothing in the run. Messages are shown only for a script that plays alone. */
   private void trace(Transcript transcript) {
     traced = transcript;
     cluster.history.observe(
         (node, key, row) -> {
           if (transcript.hasKey(SimCommand.text(key.bytes()))) {
-            print("    %c stores %s: %s".formatted(stage.letterOf(node), key, row));
+            print("    %c stores %s: %s".formatted(injector.letterOf(node), key, row));
           }
         });
-    if (Integer.getInteger(STORY) != null) {
+    if (Integer.getInteger(SCRIPT) != null) {
       cluster.network.addTap(
           (from, address, connectionClass, message) -> {
             if (connectionClass != ConnectionClass.GOSSIP && !isRepairing) {
               print(
                   "        %c sends to %c: %.200s"
-                      .formatted(stage.letterOf(from.id()), stage.letterOf(address), message));
+                      .formatted(
+                          injector.letterOf(from.id()), injector.letterOf(address), message));
             }
           });
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * overlap, most of them on one node, and ends with {@link #repair}. A round loses at most one disk
  * and has at most one wrong clock, so that no acknowledged write may be lost.
  */
-final class Mishaps {
+final class RandomFaults {
   /** The steps besides single faults: those of operators, and those that need one afterwards. */
   enum Event {
     RESTART_ALL,
@@ -87,7 +87,7 @@ final class Mishaps {
   private @Nullable AccidentalFlush flushed;
   private final List<Runnable> faultEnds = new ArrayList<>();
 
-  Mishaps(SimCluster cluster, Visitors visitors, Outsiders outsiders, List<Enum<?>> kinds) {
+  RandomFaults(SimCluster cluster, Visitors visitors, Outsiders outsiders, List<Enum<?>> kinds) {
     this.outsiders = outsiders;
     this.revocations = new Revocations(cluster);
     this.cluster = cluster;
@@ -289,7 +289,7 @@ final class Mishaps {
   private void join(Consumer<SimMember> start) {
     if (cluster.present().size() < MAX_NODES) {
       note("a node joins");
-      start.accept(cluster.addInPlaceOfAFormerNode());
+      start.accept(cluster.addInPlaceOfAFormerNode(""));
     }
   }
 
@@ -369,7 +369,7 @@ final class Mishaps {
   }
 
   private void later(int millis, Runnable what) {
-    var unused = simulation.after(Duration.ofMillis(millis).toNanos(), "a mishap", what);
+    var unused = simulation.after(Duration.ofMillis(millis).toNanos(), "a fault", what);
   }
 
   private <T> T any(List<T> choices) {

@@ -6,14 +6,14 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * A few commands on keys of their own, during up to three steps of a {@link Plot}. In each step one
- * command may go to a node that the step harms, and one to another node. Afterwards the keys are
- * only read.
+ * A few commands on keys of their own, during up to three steps of a {@link FaultSchedule}. In each
+ * step one command may go to a node that the step harms, and one to another node. Afterwards the
+ * keys are only read.
  *
- * @param number among the stories of its plot
+ * @param number among the scripts of its schedule
  * @param beginning runs before the first step; empty for nothing
  */
-record Story(int number, Subject subject, String beginning, List<Line> lines) {
+record ClientScript(int number, Subject subject, String beginning, List<Line> lines) {
   /**
    * A command.
    *
@@ -40,7 +40,7 @@ record Story(int number, Subject subject, String beginning, List<Line> lines) {
   /** Between two numbers, so that increments do not make one out of the other. */
   private static final int INCREMENTS = 100;
 
-  /** A prime: its multiples visit all stories, and neighbours differ everywhere. */
+  /** A prime: its multiples visit all scripts, and neighbours differ everywhere. */
   private static final long STRIDE = 2_654_435_761L;
 
   /** The digits of a number, each in a base of its own. */
@@ -63,18 +63,23 @@ record Story(int number, Subject subject, String beginning, List<Line> lines) {
   }
 
   /**
-   * One story of the enumeration. Its place decides the commands; the seed only adds the exact
+   * One script of the enumeration. Its place decides the commands; the seed only adds the exact
    * times, and which of several nodes are asked.
    *
    * @param nodes the letters of all
    */
-  static Story at(
-      long place, int number, List<Subject> subjects, Plot plot, String nodes, long seed) {
+  static ClientScript at(
+      long place,
+      int number,
+      List<Subject> subjects,
+      FaultSchedule schedule,
+      String nodes,
+      long seed) {
     Subject subject = subjects.get((int) (place % subjects.size()));
     List<String> commands = new ArrayList<>(subject.commands());
     subject.commands().subList(0, commands.size() / 2).forEach(any -> commands.add(""));
-    int steps = Math.min(MAX_STEPS, plot.steps().size());
-    int firstSteps = plot.steps().size() - steps + 1;
+    int steps = Math.min(MAX_STEPS, schedule.steps().size());
+    int firstSteps = schedule.steps().size() - steps + 1;
     long count = (long) TIMINGS.size() * subject.beginnings().size() * firstSteps;
     for (int i = 0; i < 2 * steps; i++) {
       count *= commands.size();
@@ -86,19 +91,19 @@ record Story(int number, Subject subject, String beginning, List<Line> lines) {
     RandomGenerator random = new SplittableRandom(seed * STRIDE + number);
     List<Line> lines = new ArrayList<>();
     for (int i = first; i < first + steps; i++) {
-      Step step = plot.steps().get(i);
+      Step step = schedule.steps().get(i);
       String others = nodes.replaceAll("[" + step.victims() + "]", "");
       for (boolean isVictim : List.of(true, false)) {
         String command = digits.choose(commands).replace("$", "" + (lines.size() + 1) * INCREMENTS);
         String asked = isVictim ? step.victims() : others;
-        long atNanos = plot.beginNanos(i) + delayNanos(timing, isVictim, step, random);
+        long atNanos = schedule.beginNanos(i) + delayNanos(timing, isVictim, step, random);
         char node = asked.charAt(random.nextInt(asked.length()));
         if (!command.isEmpty()) {
           lines.add(new Line(atNanos, node, command, isVictim || random.nextInt(3) == 0));
         }
       }
     }
-    return new Story(number, subject, beginning, lines);
+    return new ClientScript(number, subject, beginning, lines);
   }
 
   private static long delayNanos(
