@@ -14,13 +14,18 @@ import org.jspecify.annotations.Nullable;
  * That includes lost answers, and failed writes that take effect later. An executor that takes no
  * more steps has crashed. A resolver may begin at any time, and act on its answer at any later one.
  *
+ * <p>A row has a part for each scope, with that scope's changes and its mark. The keys x, y and r
+ * are the parts of the cluster's scope, and X, Y and R those of a region in the same rows. One
+ * order must explain what each scope sees of its own writes.
+ *
  * @param works one attempt of each is made
  * @param plainRequests how many reads and writes of any one key run beside them
  * @param without null for the whole protocol
  */
 record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
     implements Search.Model<CommitModel.State> {
-  private static final String KEYS = "xyr";
+  private static final String KEYS = "xyrXYR";
+  private static final int ROWS = 3;
   private static final int NONE = -1;
 
   /** The conditions that the model can run without. */
@@ -42,7 +47,25 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
     /** Without it, an executor replies as soon as it has sent its commit. */
     REPLY_FOLLOWS_THE_COMMIT,
     /** Without it, a client may scan before the executor has seen all its marks end. */
-    SCAN_AWAITS_THE_EFFECTS
+    SCAN_AWAITS_THE_EFFECTS,
+    /**
+     * Without it, keys of one slot commit in one write. Each row names the others, and a new holder
+     * completes the write where it can. As with any failed write, the rows may return one by one.
+     */
+    EFFECTS_FOLLOW_THE_MARKS,
+    /** Without it, one write has the marks and the entry. */
+    COMMIT_FOLLOWS_THE_MARKS,
+    /** Without it, one write has the entry and the effects. */
+    EFFECTS_FOLLOW_THE_COMMIT,
+    /** Without it, a reader skips its validation even if a row has changed since it began. */
+    SNAPSHOT_NEEDS_OLD_ROWS,
+    /** Without it, a mark replaces that of the other scope, which its holder need not have seen. */
+    SCOPE_HAS_ITS_OWN_MARK,
+    WRITE_KEEPS_FOREIGN_MARK,
+    /** Without it, a holder resolves a mark of the other scope, whose entry it need not have. */
+    RESOLVER_STAYS_IN_ITS_SCOPE,
+    /** Without it, the effects replace what the other scope has written since the read. */
+    EFFECTS_SPARE_FOREIGN_WRITES
   }
 
   /**
@@ -83,6 +106,10 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
     int follows;
 
     long[] seen = new long[KEYS.length()];
+
+    /** All values when it began, if they matter. */
+    long[] atStart = {};
+
     int marksUnderWay;
     int marked;
     int validated;
@@ -102,6 +129,7 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
       copy.reads = reads;
       copy.follows = follows;
       copy.seen = seen.clone();
+      copy.atStart = atStart;
       copy.marksUnderWay = marksUnderWay;
       copy.marked = marked;
       copy.validated = validated;
@@ -121,7 +149,7 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
       }
       long progress =
           hash(phase.name().hashCode(), reads, marksUnderWay, marked, validated, applied);
-      return hash(progress, flags, follows, hash(seen));
+      return hash(progress, flags, follows, hash(seen), hash(atStart));
     }
   }
 
@@ -131,7 +159,7 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
   /** A value is the hash of all changes that made it, so it is a version, too. */
   static final class State {
     private long[] values = new long[KEYS.length()];
-    private int[] marks = {NONE, NONE, NONE};
+    private int[] marks = {NONE, NONE, NONE, NONE, NONE, NONE};
     private final List<Attempt> attempts = new ArrayList<>();
     private final List<Plain> plain = new ArrayList<>();
     private boolean hasMissedOwnWrite;
@@ -177,6 +205,16 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
     return bits;
   }
 
+  /** The other scope's part of the same row. */
+  private static int foreign(int key) {
+    return (key + ROWS) % KEYS.length();
+  }
+
+  /** Plain requests use the cluster's scope, and the parts of a region that a transaction uses. */
+  private boolean hasPlainRequests(int key) {
+    return key < ROWS || works.stream().anyMatch(work -> (bits(work.used()) & 1 << key) != 0);
+  }
+
   private boolean has(Cure cure) {
     return cure != without;
   }
@@ -195,10 +233,14 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
     }
     for (int key = 0; key < KEYS.length() && state.plain.size() < plainRequests; key++) {
       for (boolean writes : List.of(false, true)) {
-        if (state.marks[key] == NONE || !has(writes ? Cure.WRITES_WAIT : Cure.READS_WAIT)) {
+        if (hasPlainRequests(key)
+            && (state.marks[key] == NONE || !has(writes ? Cure.WRITES_WAIT : Cure.READS_WAIT))) {
           State next = state.copy();
           next.plain.add(new Plain(key, writes, writes ? 0 : state.values[key], state.ended()));
           next.values[key] = writes ? hash(state.values[key]) : state.values[key];
+          if (writes && !has(Cure.WRITE_KEEPS_FOREIGN_MARK)) {
+            next.marks[foreign(key)] = NONE;
+          }
           steps.add(next, "a client %s %c", writes ? "writes" : "reads", KEYS.charAt(key));
         }
       }
@@ -238,6 +280,10 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
     }
 
     void addAll() {
+      if (now.phase != Phase.READING && !has(Cure.EFFECTS_FOLLOW_THE_MARKS)) {
+        writeAtOnce();
+        return;
+      }
       switch (now.phase) {
         case READING -> read();
         case MARKING -> validateAndCommit();
@@ -263,11 +309,37 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
       if (now.isEntered || Arrays.stream(state.marks).anyMatch(mark -> mark == id)) {
         add("a resolver asks the ledger", this::decide);
       }
+      if (now.marked != 0 && !has(Cure.RESOLVER_STAYS_IN_ITS_SCOPE)) {
+        add("a resolver of the other scope finds no entry", next -> next.isRemoved = true);
+      }
       int needed = bits(work.marked());
       if (now.isEntered
           && (has(Cure.ENTRY_OUTLASTS_ITS_MARKS) ? now.applied == needed : now.applied != 0)) {
         add("the entry leaves the ledger", next -> next.isEntered = false);
       }
+    }
+
+    /** Requests wait at a row of the write until all its rows have arrived or are replaced. */
+    private void writeAtOnce() {
+      boolean isOver = true;
+      State completed = state.copy();
+      for (int key : keys(work.changed)) {
+        completed.marks[key] = state.marks[key] == id ? NONE : state.marks[key];
+        if (state.values[key] == now.seen[key]) {
+          isOver = false;
+          State next = state.copy();
+          next.values[key] = changed(key);
+          next.marks[key] = id;
+          add(next, "a new holder gets the row of", key);
+        }
+      }
+      if (isOver) {
+        add(completed, "no other row of the write can take effect", NONE);
+      }
+    }
+
+    private long changed(int key) {
+      return hash(state.values[key], id, hash(now.seen));
     }
 
     /** A scan does not wait at marks. It changes nothing, so only a stale one is a step. */
@@ -291,6 +363,10 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
             next -> {
               next.follows = now.reads == 0 ? state.ended() : now.follows;
               next.seen[key] = state.values[key];
+              if (now.reads == 0
+                  && (work.marked().isEmpty() || !has(Cure.EFFECTS_SPARE_FOREIGN_WRITES))) {
+                next.atStart = state.values;
+              }
               if (++next.reads == work.used().length()) {
                 next.phase = Phase.MARKING;
                 next.marksUnderWay = bits(work.marked());
@@ -311,6 +387,9 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
                   attempt.marked |= 1 << key;
                 });
         next.marks[key] = id;
+        if (!has(Cure.SCOPE_HAS_ITS_OWN_MARK)) {
+          next.marks[foreign(key)] = NONE;
+        }
         add(next, "marks", key);
       }
     }
@@ -326,14 +405,24 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
           add(next(attempt -> attempt.validated |= 1 << key), "validates", key);
         }
       }
-      if (hasMarks && now.validated == bits(work.read)) {
+      boolean isValid = now.validated == bits(work.read);
+      if (work.marked().isEmpty()) {
+        if (isValid || hasOldRows() || !has(Cure.SNAPSHOT_NEEDS_OLD_ROWS)) {
+          add("the reader replies", next -> next.phase = Phase.SUCCEEDED);
+        }
+      } else if (isValid && (hasMarks || !has(Cure.COMMIT_FOLLOWS_THE_MARKS))) {
         add(
             "the executor sends its commit",
             next -> {
               next.phase = Phase.COMMITTING;
               next.isCommitUnderWay = true;
+              next.isApplied = !has(Cure.EFFECTS_FOLLOW_THE_COMMIT);
             });
       }
+    }
+
+    private boolean hasOldRows() {
+      return Arrays.stream(keys(work.read)).allMatch(key -> now.seen[key] == now.atStart[key]);
     }
 
     private void abort(Attempt attempt, Phase reply) {
@@ -384,7 +473,10 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
           next.marks[key] = NONE;
         }
         if (ends && (bits(work.changed) & 1 << key) != 0) {
-          next.values[key] = hash(state.values[key], id, hash(now.seen));
+          next.values[key] = changed(key);
+          if (!has(Cure.EFFECTS_SPARE_FOREIGN_WRITES)) {
+            next.values[foreign(key)] = now.atStart[foreign(key)];
+          }
         }
         add(next, "applies", key);
       }
@@ -458,7 +550,7 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
 
   @Override
   public long fingerprint(State state) {
-    long hash = hash(hash(state.values), state.marks[0], state.marks[1], state.marks[2]);
+    long hash = hash(hash(state.values), Arrays.hashCode(state.marks));
     hash = hash(hash, state.hasMissedOwnWrite ? 1 : 0);
     for (Attempt attempt : state.attempts) {
       hash = hash(hash, attempt.fingerprint());

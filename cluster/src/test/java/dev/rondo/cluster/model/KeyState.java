@@ -33,6 +33,12 @@ final class KeyState {
   static final int READ = 1 << 6;
   static final int FETCHED = 1 << 7;
 
+  // The write of another scope: the node's row has it; the node imports it as the holder; the node
+  // has confirmed that import.
+  static final int HAS_FOREIGN = 1 << 8;
+  static final int IMPORTS = 1 << 9;
+  static final int IMPORTED = 1 << 10;
+
   /** A ballot is its term times this, and a sequence number. */
   static final int BALLOTS_PER_TERM = 8;
 
@@ -51,9 +57,10 @@ final class KeyState {
   /**
    * @param number from 1, in the order of writing; 0 stands for no row
    * @param baseBallot of the row that it was made from, if that matters
+   * @param hasForeign whether that row had the write of another scope, if that matters
    */
-  record Version(int number, int ballot, int value, int baseBallot) {
-    static final Version NONE = new Version(0, 0, 0, 0);
+  record Version(int number, int ballot, int value, int baseBallot, boolean hasForeign) {
+    static final Version NONE = new Version(0, 0, 0, 0, false);
 
     int term() {
       return ballot / BALLOTS_PER_TERM;
@@ -105,13 +112,14 @@ final class KeyState {
     }
 
     private long fingerprint() {
-      long stored = bytes(flags, row.number, value, promise);
-      return stored << Integer.SIZE | bytes(0, open.number, shownBeforeOpen, confirmed);
+      long stored = bytes(flags & 0xff, row.number, value, promise);
+      return stored << Integer.SIZE
+          | bytes(flags >> Byte.SIZE, open.number, shownBeforeOpen, confirmed);
     }
   }
 
   /** The read of a node without the lease, which has got this from each replica so far. */
-  record Read(Version row, int value, int shownBefore) {}
+  record Read(Version row, int value, int shownBefore, boolean missesForeign) {}
 
   final Node[] nodes;
   List<Version> versions = List.of();
@@ -127,6 +135,12 @@ final class KeyState {
 
   /** Whether the holder has found the slot clean in its term. */
   boolean isClean;
+
+  /** The term of the import that is in flight; 0 for none. */
+  int importTerm;
+
+  /** Whether the write of another scope was acknowledged at EACH_QUORUM. */
+  boolean isForeignAcknowledged;
 
   /** The longest value that a reply was based on. */
   int shown;
@@ -150,6 +164,8 @@ final class KeyState {
     copy.hasLostPower = hasLostPower;
     copy.isPastExpiry = isPastExpiry;
     copy.isClean = isClean;
+    copy.importTerm = importTerm;
+    copy.isForeignAcknowledged = isForeignAcknowledged;
     copy.shown = shown;
     copy.hasWrongReply = hasWrongReply;
     return copy;
@@ -183,6 +199,11 @@ final class KeyState {
 
   private static boolean isPrefix(int prefix, int value) {
     return prefix == 0 || (value & (2 * Integer.highestOneBit(prefix) - 1)) == prefix;
+  }
+
+  /** Whether a request that begins now must not be based on a node's row alone. */
+  boolean missesForeign(Node node) {
+    return isForeignAcknowledged && !node.is(HAS_FOREIGN);
   }
 
   /** The ring whose replicas grant the lease. */
@@ -221,16 +242,29 @@ final class KeyState {
       hash += SplitMix.mix(node.fingerprint() + 1);
     }
     for (Version version : versions) {
-      hash = SplitMix.mix(hash ^ bytes(0, version.ballot, version.value, version.baseBallot));
+      hash =
+          SplitMix.mix(
+              hash
+                  ^ bytes(
+                      version.hasForeign ? 1 : 0,
+                      version.ballot,
+                      version.value,
+                      version.baseBallot));
     }
     if (read != null) {
-      hash = SplitMix.mix(hash ^ bytes(1, read.row.number, read.value, read.shownBefore));
+      hash =
+          SplitMix.mix(
+              hash
+                  ^ bytes(
+                      read.missesForeign ? 2 : 1, read.row.number, read.value, read.shownBefore));
     }
     int facts =
         (hasLostPower ? 1 : 0)
             | (isPastExpiry ? 2 : 0)
             | (hasWrongReply ? 4 : 0)
-            | (isClean ? 8 : 0);
+            | (isClean ? 8 : 0)
+            | (isForeignAcknowledged ? 16 : 0)
+            | importTerm << 5;
     hash = SplitMix.mix(hash ^ phase.name().hashCode());
     return SplitMix.mix(hash ^ bytes(gone, term, shown, facts));
   }

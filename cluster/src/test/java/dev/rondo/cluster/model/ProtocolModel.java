@@ -3,8 +3,11 @@ package dev.rondo.cluster.model;
 import static dev.rondo.cluster.model.KeyState.AGREES;
 import static dev.rondo.cluster.model.KeyState.BALLOTS_PER_TERM;
 import static dev.rondo.cluster.model.KeyState.FETCHED;
+import static dev.rondo.cluster.model.KeyState.HAS_FOREIGN;
 import static dev.rondo.cluster.model.KeyState.HEARD;
 import static dev.rondo.cluster.model.KeyState.HOLDER;
+import static dev.rondo.cluster.model.KeyState.IMPORTED;
+import static dev.rondo.cluster.model.KeyState.IMPORTS;
 import static dev.rondo.cluster.model.KeyState.NEW_RING;
 import static dev.rondo.cluster.model.KeyState.OLD_RING;
 import static dev.rondo.cluster.model.KeyState.READ;
@@ -26,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * taken is a lost message, and a write that is never acknowledged has failed. Leases have no times:
  * a term ends before the next one begins.
  *
+ * <p>The replicas are those of one scope. All that they see of another scope is its writes, which
+ * have another actor. So a row has such a write beside its ballot: see {@link Feature#REGION}.
+ *
  * @param replicas in each ring
  * @param writes at most 7; write-backs count
  * @param without the rule that is removed; null for none
@@ -44,6 +50,12 @@ record ProtocolModel(
     POWER,
     /** The holder may find the slot clean. Its replies about rows must also be final. */
     CLEAN,
+    /**
+     * The scope is a region. A write of the cluster's scope reaches any replica at any time, and
+     * causes no write-back. Once it is acknowledged at EACH_QUORUM, all requests must see it. Not
+     * together with a move.
+     */
+    REGION,
     /** A further node replaces node 0. */
     MOVE
   }
@@ -100,6 +112,9 @@ record ProtocolModel(
       leaseSteps(state, i, steps);
       replicaSteps(state, i, steps);
       faultSteps(state, i, steps);
+      if (has(Feature.REGION)) {
+        foreignSteps(state, i, steps);
+      }
       if (hasReaders(state) && mayAnswerReader(state, state.nodes[i])) {
         steps.add(answerReader(state, i), "node %d gives a reader %s", i, state.nodes[i].row);
       }
@@ -108,6 +123,12 @@ record ProtocolModel(
       KeyState next = state.copy();
       next.isPastExpiry = true;
       steps.add(next, "the expiry of v1 passes");
+    }
+    if (has(Feature.REGION) && mayAcknowledgeForeign(state)) {
+      KeyState next = state.copy();
+      next.isForeignAcknowledged = true;
+      endImport(next);
+      steps.add(next, "the write of another scope is acknowledged");
     }
     if (has(Feature.MOVE) && mayChangePhase(state)) {
       KeyState next = nextPhase(state);
@@ -200,13 +221,15 @@ record ProtocolModel(
           && !state.hasBothRings()
           && counts(state, node)
           && hasGranted
-          && node.row.equals(holder.row)) {
+          && node.row.equals(holder.row)
+          && node.is(HAS_FOREIGN) == holder.is(HAS_FOREIGN)) {
         steps.add(reportEqual(state, i), "node %d has the holder's root", i);
       }
     }
     if (hasRead && mayShow(state, holder, isOfTerm)) {
       KeyState next = state.copy();
       next.reply(state.present(holder.value), state.shown);
+      next.hasWrongReply |= state.missesForeign(holder);
       next.hasWrongReply |= state.isClean && mayBeReplaced(state, holder.row);
       steps.add(next, "node %d replies from its own copy, %s", h, holder.row);
     }
@@ -251,7 +274,7 @@ record ProtocolModel(
     KeyState next = state.copy();
     Node holder = next.nodes[h];
     Node node = next.nodes[i];
-    merge(next, holder, node.row, node.value);
+    mergeRow(next, holder, node);
     node.flags |= HEARD;
     if (isMajority(next.count(HEARD | next.ring()))) {
       next.setAll(HEARD);
@@ -271,8 +294,11 @@ record ProtocolModel(
     int ballot = state.term * BALLOTS_PER_TERM + number;
     int change = !changes ? 0 : number == 1 ? KeyState.FIRST : 1 << number;
     int base = obeys(Rule.DELTA_NEEDS_ITS_BALLOT) ? 0 : writer.row.ballot();
-    Version version = new Version(number, ballot, state.present(writer.value) | change, base);
+    boolean hasForeign = !obeys(Rule.SCOPE_HAS_ITS_OWN_ACTOR) && writer.is(HAS_FOREIGN);
+    Version version =
+        new Version(number, ballot, state.present(writer.value) | change, base, hasForeign);
     next.add(version);
+    next.hasWrongReply |= state.missesForeign(writer);
     close(next, writer);
     merge(next, writer, version, version.value());
     writer.open = version;
@@ -323,11 +349,19 @@ record ProtocolModel(
     }
   }
 
+  private void mergeRow(KeyState state, Node node, Node from) {
+    merge(state, node, from.row, from.value);
+    node.flags |= from.flags & HAS_FOREIGN;
+  }
+
   private void merge(KeyState state, Node node, Version version, int value) {
     int both = node.value | value;
     if (version.ballot() > node.row.ballot()) {
       node.row = version;
       node.value = value;
+      if (!obeys(Rule.SCOPE_HAS_ITS_OWN_ACTOR)) {
+        node.flags = (node.flags & ~HAS_FOREIGN) | (version.hasForeign() ? HAS_FOREIGN : 0);
+      }
       if (node.is(HOLDER)) {
         state.clearAll(AGREES);
       }
@@ -377,12 +411,49 @@ record ProtocolModel(
   /** A recovering node, or a new replica, merges the rows of all others, one at a time. */
   private KeyState fetch(KeyState state, int i, int from) {
     KeyState next = state.copy();
-    merge(next, next.nodes[i], next.nodes[from].row, next.nodes[from].value);
+    mergeRow(next, next.nodes[i], next.nodes[from]);
     next.nodes[from].flags |= FETCHED;
-    if (next.nodes[i].is(RECOVERING) && next.count(FETCHED) == replicas) {
+    int needed = obeys(Rule.RECOVERY_MERGES_ALL_REGIONS) ? replicas : replicas - 1;
+    if (next.nodes[i].is(RECOVERING) && next.count(FETCHED) == needed) {
       next.clearAll(FETCHED | RECOVERING);
     }
     return next;
+  }
+
+  // The write of another scope
+
+  private void foreignSteps(KeyState state, int i, Steps<KeyState> steps) {
+    Node node = state.nodes[i];
+    if (!node.is(HAS_FOREIGN)) {
+      KeyState next = state.copy();
+      next.nodes[i].flags |= HAS_FOREIGN;
+      steps.add(next, "node %d merges the write of another scope", i);
+    } else if (node.is(HOLDER) && state.importTerm < state.term && !state.isForeignAcknowledged) {
+      // it is based on no row, so the holder does not read first
+      KeyState next = state.copy();
+      endImport(next);
+      next.importTerm = state.term;
+      next.nodes[i].flags |= IMPORTS | IMPORTED;
+      steps.add(next, "node %d imports it", i);
+    } else if (state.importTerm > 0
+        && counts(state, node)
+        && (node.promise <= state.importTerm || !obeys(Rule.IMPORT_NEEDS_THE_LEASE))) {
+      KeyState next = state.copy();
+      next.nodes[i].flags |= IMPORTED;
+      steps.add(next, "node %d confirms the import", i);
+    }
+  }
+
+  private boolean mayAcknowledgeForeign(KeyState state) {
+    int confirmed = state.count(IMPORTED);
+    boolean isImported =
+        obeys(Rule.IMPORT_NEEDS_A_MAJORITY) ? isMajority(confirmed) : confirmed > 0;
+    return obeys(Rule.EACH_QUORUM_IS_IMPORTED) ? isImported : isMajority(state.count(HAS_FOREIGN));
+  }
+
+  private static void endImport(KeyState state) {
+    state.importTerm = 0;
+    state.clearAll(IMPORTS | IMPORTED);
   }
 
   // Other readers
@@ -396,6 +467,7 @@ record ProtocolModel(
   private boolean mayAnswerReader(KeyState state, Node node) {
     if (node.is(READ)
         || (state.read != null && !state.read.row().equals(node.row))
+        || (state.read != null && state.read.missesForeign() && node.is(HAS_FOREIGN))
         || !(counts(state, node) || state.phase == Phase.SWITCH)) {
       return false;
     } else if (node.row.number() == 0 || state.phase == Phase.SWITCH) {
@@ -408,13 +480,17 @@ record ProtocolModel(
   private KeyState answerReader(KeyState state, int i) {
     KeyState next = state.copy();
     Node node = next.nodes[i];
-    Read read = state.read != null ? state.read : new Read(node.row, node.value, state.shown);
+    Read read =
+        state.read != null
+            ? state.read
+            : new Read(node.row, node.value, state.shown, state.missesForeign(node));
     next.read = read;
     node.flags |= READ;
     if (hasEnoughAnswers(next)) {
       boolean needsLive = obeys(Rule.READERS_NEED_LIVE_VERSION) && next.phase != Phase.SWITCH;
       if (!needsLive || !next.isExpired(read.value())) {
         next.reply(next.present(read.value()), read.shownBefore());
+        next.hasWrongReply |= read.missesForeign();
       }
       endRead(next);
     }
@@ -461,6 +537,9 @@ record ProtocolModel(
     if (node.is(HOLDER) || !isMajority(grants)) {
       endTerm(next);
     }
+    if (node.is(IMPORTS)) {
+      endImport(next);
+    }
     close(next, node);
     return next;
   }
@@ -472,6 +551,7 @@ record ProtocolModel(
     next.hasLostPower = true;
     node.row = Version.NONE;
     node.value = 0;
+    node.flags &= ~HAS_FOREIGN;
     node.flags |= obeys(Rule.RECOVERY) ? RECOVERING | FETCHED : 0;
     if (obeys(Rule.RECOVERY_OUTLASTS_MESSAGES)) {
       loseVersionsThatNoReplicaCovers(next);

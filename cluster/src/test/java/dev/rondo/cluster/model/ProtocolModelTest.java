@@ -24,6 +24,9 @@ class ProtocolModelTest {
     "3, 2, 2, CLEAN POWER",
     "3, 2, 2, CLEAN READERS EXPIRY",
     "3, 2, 1, CLEAN MOVE",
+    "3, 2, 2, REGION",
+    "3, 2, 1, REGION READERS CLEAN",
+    "3, 2, 1, REGION POWER",
   })
   void isLinearizable(int replicas, int terms, int writes, @Nullable String features) {
     assertThat(counterexample(replicas, terms, writes, features, null)).isEmpty();
@@ -40,6 +43,7 @@ class ProtocolModelTest {
     "3, 3, 4, CLEAN",
     "5, 3, 2, CLEAN",
     "3, 3, 3, CLEAN POWER",
+    "3, 3, 2, REGION",
     "3, 2, 1, MOVE READERS",
     "3, 2, 2, MOVE READERS_IN_SWITCH",
   })
@@ -66,6 +70,12 @@ class ProtocolModelTest {
     "CLEAN_NEEDS_ALL_REPLICAS, 3, 2, 2, CLEAN",
     "CLEAN_NEEDS_NO_HINTS, 3, 2, 1, CLEAN MOVE",
     "RECOVERY, 3, 2, 2, POWER",
+    "RECOVERY_MERGES_ALL_REGIONS, 3, 2, 1, POWER",
+    "RECOVERY, 3, 2, 0, REGION POWER",
+    "SCOPE_HAS_ITS_OWN_ACTOR, 3, 2, 2, REGION",
+    "EACH_QUORUM_IS_IMPORTED, 3, 1, 0, REGION",
+    "IMPORT_NEEDS_A_MAJORITY, 3, 2, 0, REGION",
+    "IMPORT_NEEDS_THE_LEASE, 3, 2, 0, REGION",
     "RECOVERY_OUTLASTS_MESSAGES, 3, 2, 2, READERS POWER",
   })
   void needsEachRule(Rule rule, int replicas, int terms, int writes, @Nullable String features) {

@@ -41,5 +41,17 @@ enum Rule {
   /** 11: it begins when no message of the node's former run can still arrive. */
   RECOVERY_OUTLASTS_MESSAGES,
   /** Of {@code cluster/RING.md}: while a slot moves, a write needs a majority of each ring. */
-  WRITES_NEED_BOTH_RINGS
+  WRITES_NEED_BOTH_RINGS,
+  /**
+   * Of {@code cluster/REGIONS.md}, as are the next. Without it, a ballot replaces the whole row.
+   */
+  SCOPE_HAS_ITS_OWN_ACTOR,
+  /** Without it, EACH_QUORUM needs any majority of the region's replicas. */
+  EACH_QUORUM_IS_IMPORTED,
+  /** Without it, the holder confirms an import alone. */
+  IMPORT_NEEDS_A_MAJORITY,
+  /** Without it, a replica confirms the import of a former holder. */
+  IMPORT_NEEDS_THE_LEASE,
+  /** Without it, a node counts in the cluster although it lacks one replica of another region. */
+  RECOVERY_MERGES_ALL_REGIONS
 }
