@@ -4,6 +4,7 @@ import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.scripting.runtime.Execution;
 import dev.rondo.server.command.scripting.runtime.Script;
 import dev.rondo.server.command.scripting.runtime.ScriptCache;
 import dev.rondo.server.command.scripting.runtime.ScriptThread;
@@ -56,7 +57,12 @@ final class EvalCommand {
     }
 
     @Override
-    public void prepare(LuaState lua, ScriptHost host) {
+    public int sourceBytes() {
+      return script.body().length;
+    }
+
+    @Override
+    public void prepare(LuaState lua, Execution execution) {
       compile(lua, script);
       cache.evaluated(script);
     }

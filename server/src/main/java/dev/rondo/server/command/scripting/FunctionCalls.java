@@ -20,17 +20,12 @@ final class FunctionCalls {
   private static final int FUNCTION = 1;
   private static final String NOT_A_NUMBER = "ERR Bad number of keys provided";
 
-  private final ScriptThreads scriptThreads;
   private final SeenLibraries libraries;
   private final LibraryLoader loader;
   private final ProgramRunner runner;
 
-  FunctionCalls(
-      ScriptThreads scriptThreads,
-      SeenLibraries libraries,
-      LibraryLoader loader,
-      ProgramRunner runner) {
-    this.scriptThreads = scriptThreads;
+  FunctionCalls(SeenLibraries libraries, LibraryLoader loader, ProgramRunner runner) {
+
     this.libraries = libraries;
     this.loader = loader;
     this.runner = runner;
@@ -93,8 +88,13 @@ final class FunctionCalls {
     }
 
     @Override
-    public void prepare(LuaState lua, ScriptHost host) {
-      loader.prepare(lua, library, execution(scriptThreads));
+    public int sourceBytes() {
+      return library.body().length;
+    }
+
+    @Override
+    public void prepare(LuaState lua, Execution execution) {
+      loader.prepare(lua, library, execution);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.rondo.server.command.scripting;
 
+import dev.rondo.server.command.scripting.runtime.Execution;
 import dev.rondo.server.command.scripting.runtime.Script;
 import dev.rondo.server.redis.lua.LuaOutcome;
 import dev.rondo.server.redis.lua.LuaState;
@@ -14,6 +15,9 @@ interface Program {
 
   boolean isFunction();
 
+  /** The length of what {@link #prepare} compiles. */
+  int sourceBytes();
+
   /** Whether it declares flags; otherwise it is assumed to do anything. */
   boolean declaresFlags();
 
@@ -24,7 +28,7 @@ interface Program {
    *
    * @throws dev.rondo.server.command.CommandException when it cannot be compiled
    */
-  void prepare(LuaState lua, ScriptHost host);
+  void prepare(LuaState lua, Execution execution);
 
   /** Runs it; {@link #prepare} must have been called. */
   LuaOutcome run(LuaState lua, List<byte[]> keys, List<byte[]> arguments, ScriptHost host);

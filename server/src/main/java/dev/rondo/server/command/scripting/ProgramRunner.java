@@ -1,6 +1,7 @@
 package dev.rondo.server.command.scripting;
 
 import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.keyspace.WriteOrder;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
@@ -10,6 +11,7 @@ import dev.rondo.server.command.dispatch.MinReplicas;
 import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.scripting.ScriptCommands.Rights;
 import dev.rondo.server.command.scripting.runtime.Execution;
+import dev.rondo.server.command.scripting.runtime.InlineScripts;
 import dev.rondo.server.command.scripting.runtime.Script;
 import dev.rondo.server.command.scripting.runtime.ScriptThread;
 import dev.rondo.server.command.scripting.runtime.ScriptThreads;
@@ -22,10 +24,15 @@ import dev.rondo.server.session.Session;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
-/** Runs programs for EVAL and FCALL: checks the call, runs it on a script thread, and replies. */
+/**
+ * Runs programs for EVAL and FCALL: checks the call, runs it inline or on a script thread, and
+ * replies.
+ */
 final class ProgramRunner {
   private static final int KEY_COUNT = 2;
   private static final int FIRST_KEY = 3;
@@ -98,40 +105,70 @@ final class ProgramRunner {
     }
     boolean onlyReads = readOnly || !mayWrite;
     Rights rights = new Rights(onlyReads, refusesData, inCluster, oneSlot, isTogether, keys);
-    Transaction<Ended> work = view -> runOn(view, call, program, keyCount, rights);
-    onScriptThread(
-        call,
-        keys,
-        onlyReads ? Transaction.of(Transaction.Kind.READS, work) : work,
-        (ended, out) -> answer(call, ended, out));
+    InlineScripts.Work<Ended> work =
+        (view, lua, execution) -> runOn(view, lua, execution, call, program, rights);
+    BiConsumer<Ended, ReplyWriter> reply = (ended, out) -> answer(call, ended, out);
+    Transaction.Kind kind = onlyReads ? Transaction.Kind.READS : Transaction.Kind.WRITES;
+    Runnable onThreads =
+        () ->
+            onScriptThread(
+                call, keys, Transaction.of(kind, view -> onThisThread(view, work)), reply);
+    InlineScripts inline = scriptThreads.inline();
+    // a read may run on a node that has to fetch its key
+    if (call.mayWait()
+        && (!onlyReads || call.keyspace().isLocal())
+        && inline.admits(
+            program.name(), program.sourceBytes(), call.requestBytes(), keys, call.keyspace())) {
+      InlineScripts.Run<Ended> run =
+          inline.newRun(program.name(), call.consistency(), work, call.answering(reply), onThreads);
+      call.inTurn(
+          turn ->
+              call.keyspace()
+                  .transact(
+                      keys,
+                      call.consistency(),
+                      ofClient(call, Transaction.of(kind, run), turn),
+                      run));
+    } else {
+      onThreads.run();
+    }
+  }
+
+  private static <T> Transaction<T> ofClient(
+      Invocation call, Transaction<T> work, WriteOrder.@Nullable Turn turn) {
+    return work.by(call.session().caching().origin(), null, turn).behind(call.session().fence());
+  }
+
+  private Ended onThisThread(Transaction.View view, InlineScripts.Work<Ended> work) {
+    ScriptThread thread = Objects.requireNonNull(scriptThreads.current(), "no script thread");
+    return work.run(view, thread.lua(), Objects.requireNonNull(thread.execution()));
   }
 
   /** Runs work on a script thread (inside EXEC, the current one), and replies with the result. */
   <T> void onScriptThread(
       Invocation call, List<Key> keys, Transaction<T> work, BiConsumer<T, ReplyWriter> reply) {
-    if (scriptThreads.current() == null) {
-      long origin = call.session().caching().origin();
+    if (!(call.keyspace() instanceof TransactionKeyspace)) {
       call.inTurn(
           turn ->
               transactions.run(
                   call.keyspace(),
                   keys,
                   call.consistency(),
-                  work.by(origin, null, turn).behind(call.session().fence()),
+                  ofClient(call, work, turn),
                   call.answering(reply)));
     } else {
       call.transact(keys, work, reply);
     }
   }
 
-  private Ended runOn(
-      Transaction.View view, Invocation call, Program program, int keyCount, Rights rights) {
-    ScriptThread scriptThread = scriptThreads.current();
-    Execution execution = scriptThread == null ? null : scriptThread.execution();
-    if (scriptThread == null || execution == null) {
-      throw new IllegalStateException("a script outside of a script thread");
-    }
-    LuaState lua = scriptThread.lua();
+  private static Ended runOn(
+      Transaction.View view,
+      LuaState lua,
+      Execution execution,
+      Invocation call,
+      Program program,
+      Rights rights) {
+    int keyCount = rights.declared().size();
     TransactionKeyspace keyspace =
         new TransactionKeyspace(view, call.keyspace().replicas(), execution::afterCommit);
     ScriptCommands commands =
@@ -141,7 +178,7 @@ final class ProgramRunner {
     execution.begins(
         new Execution.Running(program.isFunction(), program.name(), List.of(call.arguments())));
     try (commands) {
-      program.prepare(lua, commands);
+      program.prepare(lua, execution);
       LuaOutcome outcome =
           program.run(
               lua,

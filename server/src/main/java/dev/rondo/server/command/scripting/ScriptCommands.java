@@ -39,6 +39,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
   private static final String NOT_LOCAL =
       "ERR Script attempted to access a non local key in a cluster node";
   private static final String ABORTED = "the script is aborted";
+  private static final int MAX_INLINE_CALLS = 32;
   private static final int VERBOSE = 1;
   private static final int NOTICE = 2;
   private static final int WARNING = 3;
@@ -70,6 +71,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
 
   private final ScriptReplies replies = new ScriptReplies();
   private boolean hasWritten;
+  private int calls;
 
   /** What the messages take that wait for the end of the script. */
   private long messageBytes;
@@ -105,6 +107,10 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
     if (!command.isKnown()) {
       throw refused(null, "ERR Unknown Redis command called from script");
     }
+    if (execution.isInline() && (execution.needsThread() || !mayRunInline(command))) {
+      execution.requireThread();
+      throw LuaFailure.of(ABORTED);
+    }
     check(command);
     hasWritten |= spec.is(CommandFlag.WRITE);
     if (spec.publishes()) {
@@ -112,6 +118,22 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
       budget.take(messageBytes);
     }
     return run(command, budget);
+  }
+
+  /** The threads keep the order of messages, and can read any key. */
+  private boolean mayRunInline(Command command) {
+    CommandSpec spec = command.spec();
+    if (++calls > MAX_INLINE_CALLS
+        || !command.hasArity()
+        || spec.is(CommandFlag.PUBSUB)
+        || spec.is(CommandFlag.WHOLE_KEYSPACE)
+        || spec.is(CommandFlag.MAY_TAKE_LONG)
+        || spec.readsUnnamedKeys(command.arguments()).isPresent()) {
+      return false;
+    }
+    return spec.hasKeys()
+        ? rights.declared().containsAll(command.usedKeys(session.database()))
+        : spec.is(CommandFlag.FAST) && !spec.needsKeyspace();
   }
 
   /** Refuses a command for a reason of Rondo's own, so that no earlier one takes effect. */

@@ -77,7 +77,7 @@ public final class ScriptingCommands {
     LibraryLoader loader = new LibraryLoader(scriptThreads::nanoTime);
     this.eval = new EvalCommand(scriptThreads, cache, runner);
     SeenLibraries seen = new SeenLibraries(scriptThreads, libraries, exchange);
-    this.calls = new FunctionCalls(scriptThreads, seen, loader, runner);
+    this.calls = new FunctionCalls(seen, loader, runner);
     this.functions =
         new FunctionCommands(scriptThreads, transactions, libraries, seen, exchange, loader);
   }

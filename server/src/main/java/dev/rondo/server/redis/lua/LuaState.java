@@ -65,16 +65,29 @@ public final class LuaState implements AutoCloseable {
   private final int loadLibrary;
   private final int callFunction;
   private final Dialect dialect;
+  private final boolean isStrict;
   private final Set<String> libraries = new HashSet<>();
   private @Nullable ScriptHost host;
   private LuaOutcome.@Nullable Failed stopped;
   private boolean unusable;
   private int probe;
 
+  /** In a strict interpreter, all calls of a run share one. */
+  private CopyBudget budgetOfRun = new CopyBudget(this::checkCopies);
+
   /** The length of the arguments of the running script. The limits of requests bound it. */
   private long argumentBytes;
 
   public LuaState(Dialect dialect) {
+    this(dialect, false);
+  }
+
+  /**
+   * @param isStrict whether it also asks for an {@linkplain ScriptHost#interruption interruption}
+   *     before each native call that may take long or need a deep stack
+   */
+  public LuaState(Dialect dialect, boolean isStrict) {
+    this.isStrict = isStrict;
     this.dialect = dialect;
     lua = LuaLibrary.newState();
     natives = lua.getLuaNatives();
@@ -118,7 +131,12 @@ public final class LuaState implements AutoCloseable {
   }
 
   private LuaStack stack(Lua caller) {
-    return new LuaStack(caller, strings, known, arrayMetatable, new CopyBudget(this::checkCopies));
+    return new LuaStack(
+        caller,
+        strings,
+        known,
+        arrayMetatable,
+        isStrict ? budgetOfRun : new CopyBudget(this::checkCopies));
   }
 
   public Dialect dialect() {
@@ -263,6 +281,7 @@ public final class LuaState implements AutoCloseable {
   /** Calls a prelude function with the values that {@code arguments} pushes. */
   private LuaOutcome call(int function, ScriptHost scriptHost, Consumer<LuaStack> arguments) {
     cjson.reset();
+    budgetOfRun = new CopyBudget(this::checkCopies);
     host = scriptHost;
     LuaStack stack = stack();
     try {
@@ -312,6 +331,7 @@ public final class LuaState implements AutoCloseable {
     field("version", LuaData.of(version));
     field("version_number", LuaData.of(versionNumber(version)));
     field("null", LuaData.NULL);
+    field("is_strict", LuaData.of(isStrict));
     lua.refGet(arrayMetatable);
     lua.setField(-2, "array_metatable");
     lua.push(caller -> setProbe());

@@ -32,6 +32,7 @@ local MAX_RESULTS = 8000       -- the stack of a C function
 local MAX_LIST = 2 ^ 27        -- a longer list has holes, and the C library would visit each
 local MAX_HANDLERS = 200       -- how often the handler of xpcall gets its own error
 local LITTLE = 1024 * 1024     -- so many bytes can wait for the next regular look
+local SHORT = 256              -- so many bytes or elements take the C library a moment
 local ESCAPE = 27              -- begins a compiled chunk
 
 -- Errors.
@@ -167,6 +168,21 @@ local function caught()
     catches = 0
     arm()
   end
+end
+
+-- In a strict state, the node is asked before the C library may take long or recurse deeply.
+local function ask_first(library, names, is_cheap)
+  for _, name in ipairs(native.is_strict and names or {}) do
+    local f = library[name]
+    library[name] = function(...)
+      if not (is_cheap and is_cheap(...)) then watch() end
+      return f(...)
+    end
+  end
+end
+
+local function is_short(value)
+  return (type(value) ~= 'string' and type(value) ~= 'table') or #value <= SHORT
 end
 
 -- Tables that cannot be written.
@@ -371,6 +387,8 @@ function world.load(reader, name)
   end
 end
 
+ask_first(world, {'collectgarbage', 'load', 'loadstring'})
+
 -- Strings: what could grow or recurse without an instruction of Lua is bounded.
 
 local strings = copy(string)
@@ -417,6 +435,8 @@ do
   strings.gfind = strings.gmatch
 end
 
+ask_first(strings, {'dump', 'gfind', 'gmatch', 'gsub', 'match', 'rep'})
+ask_first(strings, {'find'}, function(text, _, _, is_plain) return is_plain and is_short(text) end)
 world.string = protect(strings)
 
 -- SourceGuard's additions find what they need among the methods of strings, which no variable of
@@ -467,6 +487,10 @@ do
   end
 end
 
+ask_first(tables, {'foreach', 'foreachi', 'sort'})
+ask_first(tables, {'insert', 'remove'}, function(t, position, ...)
+  return is_short(t) and (select('#', ...) == 0 or (int(position) or 1) > 0)
+end)
 world.table = protect(tables)
 
 -- Mathematics. The random numbers are those of Redis: the same sequence on every machine.
@@ -534,6 +558,7 @@ do
     return function(...) return unwrapped(resume(co, ...)) end
   end
 
+  ask_first(all, {'create', 'wrap'})
   world.coroutine = protect(all)
 end
 
@@ -754,7 +779,7 @@ for _, name in ipairs(names) do globals[name] = nil end
 -- Calls a function under the watch. Answers true, whether the state may be used again, and its value;
 -- or false, whether it may, a text, where it failed, and whether that was the error of a command.
 local function watched(script, environment, call)
-  coroutines = 0
+  coroutines, catches = 0, 0
   current_script = script
   globals_now = environment
   pause, step_multiplier = 200, 200

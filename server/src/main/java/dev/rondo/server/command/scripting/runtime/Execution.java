@@ -1,6 +1,7 @@
 package dev.rondo.server.command.scripting.runtime;
 
 import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.scratch.ScratchMemory;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.storage.StoreException;
 import java.util.ArrayList;
@@ -68,6 +69,8 @@ public final class Execution {
   private final List<Runnable> whenDone = new ArrayList<>();
   private final Map<Class<?>, Object> attached = new HashMap<>();
   private boolean done;
+  private boolean isInline;
+  private boolean needsThread;
   private @Nullable Stop stopped;
 
   private volatile boolean begun;
@@ -93,6 +96,31 @@ public final class Execution {
     this.afterCommit = afterCommit;
     this.mayUse = mayUse;
     this.onPoll = onPoll;
+  }
+
+  /**
+   * One attempt of {@link InlineScripts}. It sends nothing, and stops at its first {@link
+   * #interruption}.
+   */
+  static Execution inline(Consistency consistency) {
+    AfterCommit nothing = new AfterCommit(new ScratchMemory(bytes -> bytes <= 0), Runnable::run);
+    Execution execution = new Execution(consistency, bytes -> true, () -> {}, () -> true, nothing);
+    execution.isInline = true;
+    return execution;
+  }
+
+  /** Whether it must be short, and use only its declared keys. */
+  public boolean isInline() {
+    return isInline;
+  }
+
+  /** Discards an inline attempt. */
+  public void requireThread() {
+    needsThread = true;
+  }
+
+  public boolean needsThread() {
+    return needsThread;
   }
 
   /** A new attempt begins; the last one has changed nothing. */
@@ -250,6 +278,7 @@ public final class Execution {
   /** Why the interpreter must stop the script now; null when it may continue. */
   public @Nullable String interruption(long usedBytes) {
     onPoll.run();
+    needsThread |= isInline;
     if (!mayUse.test(usedBytes)) {
       return TOO_MUCH_MEMORY;
     }

@@ -129,7 +129,7 @@ final class ScriptQueue {
         .orElse(null);
   }
 
-  private List<Task> running(int slot) {
+  List<Task> running(int slot) {
     List<Task> ofSlot = new ArrayList<>(1);
     for (Task task : running) {
       if (task.slot() == slot) {

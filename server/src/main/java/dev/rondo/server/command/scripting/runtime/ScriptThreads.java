@@ -42,6 +42,7 @@ public final class ScriptThreads implements AutoCloseable {
   private final Supplier<Dialect> dialect;
   private final LongSupplier nanoClock;
   private final LongSupplier busyMillis;
+  private final InlineScripts inline;
   private final List<ScriptThread> scriptThreads = new CopyOnWriteArrayList<>();
   private final Set<Execution> executions = ConcurrentHashMap.newKeySet();
 
@@ -68,6 +69,22 @@ public final class ScriptThreads implements AutoCloseable {
     this.dialect = dialect;
     this.nanoClock = nanoClock;
     this.busyMillis = busyMillis;
+    this.inline = new InlineScripts(this, dialect);
+  }
+
+  /** Runs the scripts that need no thread. */
+  public InlineScripts inline() {
+    return inline;
+  }
+
+  /** Whether a script runs here for which a later one of the same slot may have to wait. */
+  boolean usesSlot(int slot) {
+    if (executions.isEmpty()) {
+      return false;
+    }
+    synchronized (this) {
+      return !queue.running(slot).isEmpty();
+    }
   }
 
   /** The script thread that calls this; null on any other thread. */
@@ -296,6 +313,7 @@ public final class ScriptThreads implements AutoCloseable {
   /** Cancels all scripts and ends the threads. */
   @Override
   public void close() {
+    inline.close();
     List<Task> waiting;
     synchronized (this) {
       closed = true;
