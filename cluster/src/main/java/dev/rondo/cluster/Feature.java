@@ -6,6 +6,8 @@ package dev.rondo.cluster;
  * learn of a new version at different moments, so receivers always accept the new form.
  */
 public enum Feature {
+  /** Consecutive commands of a client are forwarded as one request of their own kind. */
+  BATCHES(11),
   /** LOCAL levels use the leases of their region, and their writes cross the WAN once. */
   REGIONS(11),
   /** Changes of users have version vectors, so that concurrent ones undo no revocation. */

@@ -18,9 +18,11 @@ import org.jspecify.annotations.Nullable;
  * @param since a hybrid time before the earlier one of the two attempts
  * @param isLater whether the other attempt is the later one: the client's node makes it if this
  *     attempt takes long, and then waits for the answer of that one
+ * @param isBatch whether a transaction consists of separate commands, each of which must pass the
+ *     check
  * @param flushedAt when the key's database was last emptied, which leaves no tombstones
  */
-public record RetryGuard(long since, boolean isLater, LongSupplier flushedAt) {
+public record RetryGuard(long since, boolean isLater, boolean isBatch, LongSupplier flushedAt) {
   /** The approximate clock skew between nodes; see {@code ClusterClock}. */
   private static final long CLOCKS_DIFFER_MILLIS = 5;
 
@@ -28,7 +30,12 @@ public record RetryGuard(long since, boolean isLater, LongSupplier flushedAt) {
   public static final long LATE_MILLIS = 50;
 
   public RetryGuard(long since, boolean isLater) {
-    this(since, isLater, () -> 0);
+    this(since, isLater, false, () -> 0);
+  }
+
+  /** The same guard for a {@linkplain #isBatch batch}. */
+  public RetryGuard ofBatch() {
+    return new RetryGuard(since, isLater, true, flushedAt);
   }
 
   /**

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,21 +28,14 @@ public final class CommitGates implements Iterations {
 
   private final EventLoop[] loops;
   private final CommitGate[] gates;
-  private final Predicate<EventLoop> coalescing;
 
   /** The gossip loop has no number, because it serves no clients. */
   private final Map<EventLoop, CommitGate> byLoop = new HashMap<>();
 
   /**
    * @param group all are {@link SingleThreadEventLoop}s, as is the gossip loop
-   * @param coalescing tells on a loop of the group whether it {@linkplain #isCoalescing coalesces}
    */
-  public CommitGates(
-      EventLoopGroup group,
-      EventLoop gossipLoop,
-      Committer committer,
-      Predicate<EventLoop> coalescing) {
-    this.coalescing = coalescing;
+  public CommitGates(EventLoopGroup group, EventLoop gossipLoop, Committer committer) {
     List<EventLoop> all = new ArrayList<>();
     group.forEach(loop -> all.add((EventLoop) loop));
     this.loops = all.toArray(EventLoop[]::new);
@@ -77,12 +69,6 @@ public final class CommitGates implements Iterations {
       }
     }
     return NO_LOOP;
-  }
-
-  @Override
-  public boolean isCoalescing() {
-    int loop = currentLoop();
-    return loop != NO_LOOP && coalescing.test(loops[loop]);
   }
 
   @Override

@@ -10,8 +10,8 @@ import dev.rondo.cluster.peer.InFlightLimits;
  * @param hedgePercent how many of a hundred reads may ask one more replica because one is slow
  * @param retryPercent how many of a hundred reads may be repeated because one failed
  * @param inFlight the limits of open requests to other nodes
- * @param busyWrites from so many concurrent writes in a tenth of a second on, replicas that no
- *     reply waits for get larger batches
+ * @param busyWrites from so many writes of several clients in a tenth of a second on, replicas that
+ *     no reply waits for get larger batches
  */
 public record RequestSettings(
     long requestTimeoutMillis,
@@ -22,7 +22,7 @@ public record RequestSettings(
     int busyWrites) {
 
   /** The value in service, for which there is no setting. */
-  public static final int BUSY_WRITES = 50;
+  public static final int BUSY_WRITES = 15;
 
   /** The default. */
   public static final RequestSettings DEFAULT =

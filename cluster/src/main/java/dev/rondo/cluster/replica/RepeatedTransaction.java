@@ -4,8 +4,10 @@ import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.HybridInstant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -18,8 +20,8 @@ public final class RepeatedTransaction {
   private final Rows rows;
   private final Set<Key> used = new HashSet<>();
 
-  /** The updated rows as they were. */
-  private final Map<Key, Optional<Entry>> before = new HashMap<>();
+  /** The updated rows as they were: at first, and in a batch before each update. */
+  private final Map<Key, List<Optional<Entry>>> before = new HashMap<>();
 
   /** The rows as the transaction sees them. */
   public interface Rows {
@@ -38,17 +40,25 @@ public final class RepeatedTransaction {
 
   /** The transaction is about to update a key. */
   public void updates(Key key) {
-    before.computeIfAbsent(key, same -> Optional.ofNullable(rows.read(same)));
+    List<Optional<Entry>> states = before.computeIfAbsent(key, same -> new ArrayList<>(1));
+    if (states.isEmpty() || other.apply(key).isBatch()) {
+      states.add(Optional.ofNullable(rows.read(key)));
+    }
   }
 
   /** Throws if the finished work could undo what others wrote, or has read other sources. */
   public void check(long nowMillis, HybridInstant hybridNow) {
     boolean isChanged = false;
-    for (Map.Entry<Key, Optional<Entry>> updated : before.entrySet()) {
+    for (Map.Entry<Key, List<Optional<Entry>>> updated : before.entrySet()) {
       RetryGuard ofKey = other.apply(updated.getKey());
-      Entry old = updated.getValue().orElse(null);
+      List<Optional<Entry>> states = updated.getValue();
+      Entry old = states.get(0).orElse(null);
       Entry after = Replica.live(rows.read(updated.getKey()), nowMillis);
-      ofKey.check(old, Replica.live(old, nowMillis), after, hybridNow);
+      for (int i = states.size() - 1; i >= 0; i--) {
+        Entry earlier = Replica.live(states.get(i).orElse(null), nowMillis);
+        ofKey.check(old, earlier, after, hybridNow);
+        after = earlier;
+      }
       isChanged |= ofKey.isChanged(old);
     }
     if (isChanged) {

@@ -193,7 +193,10 @@ public final class VersionWriter {
   /** Another attempt, as far as it concerns one key. */
   public RetryGuard forKey(RetryGuard other, Key key) {
     return new RetryGuard(
-        other.since(), other.isLater(), () -> replica.store().flushedUpTo(key.database()));
+        other.since(),
+        other.isLater(),
+        other.isBatch(),
+        () -> replica.store().flushedUpTo(key.database()));
   }
 
   /**

@@ -16,6 +16,7 @@ final class ReplicaQueue {
 
   private final NodeId node;
   private final boolean isNear;
+  private final Runnable whenAnswered;
 
   /** How many shipments of the present iteration it has. */
   int shipments;
@@ -36,7 +37,8 @@ final class ReplicaQueue {
   /**
    * @param isNear whether the replica is in this node's data centre
    */
-  ReplicaQueue(NodeId node, boolean isNear) {
+  ReplicaQueue(NodeId node, boolean isNear, Runnable whenAnswered) {
+    this.whenAnswered = whenAnswered;
     this.isNear = isNear;
     this.node = node;
   }
@@ -91,6 +93,7 @@ final class ReplicaQueue {
    * @param isConfirmed whether all its records are OK; a quick refusal makes no replica prompt
    */
   void ended(OutgoingBatch batch, boolean isConfirmed, long nowNanos) {
+    whenAnswered.run();
     if (batch == timed) {
       wasPrompt = isConfirmed && nowNanos - timedFromNanos < DEFERRAL_NANOS;
       timed = null;

@@ -40,6 +40,9 @@ public final class ReplicaQueues {
   /** The load of one such period decides whether the node is busy in the next. */
   private static final long PERIOD_NANOS = 100_000_000;
 
+  /** At a few hundred writes per second, only a few of them overlap. */
+  private static final long CONCURRENT_NANOS = 1_000_000_000;
+
   /**
    * Records with their receivers.
    *
@@ -63,15 +66,21 @@ public final class ReplicaQueues {
   private long periodBeganNanos;
 
   @GuardedBy("this")
-  private long concurrentWrites;
+  private long periodWrites;
+
+  /** Until when the node counts as having several clients. */
+  @GuardedBy("this")
+  private long concurrentUntilNanos;
+
+  /** Whether no replica has answered since the last write. */
+  private volatile boolean isUnanswered;
 
   @GuardedBy("this")
   private boolean isBusy;
 
   /**
-   * @param busyWrites the node is busy if so many writes of a period follow another one in their
-   *     iteration. A single client that waits for each reply makes none. It is also busy while an
-   *     event loop {@linkplain Iterations#isCoalescing coalesces}
+   * @param busyWrites the node is busy after a period with so many writes, if some writes have
+   *     overlapped lately. Those of a single client that waits for each reply never do
    */
   public ReplicaQueues(
       ClusterState state,
@@ -87,6 +96,7 @@ public final class ReplicaQueues {
     this.client = client;
     this.busyWrites = busyWrites;
     this.periodBeganNanos = timers.nowNanos();
+    this.concurrentUntilNanos = periodBeganNanos;
   }
 
   /** Adds the committed records of an iteration, and sends the batches that are due. */
@@ -108,8 +118,13 @@ public final class ReplicaQueues {
       }
       writes += shipment.group().records().items().size();
     }
-    concurrentWrites += Math.max(0, writes - 1);
-    isBusy |= iterations.isCoalescing();
+    periodWrites += writes;
+    if (writes > (isUnanswered ? 0 : 1)) {
+      concurrentUntilNanos = now + CONCURRENT_NANOS;
+    }
+    if (writes > 0) {
+      isUnanswered = true;
+    }
     if (isBusy) {
       shipments.forEach(shipment -> awaitQuorum(shipment, now));
     }
@@ -128,7 +143,8 @@ public final class ReplicaQueues {
     ReplicaQueue known = byNode.get(node);
     return known != null
         ? known
-        : byNode.computeIfAbsent(node, id -> new ReplicaQueue(id, state.isNear(id)));
+        : byNode.computeIfAbsent(
+            node, id -> new ReplicaQueue(id, state.isNear(id), () -> isUnanswered = false));
   }
 
   @GuardedBy("this")
@@ -190,8 +206,8 @@ public final class ReplicaQueues {
   /** Returns whether a batch is due. */
   private synchronized boolean advance(long now) {
     if (now - periodBeganNanos >= PERIOD_NANOS) {
-      isBusy = concurrentWrites >= busyWrites;
-      concurrentWrites = 0;
+      isBusy = busyWrites == 0 || (periodWrites >= busyWrites && now - concurrentUntilNanos < 0);
+      periodWrites = 0;
       periodBeganNanos = now;
       byNode.values().removeIf(stream -> !stream.isOpen() && !state.isLive(stream.node()));
     }

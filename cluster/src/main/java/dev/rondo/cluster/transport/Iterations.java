@@ -29,13 +29,6 @@ public interface Iterations {
   /** The number of the calling thread's event loop, or {@link #NO_LOOP}. */
   int currentLoop();
 
-  /**
-   * Whether the calling event loop has so many independent clients that it polls at an interval.
-   */
-  default boolean isCoalescing() {
-    return false;
-  }
-
   /** Runs a task on an event loop; all tasks of one thread on the same one. */
   void execute(Runnable task);
 

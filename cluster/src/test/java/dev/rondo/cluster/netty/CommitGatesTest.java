@@ -31,7 +31,7 @@ final class CommitGatesTest {
   /** Like a store, it reports a failure only once to a thread. */
   private final AtomicBoolean hasFailure = new AtomicBoolean(true);
 
-  private final CommitGates gates = new CommitGates(loops, gossip, this::commit, loop -> false);
+  private final CommitGates gates = new CommitGates(loops, gossip, this::commit);
 
   private Store.Commit commit(Store.CommitListener listener) {
     if (hasFailure.getAndSet(false)) {

@@ -144,7 +144,7 @@ final class TestNode implements AutoCloseable, Inbox {
             () -> with.nanoClock.getAsLong() + skippedNanos.get());
     transport = new NettyTransport(loops, gossip.next(), context);
     transport.start(this);
-    gates = new CommitGates(loops, gossip.next(), with.committer, loop -> false);
+    gates = new CommitGates(loops, gossip.next(), with.committer);
     listener.start(context, gates, this);
   }
 

@@ -106,14 +106,13 @@ final class ReplicaQueuesTest {
   }
 
   @Test
-  void loopThatCoalescesDefersWithoutConcurrentWrites() {
+  void writesThatOverlapInTimeMakeANodeBusy() {
+    pass(1000);
+    streams.send(List.of(write("a", B, C)));
+    assertThat(send(write("b", B, C))).hasSize(4);
     pass(PERIOD_MILLIS);
-    assertThat(send(write("a", B, C))).containsExactly("B [a]", "C [a]");
-
-    loop.isCoalescing = true;
-
-    assertThat(send(write("b", B, C))).containsExactly("B [b]");
-    assertThat(pass(DEFERRAL_MILLIS)).containsExactly("C [b]");
+    assertThat(send(write("c", B, C))).containsExactly("B [c]");
+    assertThat(pass(DEFERRAL_MILLIS)).containsExactly("C [c]");
   }
 
   @Test
@@ -130,6 +129,7 @@ final class ReplicaQueuesTest {
 
   @Test
   void writesThatFollowEachOtherMakeNoNodeBusy() {
+    pass(1000);
     send(write("a", B));
     send(write("b", B));
     pass(PERIOD_MILLIS);

@@ -15,12 +15,6 @@ public final class SteppedIterations implements Iterations {
   private final List<Runnable> handedOver = new ArrayList<>();
   private final List<Timer> timers = new ArrayList<>();
   private boolean isOnLoop = true;
-  public boolean isCoalescing;
-
-  @Override
-  public boolean isCoalescing() {
-    return isCoalescing;
-  }
 
   @Override
   public int loops() {

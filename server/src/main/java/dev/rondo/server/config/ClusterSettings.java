@@ -306,9 +306,17 @@ public final class ClusterSettings {
       changeable(
           "cluster-poll-interval",
           integer(0, 2000),
-          1000,
+          0,
           "Minimum interval in microseconds at which a busy event loop polls its sockets."
               + " Batching saves CPU time but adds latency; 0 handles each packet immediately.");
+
+  public static final Setting<String> PIPELINE_ORDER =
+      changeable(
+          "cluster-pipeline-order",
+          ValueTypes.choice("connection", "slot"),
+          "connection",
+          "Which earlier commands of its connection a script, transaction or push waits for. With slot, it"
+              + " waits only for those in its slot, as in Redis Cluster, and shared connections are faster.");
 
   public static final Setting<Long> REPAIR_BANDWIDTH =
       changeable(
@@ -413,6 +421,7 @@ public final class ClusterSettings {
           WARM_UP_TIME,
           SLOW_NODE_DELAY,
           POLL_INTERVAL,
+          PIPELINE_ORDER,
           REPAIR_BANDWIDTH,
           REPAIR_INTERVAL,
           SETTLE_AGE,

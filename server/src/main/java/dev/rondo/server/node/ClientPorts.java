@@ -15,6 +15,7 @@ import dev.rondo.server.edge.net.NetworkContext;
 import dev.rondo.server.edge.net.NetworkMemory;
 import dev.rondo.server.edge.net.OpenRequests;
 import dev.rondo.server.edge.net.PayloadPool;
+import dev.rondo.server.edge.net.PipelineOrder;
 import dev.rondo.server.edge.tls.Tls;
 import java.io.IOException;
 import java.net.BindException;
@@ -54,7 +55,7 @@ final class ClientPorts {
             new NetworkMemory(base.memory().directBytes() / 2),
             clients.waiting(),
             openRequests,
-            () -> config.get(NetworkSettings.PIPELINE_OVERLAP),
+            () -> pipelineMode(config),
             limits.requestLimits(),
             limits::pushLimit,
             users.defaultAccount(),
@@ -146,5 +147,14 @@ final class ClientPorts {
         config.get(NetworkSettings.TCP_BACKLOG),
         encryption,
         isDirect);
+  }
+
+  private static PipelineOrder.Mode pipelineMode(Config config) {
+    if (!config.get(NetworkSettings.PIPELINE_OVERLAP)) {
+      return PipelineOrder.Mode.STRICT;
+    }
+    return config.get(ClusterSettings.PIPELINE_ORDER).equals("slot")
+        ? PipelineOrder.Mode.SLOT
+        : PipelineOrder.Mode.CONNECTION;
   }
 }

@@ -27,7 +27,7 @@ import dev.rondo.server.edge.sentinel.SoleCandidacy;
 import dev.rondo.server.feature.events.ExpiryPublisher;
 import dev.rondo.server.feature.events.KeyspaceNotifications;
 import dev.rondo.server.feature.events.RemoteSubscribers;
-import dev.rondo.server.routing.ScriptPipelines;
+import dev.rondo.server.routing.Batches;
 import dev.rondo.server.support.metadata.Exchange;
 import dev.rondo.storage.key.Key;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -57,7 +57,7 @@ final class SingleNode implements OtherNodes {
 
   @Override
   public CommandRouting routing() {
-    return new LocalRouting(ScriptPipelines.ofSingleNode());
+    return new LocalRouting(Batches.OF_SINGLE_NODE);
   }
 
   @Override

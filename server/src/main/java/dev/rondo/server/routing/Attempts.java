@@ -113,7 +113,7 @@ final class Attempts implements ReplyTarget {
     if (!call.mayHaveRun) {
       call.runHere(this);
     } else {
-      call.session.with(new RetryGuard(beforeFirstAttempt(), false), () -> call.runHere(this));
+      call.session.with(call.guard(beforeFirstAttempt()), () -> call.runHere(this));
     }
   }
 

@@ -1,15 +1,19 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.server.command.dispatch.Batching;
+import dev.rondo.server.command.dispatch.CheckedCommand;
 import dev.rondo.server.command.dispatch.CommandRouting;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
+import dev.rondo.server.command.transactions.QueuedTransaction;
 import dev.rondo.server.session.LastWrite;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.TransactionState;
@@ -22,15 +26,16 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Begins the {@link Attempts} of each command of this node's clients. Thread-safe. */
-public final class ClusterRouting implements CommandRouting {
+public final class ClusterRouting implements CommandRouting, Batching {
 
   private final Peers peers;
   private final Router router;
   private final UseReports uses;
   private final Replica local;
-  private final ScriptPipelines scripts;
+  private final Batches batches;
   private final TimedOutSlots timedOut;
   private final LongAdder localCommands = new LongAdder();
   private final LongAdder forwardedCommands = new LongAdder();
@@ -52,10 +57,7 @@ public final class ClusterRouting implements CommandRouting {
     this.router = new Router(peers.state(), needsOneSlot, uses);
     this.local = local;
     this.timedOut = new TimedOutSlots(peers::nanoTime);
-    this.scripts =
-        new ScriptPipelines(
-            this::start,
-            (first, next, nanos) -> !needsOneSlot.getAsBoolean() && mayShareCommit(first, next));
+    this.batches = new Batches(peers.state(), needsOneSlot, timedOut);
   }
 
   /** To be called four times per second. */
@@ -70,56 +72,89 @@ public final class ClusterRouting implements CommandRouting {
       Session session,
       Consistency chosen,
       ReplyTarget target) {
+    TransactionState queue =
+        command.is(CommandFlag.ENDS_TRANSACTION) ? session.multi().transaction() : null;
+    RoutedCall call =
+        callOf(
+            dispatcher,
+            command,
+            queue == null || queue.isAborted() ? null : queue,
+            session,
+            chosen);
+    if (call instanceof RoutedTransaction) {
+      QueuedTransaction.end(session);
+    }
+    noteWrite(call);
+    startAfterEffects(call, target);
+  }
+
+  @Override
+  public Batching batching() {
+    return this;
+  }
+
+  @Override
+  public void queued(CheckedCommand command) {
+    noteWrite(callOf(command));
+  }
+
+  @Override
+  public int length(List<CheckedCommand> queue, long nanosEach) {
+    return batches.length(queue, nanosEach);
+  }
+
+  @Override
+  public void run(List<CheckedCommand> members, Runnable separately) {
+    if (members.size() == 1) {
+      startAfterEffects(callOf(members.get(0)), members.get(0).target());
+    } else {
+      RoutedBatch batch = new RoutedBatch(members, peers.state().has(Feature.BATCHES));
+      startAfterEffects(batch, batch.target(separately));
+    }
+  }
+
+  private RoutedCall callOf(CheckedCommand checked) {
+    return callOf(
+        checked.dispatcher(),
+        checked.command(),
+        checked.transaction(),
+        checked.session(),
+        checked.consistency());
+  }
+
+  private RoutedCall callOf(
+      Dispatcher dispatcher,
+      Command command,
+      @Nullable TransactionState queue,
+      Session session,
+      Consistency chosen) {
     // a provisional cluster would refuse the higher level
     Consistency consistency =
         peers.state().isProvisional()
             ? chosen
             : timedOut.levelsOf(command, session.database(), chosen);
     RoutedCall call = new RoutedCall(dispatcher, command, session, consistency);
-    if (barrier.stops(call)) {
-      barrier.hold(call, () -> route(call, target));
-    } else {
-      route(call, target);
-    }
-  }
-
-  private void route(RoutedCall call, ReplyTarget target) {
-    Session session = call.session;
-    TransactionState queue = session.multi().transaction();
-    if (call.command.is(CommandFlag.ENDS_TRANSACTION) && queue != null && !queue.isAborted()) {
-      RoutedTransaction exec = new RoutedTransaction(call, queue, router.forwardedCommands());
-      noteWrite(session, exec.writtenKeys(), call.consistency.write());
-      if (exec.writes()) {
-        exec.uses(exec.keys());
-      }
-      start(exec, target);
-      return;
+    if (queue != null) {
+      call = new RoutedTransaction(call, queue, router.forwardedCommands());
     }
     if (call.writes()) {
-      List<Key> keys = call.command.usedKeys(session.database());
-      noteWrite(session, keys, writeLevel(keys, call.consistency));
-      call.uses(keys);
-      if (call.runsScripts() && !keys.isEmpty()) {
-        scripts.run(call, target);
-        return;
-      }
+      call.uses(queue == null ? call.writtenKeys() : call.keys());
     }
-    start(call, target);
+    return call;
   }
 
-  /** Across coordinators, a transaction is atomic only at levels that use leases. */
-  private boolean mayShareCommit(RoutedCall first, RoutedCall next) {
-    ClusterState state = peers.state();
-    int slot = first.keys().get(0).slot();
-    return slot == next.keys().get(0).slot()
-        || state.keepsTogether()
-        || state.isLeased(first.consistency.write());
+  private void startAfterEffects(RoutedCall call, ReplyTarget target) {
+    if (barrier.stops(call)) {
+      barrier.hold(call, () -> start(call, target));
+    } else {
+      start(call, target);
+    }
   }
 
   private void start(RoutedCall call, ReplyTarget target) {
     if (new Attempts(peers, router, local, timedOut, barrier, call, target).first()) {
       forwardedCommands.increment();
-    } else if (call.command.spec().hasKeys() || call instanceof RoutedTransaction) {
+    } else if (call.command.spec().hasKeys() || call.command.is(CommandFlag.ENDS_TRANSACTION)) {
       localCommands.increment();
     }
   }
@@ -143,9 +178,14 @@ public final class ClusterRouting implements CommandRouting {
         slot -> !state.hasMajority(state.replicasOfLevel(level, state.replicas(slot))));
   }
 
-  private static void noteWrite(Session session, List<Key> keys, Level level) {
+  private static void noteWrite(RoutedCall call) {
+    List<Key> keys = call.writtenKeys();
     if (!keys.isEmpty()) {
-      session.lastWrite(LastWrite.of(keys, level));
+      Level level =
+          call instanceof RoutedTransaction
+              ? call.consistency.write()
+              : writeLevel(keys, call.consistency);
+      call.session.lastWrite(LastWrite.of(keys, level));
     }
   }
 

@@ -5,6 +5,7 @@ import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.server.command.dispatch.Batching;
 import dev.rondo.server.command.dispatch.CommandRouting;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.replies.ReplyTarget;
@@ -104,5 +105,10 @@ public record DirectRouting(
   @Override
   public boolean missesMajority(List<Key> keys, Level level) {
     return usual.missesMajority(keys, level);
+  }
+
+  @Override
+  public Batching batching() {
+    return usual.batching();
   }
 }

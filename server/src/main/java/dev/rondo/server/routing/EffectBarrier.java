@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 
 /**
  * Lets clients read their own cross-slot transactions, which are answered before their effects are
@@ -57,7 +56,7 @@ final class EffectBarrier {
   boolean stops(RoutedCall call) {
     OwnCommits own = call.session.ownCommits();
     return own.holdsCommands()
-        || (!own.isEmpty() && !running(call).allMatch(each -> needsNoEffects(each, call)))
+        || (!own.isEmpty() && !call.commands().allMatch(each -> needsNoEffects(each, call)))
         || (scans(call) && !executors().isEmpty());
   }
 
@@ -88,13 +87,9 @@ final class EffectBarrier {
         Completions.always(task));
   }
 
-  private static Stream<Command> running(RoutedCall call) {
-    return call.dispatcher.table().running(call.session, call.command);
-  }
-
   private static boolean scans(RoutedCall call) {
     return call.command.is(CommandFlag.ENDS_TRANSACTION)
-        ? running(call).anyMatch(EffectBarrier::scans)
+        ? call.commands().anyMatch(EffectBarrier::scans)
         : scans(call.command);
   }
 

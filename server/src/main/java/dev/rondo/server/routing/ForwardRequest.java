@@ -231,6 +231,17 @@ sealed interface ForwardRequest {
   }
 
   /**
+   * Consecutive commands of a client, to be run as one; answered with a {@link TransactionReply}.
+   */
+  record Batch(Caller caller, List<byte[][]> commands) implements OfClient {
+    static final Kind<Batch, RequestReader> KIND =
+        new Kind<>(
+            79,
+            (m, out) -> m.caller.write(out).commands(m.commands),
+            in -> new Batch(Caller.read(in), in.list(2, Integer.MAX_VALUE, in::arguments)));
+  }
+
+  /**
    * Some of the live keys that the node holds; answered with a {@link
    * dev.rondo.storage.store.ScanChunk}.
    *

@@ -37,6 +37,7 @@ import dev.rondo.server.routing.ForwardRequest.NoLoop;
 import dev.rondo.server.routing.ForwardRequest.Transaction;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Session;
+import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import java.time.InstantSource;
@@ -160,7 +161,8 @@ public final class ForwardService implements ForwardHandler {
     features.forEach(feature -> feature.addHandlers(table));
     return table
         .on(ForwardRequest.Command.class, this::command)
-        .on(Transaction.class, this::transaction)
+        .on(Transaction.class, (at, request, done) -> transaction(at, request, false, done))
+        .on(ForwardRequest.Batch.class, this::batch)
         .on(NoLoop.class, this::noLoop)
         .on(LongRead.class, this::longRead)
         .on(NextPart.class, (at, next, done) -> longReplies.next(next.number(), done))
@@ -351,7 +353,13 @@ public final class ForwardService implements ForwardHandler {
 
   // A transaction.
 
-  private void transaction(Arrival at, Transaction request, Completion<byte[]> done) {
+  private void batch(Arrival at, ForwardRequest.Batch batch, Completion<byte[]> done) {
+    transaction(
+        at, new Transaction(batch.caller(), batch.commands(), WatchedKeys.NONE), true, done);
+  }
+
+  private void transaction(
+      Arrival at, Transaction request, boolean isBatch, Completion<byte[]> done) {
     List<Queued> commands = new ArrayList<>(request.queue().size());
     for (byte[][] arguments : request.queue()) {
       Queued queued = new Queued(coordinating.table().command(arguments), null);
@@ -368,7 +376,13 @@ public final class ForwardService implements ForwardHandler {
         new QueuedTransaction(request.caller().database(), commands, request.watched());
     Session session = session(at, request.caller());
     noteOtherAttempt(session, request.caller(), transaction.isRepeatable(), at.lateMillis());
-    run(transaction, session, request.caller(), done);
+    RetryGuard guard = session.retryGuard();
+    if (isBatch && guard != null) {
+      session.retryGuard(guard.ofBatch());
+    }
+    long maxReplyBytes =
+        Math.min(settings.maxReplyBytes(), isBatch ? RoutedBatch.MAX_REPLY_BYTES : Long.MAX_VALUE);
+    run(transaction, session, request.caller(), maxReplyBytes, done);
   }
 
   private static boolean mayBeQueued(Queued queued) {
@@ -381,7 +395,11 @@ public final class ForwardService implements ForwardHandler {
   }
 
   private void run(
-      QueuedTransaction transaction, Session session, Caller caller, Completion<byte[]> done) {
+      QueuedTransaction transaction,
+      Session session,
+      Caller caller,
+      long maxReplyBytes,
+      Completion<byte[]> done) {
     if (transaction.has(CommandFlag.DENYOOM) && coordinating.checks().refusesData(session)) {
       done.success(ForwardReplyCodec.failed(ErrorReplies.execAbort(DataLimit.REFUSAL)));
       return;
@@ -392,7 +410,7 @@ public final class ForwardService implements ForwardHandler {
         session,
         keyspace,
         caller.consistency(),
-        settings.maxReplyBytes(),
+        maxReplyBytes,
         Completions.of(
             replies ->
                 done.success(

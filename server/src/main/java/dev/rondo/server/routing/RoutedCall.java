@@ -3,6 +3,7 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Bytes;
@@ -17,10 +18,11 @@ import dev.rondo.server.session.Session;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A client's command with what its {@link Attempts} need to run it on any node. */
-sealed class RoutedCall permits RoutedScripts, RoutedTransaction {
+sealed class RoutedCall permits RoutedBatch, RoutedTransaction {
 
   private static final String END_OF_LINE = "\r\n";
 
@@ -64,9 +66,18 @@ sealed class RoutedCall permits RoutedScripts, RoutedTransaction {
     return router.route(this);
   }
 
+  /** The commands that it runs. */
+  Stream<Command> commands() {
+    return Stream.of(command);
+  }
+
   /** The keys that it names. */
   List<Key> keys() {
     return command.keys(session.database());
+  }
+
+  List<Key> writtenKeys() {
+    return writes() ? command.usedKeys(session.database()) : List.of();
   }
 
   boolean writes() {
@@ -104,6 +115,11 @@ sealed class RoutedCall permits RoutedScripts, RoutedTransaction {
     return runsScripts()
         ? ForwardRequest.Caller.withUser(session, consistency)
         : ForwardRequest.Caller.of(session, consistency);
+  }
+
+  /** The guard of a retry on this node; see {@link RetryGuard#since}. */
+  RetryGuard guard(long since) {
+    return new RetryGuard(since, false);
   }
 
   /** What another node receives. */
@@ -183,7 +199,7 @@ sealed class RoutedCall permits RoutedScripts, RoutedTransaction {
     return encoded.length > 0 && encoded[0] == '-';
   }
 
-  final void refuse(Throwable cause, ReplyTarget target) {
+  void refuse(Throwable cause, ReplyTarget target) {
     dispatcher.reports().failedElsewhere(command, session, ErrorReplies.textOf(cause));
     dispatcher.refuse(command, cause, target);
   }

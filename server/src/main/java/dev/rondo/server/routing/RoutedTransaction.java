@@ -4,11 +4,14 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.dispatch.DataLimit;
 import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
+import dev.rondo.server.command.transactions.ExecCommand;
 import dev.rondo.server.command.transactions.QueuedTransaction;
 import dev.rondo.server.command.transactions.QueuedTransaction.Queued;
 import dev.rondo.server.command.transactions.QueuedTransaction.Replies;
@@ -30,33 +33,33 @@ import java.util.stream.Stream;
  */
 final class RoutedTransaction extends RoutedCall {
 
-  private final TransactionState queue;
   private final QueuedTransaction transaction;
   private final Predicate<Queued> isForwarded;
 
   /**
-   * @param queue the session's open MULTI
+   * @param queue the commands of a MULTI
    * @param isForwarded chooses the commands that run on the coordinator
    */
   RoutedTransaction(RoutedCall exec, TransactionState queue, Predicate<Queued> isForwarded) {
     super(exec.dispatcher, exec.command, exec.session, exec.consistency);
-    this.queue = queue;
+
     this.transaction = QueuedTransaction.of(dispatcher.table(), session, queue.queue());
     this.isForwarded = isForwarded;
   }
 
+  @Override
   List<Key> writtenKeys() {
     return transaction.writtenKeys();
   }
 
-  /** MULTI ends here, unless the handler of EXEC is about to end it. */
   @Override
   Route route(Router router) {
-    Route route = router.route(transaction, consistency);
-    if (!route.equals(Route.HERE)) {
-      QueuedTransaction.end(session);
-    }
-    return route;
+    return router.route(transaction, consistency);
+  }
+
+  @Override
+  Stream<Command> commands() {
+    return transaction.commands().stream().map(Queued::command);
   }
 
   @Override
@@ -99,11 +102,17 @@ final class RoutedTransaction extends RoutedCall {
   void runHere(ReplyTarget target) {
     if (!transaction.commands().stream().allMatch(RoutedTransaction::runsInTransaction)) {
       runInParts(target);
-    } else if (session.multi().transaction() != null
-        || session.multi().resume(queue, transaction.watched())) {
-      super.runHere(target);
+    } else if (transaction.has(CommandFlag.DENYOOM) && dispatcher.checks().refusesData(session)) {
+      dispatcher.refuse(
+          command, new CommandException(ErrorReplies.execAbort(DataLimit.REFUSAL)), target);
     } else {
-      refuse(new CommandException("BUSY node-memory has no room for the transaction"), target);
+      Invocation call =
+          new Invocation(dispatcher, command, session, dispatcher.keyspace(), consistency, target);
+      try {
+        ExecCommand.run(call, transaction);
+      } catch (RuntimeException e) {
+        call.fail(e);
+      }
     }
   }
 
@@ -112,7 +121,6 @@ final class RoutedTransaction extends RoutedCall {
   }
 
   private void runInParts(ReplyTarget target) {
-    QueuedTransaction.end(session);
     Predicate<Queued> isFirst = RoutedTransaction::runsInTransaction;
     transaction
         .only(isFirst)

@@ -224,6 +224,12 @@ final class Router {
     return mayUseAnyKey && state.keepsTogether() ? 0 : NO_SLOT;
   }
 
+  /** Where a batch runs: as a transaction, except that any node reads the keys of several slots. */
+  Route route(RoutedBatch batch) {
+    int slot = batch.writes() ? batch.keys().get(0).slot() : slotOf(batch.keys());
+    return slot == SEVERAL_SLOTS ? Route.HERE : toCoordinator(slot, batch.consistency.write());
+  }
+
   /** Chooses the commands of a forwarded transaction that run on its coordinator. */
   Predicate<Queued> forwardedCommands() {
     boolean programs = !needsOneSlot.getAsBoolean();

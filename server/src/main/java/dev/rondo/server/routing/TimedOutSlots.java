@@ -49,6 +49,10 @@ final class TimedOutSlots {
         : chosen;
   }
 
+  boolean has(int slot) {
+    return !slots.isEmpty() && has(slot, nanoClock.getAsLong());
+  }
+
   private boolean has(int slot, long nowNanos) {
     Long endNanos = slots.get(slot);
     return endNanos != null && nowNanos - endNanos < 0;

@@ -32,20 +32,11 @@ public final class Multi {
     transactionChanged();
   }
 
-  /** Continues a transaction that has ended without running; false if there is no memory for it. */
-  public boolean resume(TransactionState state, WatchedKeys keys) {
-    if (!connection.holdQueued(state.heldBytes())) {
-      return false;
-    }
-    transaction(state);
-    watched(keys);
-    return true;
-  }
-
   /** To be called when a command was queued, so that CLIENT LIST sees it. */
   public void transactionChanged() {
-    queuedCommands = transaction == null ? -1 : transaction.size();
-    queuedBytes = transaction == null ? 0 : transaction.queuedBytes();
+    TransactionState open = transaction; // the thread of an earlier EXEC may call this
+    queuedCommands = open == null ? -1 : open.size();
+    queuedBytes = open == null ? 0 : open.queuedBytes();
   }
 
   /**

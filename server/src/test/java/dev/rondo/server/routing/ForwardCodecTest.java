@@ -121,6 +121,8 @@ final class ForwardCodecTest {
 
   @Test
   void goldenRequests() {
+    assertThat(hex(ForwardCodec.encode(new ForwardRequest.Batch(CALLER, List.of(SET, SET)))))
+        .isEqualTo("014f" + CALLER_HEX + "02" + SET_HEX + SET_HEX);
     assertThat(hex(ForwardCodec.encode(COMMAND))).isEqualTo("0101" + CALLER_HEX + SET_HEX);
     assertThat(hex(ForwardCodec.encode(TRANSACTION)))
         .isEqualTo(

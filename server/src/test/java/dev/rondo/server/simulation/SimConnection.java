@@ -9,6 +9,7 @@ import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.config.consistency.ConsistencyChoice;
+import dev.rondo.server.edge.net.Lanes;
 import dev.rondo.server.edge.net.PipelineOrder;
 import dev.rondo.server.session.ClientConnection;
 import dev.rondo.server.session.Session;
@@ -17,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -42,7 +42,8 @@ final class SimConnection implements ClientConnection {
   private final class Request implements ReplyTarget {
     final Command command;
     final Consumer<Answer> answered;
-    PipelineOrder.@Nullable Open place;
+    Lanes.@Nullable Open place;
+    boolean isDelivered;
 
     Request(String line, Consumer<Answer> answered) {
       this.command = dispatcher.table().command(InlineArguments.split(SimCommand.bytes(line)));
@@ -51,6 +52,7 @@ final class SimConnection implements ClientConnection {
 
     @Override
     public void deliver(Reply reply) {
+      isDelivered = true;
       ReplyBuffer buffer = ReplyBuffer.onHeap();
       reply.writeTo(new ReplyWriter(buffer, session.respVersion()));
       Answer answer = Answer.of(buffer.takeBytes());
@@ -62,7 +64,9 @@ final class SimConnection implements ClientConnection {
       if (!open.remove(this)) {
         throw new AssertionError("answered twice, now with " + answer);
       }
-      order.end(Objects.requireNonNull(place));
+      if (place != null) {
+        order.end(place);
+      }
       answered.accept(answer);
       startNext();
     }
@@ -75,7 +79,9 @@ final class SimConnection implements ClientConnection {
     this.number = witnesses.add(witness);
     this.dispatcher = frontEnd.dispatcher();
     this.session = frontEnd.newSession(number, this);
-    this.order = new PipelineOrder(session, true, () -> true);
+    this.order =
+        new PipelineOrder(
+            session, dispatcher, () -> PipelineOrder.Mode.CONNECTION, this::startNext);
     this.levels = new ConsistencyChoice(level, level);
   }
 
@@ -100,12 +106,15 @@ final class SimConnection implements ClientConnection {
     member.isBusy(this);
     execute(
         () -> {
+          order.startQueued((command, isOldest) -> true);
           while (!unsent.isEmpty()
               && (open.isEmpty() || order.mayOverlap(unsent.element().command))) {
             Request next = unsent.remove();
             open.add(next);
-            next.place = order.begin(next.command);
-            dispatcher.dispatch(session, next.command, levels, next);
+            order.dispatch(next.command, levels, next, open.size() > 1);
+            if (!next.isDelivered) {
+              next.place = order.begin(next.command);
+            }
           }
         });
   }

@@ -48,4 +48,9 @@ public interface CommandRouting {
   default boolean missesMajority(List<Key> keys, Level level) {
     return false;
   }
+
+  /** Runs the commands that wait in a pipeline. */
+  default Batching batching() {
+    return Batching.NONE;
+  }
 }

@@ -26,6 +26,7 @@ import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.key.Key;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -102,6 +103,10 @@ public final class Dispatcher implements CommandContext {
     return keyspace;
   }
 
+  public Batching batching() {
+    return routing.batching();
+  }
+
   /** Whether commands may be forwarded to other nodes. */
   public boolean routes() {
     return routing.forwards();
@@ -120,6 +125,20 @@ public final class Dispatcher implements CommandContext {
   @Override
   public Verdict dispatch(
       Session session, Command command, ConsistencyChoice asked, ReplyTarget target) {
+    return dispatch(session, command, asked, target, null);
+  }
+
+  /**
+   * Checks a request, and runs or queues it.
+   *
+   * @param queue takes the request if it passes the checks; null to run it at once
+   */
+  public Verdict dispatch(
+      Session session,
+      Command command,
+      ConsistencyChoice asked,
+      ReplyTarget target,
+      @Nullable Consumer<CheckedCommand> queue) {
     CommandSpec spec = command.spec();
     byte[][] arguments = command.arguments();
     if (!command.isKnown() && checks.closeIfHttp(session, command)) {
@@ -147,7 +166,7 @@ public final class Dispatcher implements CommandContext {
     if (session.caching().tracking() != null) {
       track(session, command);
     }
-    start(session, command, asked.orElse(session.levels().ownConsistency()), target);
+    start(session, command, asked.orElse(session.levels().ownConsistency()), target, queue);
     return Verdict.ACCEPTED;
   }
 
@@ -155,7 +174,11 @@ public final class Dispatcher implements CommandContext {
    * @param chosen the levels of the request and of the connection
    */
   private void start(
-      Session session, Command command, ConsistencyChoice chosen, ReplyTarget target) {
+      Session session,
+      Command command,
+      ConsistencyChoice chosen,
+      ReplyTarget target,
+      @Nullable Consumer<CheckedCommand> queue) {
     boolean isReadOnly = session.levels().readOnly();
     Consistency consistency =
         consistency(
@@ -175,7 +198,19 @@ public final class Dispatcher implements CommandContext {
       }
     }
     Waiting waiting = command.spec().waiting();
-    if (waiting == null || blocking == null || !waiting.waits(command.arguments())) {
+    if (queue != null) {
+      CheckedCommand checked =
+          new CheckedCommand(
+              this,
+              command,
+              session.multi().transaction(),
+              session,
+              consistency,
+              stale == null ? target : stale);
+      session.multi().transaction(null);
+      routing.batching().queued(checked);
+      queue.accept(checked);
+    } else if (waiting == null || blocking == null || !waiting.waits(command.arguments())) {
       route(command, session, consistency, stale == null ? target : stale);
     } else {
       Consistency now = stale == null ? consistency : stale.possibleNow();
@@ -215,7 +250,12 @@ public final class Dispatcher implements CommandContext {
     if (mayAddData
         && checks.refusesData(session)
         && table.running(session, command).anyMatch(each -> each.is(DENYOOM))) {
-      refuse(session, command.spec(), DataLimit.REFUSAL, target);
+      if (command.is(ENDS_TRANSACTION)) {
+        refuse(session, command.spec(), DataLimit.REFUSAL, target);
+      } else {
+        // an open MULTI is a later one of the pipeline
+        refuse(command, new CommandException(DataLimit.REFUSAL), target);
+      }
     } else {
       run(command, session, keyspace, consistency, target);
     }

@@ -5,14 +5,10 @@ import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.session.Session;
 
-/**
- * Runs every command on this node.
- *
- * @param ofScripts runs the scripts that may write, in the order of each client
- */
-public record LocalRouting(CommandRouting ofScripts) implements CommandRouting {
-  /** Without a queue for scripts: their callers keep the order themselves. */
-  public static final LocalRouting DIRECT = new LocalRouting(Dispatcher::runHere);
+/** Runs every command on this node. */
+public record LocalRouting(Batching batching) implements CommandRouting {
+  /** Without batches. */
+  public static final LocalRouting DIRECT = new LocalRouting(Batching.NONE);
 
   @Override
   public void route(
@@ -21,11 +17,7 @@ public record LocalRouting(CommandRouting ofScripts) implements CommandRouting {
       Session session,
       Consistency consistency,
       ReplyTarget target) {
-    if (command.spec().isWritingScript()) {
-      ofScripts.route(dispatcher, command, session, consistency, target);
-    } else {
-      dispatcher.runHere(command, session, consistency, target);
-    }
+    dispatcher.runHere(command, session, consistency, target);
   }
 
   @Override

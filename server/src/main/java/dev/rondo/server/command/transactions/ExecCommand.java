@@ -8,7 +8,7 @@ import dev.rondo.server.session.TransactionState;
 import java.util.Optional;
 
 /** EXEC: runs what is queued on the keyspace of the call; see {@link QueuedTransaction}. */
-final class ExecCommand {
+public final class ExecCommand {
   private ExecCommand() {}
 
   static void exec(Invocation call) {
@@ -24,9 +24,14 @@ final class ExecCommand {
     QueuedTransaction transaction =
         QueuedTransaction.of(call.context().table(), session, state.queue());
     QueuedTransaction.end(session);
+    run(call, transaction);
+  }
+
+  /** Runs a transaction whose MULTI has ended, and replies. */
+  public static void run(Invocation call, QueuedTransaction transaction) {
     transaction.run(
         call.context(),
-        session,
+        call.session(),
         call.keyspace(),
         call.consistency(),
         call.answering(ExecCommand::answer));

@@ -4,11 +4,13 @@ import dev.rondo.resp.ProtocolException;
 import dev.rondo.resp.RequestDecoder;
 import dev.rondo.resp.RequestSink;
 import dev.rondo.server.command.dispatch.Audit;
+import dev.rondo.server.command.dispatch.CheckedCommand;
 import dev.rondo.server.command.dispatch.Verdict;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.StreamTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
+import dev.rondo.server.config.consistency.ConsistencyChoice;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Session.ReplyMode;
 import dev.rondo.storage.key.Key;
@@ -44,6 +46,7 @@ final class ConnectionInput implements RequestSink {
   private final Coalescing coalescing;
   private final RequestDecoder decoder;
   private final PipelineOrder order;
+  private final Lanes.Gate gate = this::admits;
 
   /** The requests that were decoded and have not started. */
   private final Queue<Command> decoded = new ArrayDeque<>(2);
@@ -85,7 +88,8 @@ final class ConnectionInput implements RequestSink {
     this.output = output;
     this.decoder = new RequestDecoder(context.requestLimits(), context.payloadBudget());
     this.order =
-        new PipelineOrder(session, context.dispatcher().routes(), context.pipelineOverlap());
+        new PipelineOrder(
+            session, context.dispatcher(), context.pipelineMode(), this::resumeIfStopped);
   }
 
   /** Takes bytes from the socket, and runs the requests that they complete. */
@@ -205,9 +209,33 @@ final class ConnectionInput implements RequestSink {
 
   /** Continues if requests wait, or the socket is not read. */
   void resumeIfStopped() {
+    startQueued();
     if (stopped || !channel.config().isAutoRead()) {
       resume();
     }
+  }
+
+  /** Starts the commands that have waited for earlier ones. */
+  void startQueued() {
+    order.startQueued(gate);
+  }
+
+  private boolean admits(CheckedCommand command, boolean isOldest) {
+    boolean isPaused =
+        switch (context.pause().mode()) {
+          case NONE -> false;
+          case WRITE -> command.mayWrite();
+          case ALL -> true;
+        };
+    if (isPaused && !heldBack) {
+      holdBack();
+    }
+    return !isPaused && flow.mayRunQueued(isOldest);
+  }
+
+  private void holdBack() {
+    heldBack = true;
+    context.pause().whenOver(() -> connection.executeLater(this::resumeAfterPause));
   }
 
   /** Continues after a wait. */
@@ -236,10 +264,10 @@ final class ConnectionInput implements RequestSink {
     ReplyMode replyMode = session.replyMode();
     session.nextReply();
     PendingReply reply = new PendingReply();
-    if (context.dispatcher().dispatch(session, command, reply) == Verdict.HELD_BACK) {
+    if (order.dispatch(command, ConsistencyChoice.NONE, reply, replies.pending() > 0)
+        == Verdict.HELD_BACK) {
       session.replyMode(replyMode);
-      heldBack = true;
-      context.pause().whenOver(() -> connection.executeLater(this::resumeAfterPause));
+      holdBack();
       return;
     }
     decoded.poll();
@@ -253,6 +281,7 @@ final class ConnectionInput implements RequestSink {
 
   private void resumeAfterPause() {
     heldBack = false;
+    startQueued();
     resume();
   }
 
@@ -334,7 +363,7 @@ final class ConnectionInput implements RequestSink {
     private boolean delivered;
     private boolean always;
     private ReplyQueue.@Nullable Place place;
-    private PipelineOrder.@Nullable Open open;
+    private Lanes.@Nullable Open open;
     private @Nullable Command command;
     private long weight;
 
@@ -357,6 +386,10 @@ final class ConnectionInput implements RequestSink {
       } else if (channel.isActive()) {
         write(reply);
         return;
+      } else if (open != null) {
+        // a client may reset its connection right after its last write
+        order.end(open);
+        startQueued();
       }
       if (command != null && Audit.mayRecord(command)) {
         replies.give(reply, true); // closing the connection must not hide an action

@@ -216,6 +216,7 @@ final class ConnectionOutput {
       connection.input().readOn();
     }
     if (closeWhenSent) {
+      connection.input().startQueued();
       connection.input().readOn();
       closeIfSent();
     } else {

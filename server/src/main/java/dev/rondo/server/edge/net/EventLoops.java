@@ -55,8 +55,7 @@ public final class EventLoops implements AutoCloseable {
     this.group =
         new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory("rondo-loop"), coalesced);
     this.gossip = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("rondo-gossip"), io);
-    this.gates =
-        new CommitGates(group, gossip.next(), store::commit, loop -> coalescing(loop).isActive());
+    this.gates = new CommitGates(group, gossip.next(), store::commit);
   }
 
   EventLoopGroup group() {

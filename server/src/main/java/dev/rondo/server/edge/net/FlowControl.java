@@ -103,6 +103,15 @@ final class FlowControl {
         && context.openRequests().hasRoom(replies.pending());
   }
 
+  /**
+   * Whether a queued request may run. Later replies may fill the buffers, and leave only behind
+   * that of the oldest request.
+   */
+  boolean mayRunQueued(boolean isOldest) {
+    return hasRoomForReplies()
+        || (isOldest && sender.unsentBytes() + replies.readableBytes() < SMALL_BYTES);
+  }
+
   /** A request has started and is not answered yet; returns what {@link #answered} needs. */
   long opened(Command command) {
     long weight = channel.isActive() ? OpenRequests.weigh(command, replies.pending()) : 0;

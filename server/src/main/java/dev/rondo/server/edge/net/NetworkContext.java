@@ -12,7 +12,6 @@ import dev.rondo.server.session.Sessions;
 import dev.rondo.server.session.Subscriptions;
 import java.time.InstantSource;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -21,7 +20,7 @@ import java.util.function.Supplier;
  * What all connections share.
  *
  * @param whenClosed is notified of each client that has disconnected
- * @param pipelineOverlap see {@link PipelineOrder}
+ * @param pipelineMode see {@link PipelineOrder}
  * @param defaultAccount the user of clients that have not logged in
  * @param certified logs a client in as the user that its certificate names
  */
@@ -37,7 +36,7 @@ public record NetworkContext(
     NetworkMemory memory,
     WaitingMemory waitingMemory,
     OpenRequests openRequests,
-    BooleanSupplier pipelineOverlap,
+    Supplier<PipelineOrder.Mode> pipelineMode,
     Supplier<RequestLimits> requestLimits,
     Function<Session, PushLimit> pushLimits,
     Account defaultAccount,

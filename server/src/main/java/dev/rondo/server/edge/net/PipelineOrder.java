@@ -1,108 +1,166 @@
 package dev.rondo.server.edge.net;
 
+import dev.rondo.server.command.dispatch.Dispatcher;
+import dev.rondo.server.command.dispatch.Verdict;
+import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.config.consistency.ConsistencyChoice;
+import dev.rondo.server.edge.net.Lanes.Open;
 import dev.rondo.server.session.Session;
+import dev.rondo.server.session.TransactionState;
 import dev.rondo.storage.key.Key;
-import io.netty.util.collection.IntObjectHashMap;
-import io.netty.util.collection.IntObjectMap;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which of a client's commands may start while earlier ones are in flight. A command runs
- * alone, as in Redis, with these exceptions:
+ * Dispatches a client's commands so that they take effect in the order that CONSISTENCY.md states.
  *
- * <ul>
- *   <li>Single-key commands on different slots overlap, and have no order. But a command that hands
- *       work to other clients, such as a push, waits for all earlier writes.
- *   <li>Single-key writes to different keys of one slot overlap. Their coordinator keeps their
- *       order ({@link dev.rondo.cluster.keyspace.WriteOrder}).
- *   <li>Consecutive scripts that write start together. The routing queues them, and runs them in
- *       order.
- * </ul>
+ * <pre>
+ *   command                              its lane     also waits for
+ *   single-key                           its slot     the lane of all slots
+ *   push, ZADD, XADD in a cluster        its slot     that, and all earlier writes
+ *   script, EXEC, multi-key              all slots    all other lanes
+ *   any other, a <i>barrier</i>                 none         all earlier commands
+ * </pre>
  *
- * <p>{@code pipeline-overlap no} removes the first two. Used only on the connection's event loop.
+ * A command waits for its own lane in {@link Lanes}, where later ones can pass it. A wait for the
+ * other kind of lane, or at a barrier, stops the connection's input. A single node queues only
+ * scripts, because its other commands seldom wait. Used only on the connection's event loop.
  */
 public final class PipelineOrder {
-  /** Which commands a command may overlap with. */
-  public enum Kind {
-    READ,
-    WRITE,
-    SCRIPT,
-    BARRIER
+  /** Which commands of a client take effect in order. */
+  public enum Mode {
+    /** All: {@code pipeline-overlap no}. */
+    STRICT,
+    /** All except single-key commands on different slots. */
+    CONNECTION,
+    /** Those that share a slot: {@code cluster-pipeline-order slot}. */
+    SLOT
   }
 
-  /**
-   * A command in flight.
-   *
-   * @param key null unless it is a single-key command
-   */
-  public record Open(Kind kind, @Nullable Key key) {}
+  private static final int MAX_QUEUED = 256;
 
-  private static final Open BARRIER = new Open(Kind.BARRIER, null);
-  private static final Open SCRIPT = new Open(Kind.SCRIPT, null);
+  /** A queued transaction is not counted in {@code node-memory}. */
+  private static final long MAX_QUEUED_TRANSACTION_BYTES = 16 << 10;
 
-  /** In {@link #slots}, a slot with a read in flight. */
-  private static final int BEING_READ = -1;
+  private static final int MAX_QUEUED_TRANSACTION_COMMANDS = 64;
+
+  private static final Open BARRIER = new Open(Lanes.ALL_SLOTS, true, null, false);
 
   private final Session session;
+  private final Dispatcher dispatcher;
   private final boolean inCluster;
-  private final BooleanSupplier singleKeysOverlap;
-  private final Set<Key> writtenKeys = new HashSet<>();
-
-  /** The number of writes in flight for each slot in use, or {@link #BEING_READ}. */
-  private final IntObjectMap<Integer> slots = new IntObjectHashMap<>();
-
+  private final Supplier<Mode> mode;
+  private final Lanes lanes;
   private int barriers;
-  private int scripts;
+
+  /** Read once for each command, because the setting may change at any time. */
+  private Mode present = Mode.CONNECTION;
+
+  // Of the last dispatch.
+  private @Nullable TransactionState executed;
+  private @Nullable Open queued;
 
   /**
-   * @param singleKeysOverlap the setting {@code pipeline-overlap}
+   * @param whenReady must call {@link #startQueued}
    */
-  public PipelineOrder(Session session, boolean inCluster, BooleanSupplier singleKeysOverlap) {
+  public PipelineOrder(
+      Session session, Dispatcher dispatcher, Supplier<Mode> mode, Runnable whenReady) {
     this.session = session;
-    this.inCluster = inCluster;
-    this.singleKeysOverlap = singleKeysOverlap;
+    this.dispatcher = dispatcher;
+    this.inCluster = dispatcher.routes();
+    this.mode = mode;
+    this.lanes = new Lanes(dispatcher.batching(), dispatcher.reports().nanoClock(), whenReady);
   }
 
-  /** Whether a command may start while others are in flight. */
+  /** Whether a command may be dispatched while others are unanswered. */
   public boolean mayOverlap(Command command) {
-    if (barriers > 0 || session.multi().transaction() != null) {
+    if (barriers > 0) {
       return false;
     }
-    return switch (kindOf(command)) {
-      case BARRIER -> false;
-      case SCRIPT -> slots.isEmpty();
-      case READ -> allowsSingleKey() && !slots.containsKey(keyOf(command).slot());
-      case WRITE -> allowsSingleKey() && mayWrite(command.spec(), keyOf(command));
-    };
+    present = mode.get();
+    if (onlyBuildsTransaction(command)) {
+      return inCluster;
+    }
+    Open next = classify(command, queueableTransaction());
+    return next != BARRIER
+        && lanes.mayEnter(next.lane)
+        && (lanes.mayStart(next) || mayQueue(command));
   }
 
-  private boolean allowsSingleKey() {
-    return scripts == 0 && singleKeysOverlap.getAsBoolean();
+  private boolean onlyBuildsTransaction(Command command) {
+    return session.multi().transaction() == null
+        ? command.spec().name().equals("multi")
+        : !command.is(CommandFlag.CONTROLS_TRANSACTION);
   }
 
-  private boolean mayWrite(CommandSpec spec, Key key) {
-    Integer writes = slots.get(key.slot());
-    return (writes == null || (writes != BEING_READ && !writtenKeys.contains(key)))
-        && (writtenKeys.isEmpty() || !handsOver(spec));
+  /** A read is tracked when it is dispatched, so an earlier write would end its tracking. */
+  private boolean mayQueue(Command command) {
+    return lanes.queuedCount() < MAX_QUEUED
+        && session.caching().tracking() == null
+        && (inCluster || command.spec().isWritingScript());
   }
 
-  /** Whether another client may take what a command adds, and then look for earlier writes. */
-  private boolean handsOver(CommandSpec spec) {
-    return switch (spec.group()) {
-      case LIST, SORTED_SET, STREAM -> inCluster && spec.is(CommandFlag.DENYOOM);
-      default -> false;
-    };
+  /**
+   * Runs or queues a command. Unless that answers it, {@link #begin} must follow.
+   *
+   * @param overlaps whether others are unanswered, which needs {@link #mayOverlap}
+   */
+  public Verdict dispatch(
+      Command command, ConsistencyChoice asked, ReplyTarget target, boolean overlaps) {
+    executed = queueableTransaction();
+    queued = null;
+    Open next = overlaps && !onlyBuildsTransaction(command) ? classify(command, executed) : BARRIER;
+    if (next == BARRIER || lanes.mayStart(next)) {
+      return dispatcher.dispatch(session, command, asked, target);
+    }
+    return dispatcher.dispatch(
+        session,
+        command,
+        asked,
+        target,
+        checked -> {
+          lanes.addQueued(next, checked);
+          queued = next;
+        });
   }
 
-  /** Whether every call of a command runs alone, whatever its arguments. */
+  /** The command of the last dispatch is not answered yet. */
+  public Open begin(Command command) {
+    if (queued != null) {
+      return queued;
+    }
+    if (lanes.isEmpty()) {
+      present = mode.get();
+    }
+    Open open = classify(command, executed);
+    if (open == BARRIER) {
+      barriers++;
+    } else {
+      lanes.addRunning(open);
+    }
+    return open;
+  }
+
+  /** A command is answered; {@link #startQueued} must follow. */
+  public void end(Open open) {
+    if (open == BARRIER) {
+      barriers--;
+    } else {
+      lanes.end(open);
+    }
+  }
+
+  /** Starts the queued commands whose wait has ended. */
+  public void startQueued(Lanes.Gate gate) {
+    lanes.startQueued(gate);
+  }
+
+  /** Whether every call of a command runs alone, whatever its arguments. EXEC may not. */
   static boolean isBarrier(CommandSpec spec) {
     return spec.keys().isEmpty()
         || spec.is(CommandFlag.WHOLE_KEYSPACE)
@@ -110,70 +168,67 @@ public final class PipelineOrder {
         || spec.is(CommandFlag.CONTROLS_TRANSACTION);
   }
 
-  private Kind kindOf(Command command) {
+  private @Nullable TransactionState queueableTransaction() {
+    TransactionState open = session.multi().transaction();
+    return open != null
+            && inCluster
+            && !open.isAborted()
+            && session.multi().watchedKeyCount() == 0
+            && open.size() <= MAX_QUEUED_TRANSACTION_COMMANDS
+            && open.queuedBytes() <= MAX_QUEUED_TRANSACTION_BYTES
+        ? open
+        : null;
+  }
+
+  private Open classify(Command command, @Nullable TransactionState transaction) {
     CommandSpec spec = command.spec();
-    if (isBarrier(spec) || !command.hasArity()) {
-      return Kind.BARRIER;
+    if (transaction != null && spec.is(CommandFlag.ENDS_TRANSACTION)) {
+      return atomic(keysOf(transaction), transaction.writes());
     }
-    List<Key> keys = command.usedKeys(session.database());
-    if (spec.transactionRunner() != null) {
-      return spec.isWritingScript() && !keys.isEmpty() ? Kind.SCRIPT : Kind.BARRIER;
+    List<Key> keys = keysOf(command);
+    if (keys.size() != 1 || spec.transactionRunner() != null) {
+      return atomic(keys, spec.changesData());
     }
-    if (keys.size() != 1) {
-      return Kind.BARRIER;
-    }
-    return spec.changesData() ? Kind.WRITE : Kind.READ;
+    Key key = keys.get(0);
+    return present == Mode.STRICT
+        ? BARRIER
+        : new Open(key.slot(), spec.changesData(), key, handsOver(spec));
   }
 
-  private Key keyOf(Command command) {
-    return command.keys(session.database()).get(0);
+  private Open atomic(List<Key> keys, boolean writes) {
+    if (keys.isEmpty()) {
+      return BARRIER;
+    }
+    boolean isOfSlot = inCluster && present == Mode.SLOT && !Key.areCrossSlot(keys);
+    return new Open(isOfSlot ? keys.get(0).slot() : Lanes.ALL_SLOTS, writes, null, false);
   }
 
-  /** A command has started, and is not answered yet. */
-  public Open begin(Command command) {
-    Kind kind = kindOf(command);
-    Open open =
-        switch (kind) {
-          case BARRIER -> BARRIER;
-          case SCRIPT -> SCRIPT;
-          case READ, WRITE -> new Open(kind, keyOf(command));
-        };
-    switch (kind) {
-      case BARRIER -> barriers++;
-      case SCRIPT -> scripts++;
-      case READ -> slots.put(keyOf(open).slot(), Integer.valueOf(BEING_READ));
-      case WRITE -> {
-        writtenKeys.add(keyOf(open));
-        countWrites(keyOf(open).slot(), 1);
+  /** None for a barrier. */
+  private List<Key> keysOf(Command command) {
+    return isBarrier(command.spec()) || !command.hasArity()
+        ? List.of()
+        : command.usedKeys(session.database());
+  }
+
+  /** None if it contains a barrier. */
+  private List<Key> keysOf(TransactionState transaction) {
+    List<Key> all = new ArrayList<>();
+    for (byte[][] arguments : transaction.queue()) {
+      List<Key> keys = keysOf(dispatcher.table().command(arguments));
+      if (keys.isEmpty()) {
+        return keys;
       }
+      all.addAll(keys);
     }
-    return open;
+    return all;
   }
 
-  /** A command is answered. */
-  public void end(Open open) {
-    switch (open.kind()) {
-      case BARRIER -> barriers--;
-      case SCRIPT -> scripts--;
-      case READ -> slots.remove(keyOf(open).slot());
-      case WRITE -> {
-        writtenKeys.remove(keyOf(open));
-        countWrites(keyOf(open).slot(), -1);
-      }
-    }
-  }
-
-  private static Key keyOf(Open open) {
-    return Objects.requireNonNull(open.key());
-  }
-
-  private void countWrites(int slot, int more) {
-    Integer before = slots.get(slot);
-    Integer writes = before == null ? more : before + more;
-    if (writes == 0) {
-      slots.remove(slot);
-    } else {
-      slots.put(slot, writes);
-    }
+  /** Whether another client may take what a command adds, and then look for earlier writes. */
+  private boolean handsOver(CommandSpec spec) {
+    return switch (spec.group()) {
+      case LIST, SORTED_SET, STREAM ->
+          inCluster && present != Mode.SLOT && spec.is(CommandFlag.DENYOOM);
+      default -> false;
+    };
   }
 }

@@ -138,6 +138,8 @@ public final class InlineScripts {
   }
 
   /**
+   * Prepares a call that was {@linkplain #admits admitted}.
+   *
    * @param onThreads runs instead of {@code done} if the run is discarded
    */
   public <T> Run<T> newRun(

@@ -1,0 +1,38 @@
+package dev.rondo.server.command.dispatch;
+
+import java.util.List;
+
+/**
+ * Runs the commands that have waited for earlier ones of their client. Several of them run as one
+ * transaction, a <i>batch</i>, which keeps their order through retries and failovers. Called on the
+ * client's event loop.
+ */
+public interface Batching {
+  /** Runs each command alone on this node. */
+  Batching NONE =
+      (batch, separately) -> {
+        CheckedCommand only = batch.get(0);
+        only.dispatcher()
+            .runHere(only.command(), only.session(), only.consistency(), only.target());
+      };
+
+  /** A command begins to wait. Later ones may run before it. */
+  default void queued(CheckedCommand command) {}
+
+  /**
+   * How many commands from the head of a queue form the next batch; at least one.
+   *
+   * @param nanosEach how long each command of the previous batch took
+   */
+  default int length(List<CheckedCommand> queue, long nanosEach) {
+    return 1;
+  }
+
+  /**
+   * Runs a batch, and answers its commands.
+   *
+   * @param separately runs instead of the answers if a batch of several commands has failed without
+   *     effect. One of them may be the cause, so each must then run alone
+   */
+  void run(List<CheckedCommand> batch, Runnable separately);
+}

@@ -1,0 +1,36 @@
+package dev.rondo.server.command.dispatch;
+
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.server.command.replies.ReplyTarget;
+import dev.rondo.server.command.table.Command;
+import dev.rondo.server.session.Session;
+import dev.rondo.server.session.TransactionState;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A command that has passed the dispatcher's checks, and waits for earlier ones of its client.
+ *
+ * @param transaction what an EXEC runs; null for other commands. The client may have begun its next
+ *     MULTI by then
+ */
+public record CheckedCommand(
+    Dispatcher dispatcher,
+    Command command,
+    @Nullable TransactionState transaction,
+    Session session,
+    Consistency consistency,
+    ReplyTarget target) {
+
+  /** The command itself, or those of its transaction. */
+  public List<Command> commands() {
+    return transaction == null
+        ? List.of(command)
+        : transaction.queue().stream().map(dispatcher.table()::command).toList();
+  }
+
+  /** Whether {@code CLIENT PAUSE WRITE} holds it back. */
+  public boolean mayWrite() {
+    return transaction == null ? command.mayWrite() : transaction.writes();
+  }
+}

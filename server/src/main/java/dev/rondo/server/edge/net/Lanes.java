@@ -1,0 +1,291 @@
+package dev.rondo.server.edge.net;
+
+import dev.rondo.server.command.dispatch.Batching;
+import dev.rondo.server.command.dispatch.CheckedCommand;
+import dev.rondo.storage.key.Key;
+import io.netty.util.collection.IntObjectHashMap;
+import io.netty.util.collection.IntObjectMap;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The unanswered commands of a client on keys. Those that must take effect in order share a
+ * <i>lane</i>. A lane runs one batch at a time, and the commands that arrive meanwhile form the
+ * next one. Used only on the connection's event loop.
+ */
+public final class Lanes {
+  /** The lane of the commands that are ordered with all others. Other lanes are slots. */
+  static final int ALL_SLOTS = -1;
+
+  private static final int MAX_BATCH = 64;
+
+  /** An unanswered command. */
+  public static final class Open {
+    final int lane;
+    private final boolean writes;
+    private final @Nullable Key key;
+    private final boolean followsWrites;
+    private long number;
+    private @Nullable CheckedCommand queued;
+    private boolean runsAlone;
+    private boolean isAnswered;
+
+    /**
+     * @param key of a single-key command; null for others
+     * @param followsWrites whether it also waits for the earlier writes of other lanes
+     */
+    Open(int lane, boolean writes, @Nullable Key key, boolean followsWrites) {
+      this.lane = lane;
+      this.writes = writes;
+      this.key = key;
+      this.followsWrites = followsWrites;
+    }
+
+    /** The coordinator keeps the order of such writes, so those of different keys overlap. */
+    private boolean isSingleWrite() {
+      return writes && key != null;
+    }
+
+    private CheckedCommand command() {
+      return Objects.requireNonNull(queued);
+    }
+  }
+
+  /** Holds back queued commands for reasons other than their order. */
+  public interface Gate {
+    /**
+     * Whether a command may start.
+     *
+     * @param isOldest whether all earlier commands are answered
+     */
+    boolean admits(CheckedCommand command, boolean isOldest);
+  }
+
+  private static final class Lane {
+    final Deque<Open> queue = new ArrayDeque<>(0);
+    int running;
+    boolean runsSingleWrites;
+    int lastLength = 1;
+
+    /** Since when the head of the queue has been waiting for the running commands. */
+    long sinceNanos;
+  }
+
+  private final Batching batching;
+  private final LongSupplier nanoClock;
+  private final Runnable whenReady;
+  private final IntObjectMap<Lane> lanes = new IntObjectHashMap<>();
+
+  /** The keys of the single writes that run. */
+  private final Set<Key> writtenKeys = new HashSet<>();
+
+  // In the client's order. Each begins with an unanswered command.
+  private final Deque<Open> all = new ArrayDeque<>(0);
+  private final Deque<Open> writes = new ArrayDeque<>(0);
+
+  /** The heads of queues whose wait has ended. */
+  private final NavigableSet<Open> ready =
+      new TreeSet<>(Comparator.comparingLong(open -> open.number));
+
+  private long added;
+  private int queuedCount;
+  private boolean isStarting;
+
+  /**
+   * @param whenReady must call {@link #startQueued}, as the caller of {@link #end} does
+   */
+  Lanes(Batching batching, LongSupplier nanoClock, Runnable whenReady) {
+    this.batching = batching;
+    this.nanoClock = nanoClock;
+    this.whenReady = whenReady;
+  }
+
+  boolean isEmpty() {
+    return lanes.isEmpty();
+  }
+
+  int queuedCount() {
+    return queuedCount;
+  }
+
+  /** Whether a lane may be used beside those in use. */
+  boolean mayEnter(int lane) {
+    return lanes.isEmpty() || (lane == ALL_SLOTS) == lanes.containsKey(ALL_SLOTS);
+  }
+
+  /** Whether the client's next command need not be queued. */
+  boolean mayStart(Open next) {
+    Lane lane = lanes.get(next.lane);
+    return (lane == null || (lane.queue.isEmpty() && hasRoom(lane, next)))
+        && hasNoWritesToFollow(next);
+  }
+
+  private boolean hasRoom(Lane lane, Open next) {
+    return lane.running == 0
+        || (lane.runsSingleWrites && next.isSingleWrite() && !writtenKeys.contains(next.key));
+  }
+
+  private boolean hasNoWritesToFollow(Open next) {
+    return !next.followsWrites || writes.isEmpty() || writes.peek() == next;
+  }
+
+  /** Adds a command that has started. */
+  void addRunning(Open open) {
+    run(add(open), open, 1);
+  }
+
+  /** Adds a command that waits. */
+  void addQueued(Open open, CheckedCommand command) {
+    Lane lane = add(open);
+    if (lane.queue.isEmpty()) {
+      lane.sinceNanos = nanoClock.getAsLong();
+    }
+    open.queued = command;
+    lane.queue.add(open);
+    queuedCount++;
+  }
+
+  private Lane add(Open open) {
+    open.number = added++;
+    all.add(open);
+    if (open.writes) {
+      writes.add(open);
+    }
+    Lane lane = lanes.get(open.lane);
+    if (lane == null) {
+      lane = new Lane();
+      lanes.put(open.lane, lane);
+    }
+    return lane;
+  }
+
+  private void run(Lane lane, Open first, int length) {
+    lane.running += length;
+    lane.lastLength = length;
+    lane.runsSingleWrites = length == 1 && first.isSingleWrite();
+    if (lane.runsSingleWrites) {
+      writtenKeys.add(first.key);
+    }
+  }
+
+  /** A command is answered. */
+  void end(Open open) {
+    open.isAnswered = true;
+    open.queued = null;
+    dropAnswered(all);
+    dropAnswered(writes);
+    Lane lane = laneOf(open);
+    if (lane.runsSingleWrites) {
+      writtenKeys.remove(open.key);
+    }
+    if (--lane.running == 0 && lane.queue.isEmpty()) {
+      lanes.remove(open.lane);
+    }
+    if (queuedCount > 0) {
+      wake(lane);
+      if (!writes.isEmpty()) {
+        wake(laneOf(writes.element()));
+      }
+    }
+  }
+
+  private static void dropAnswered(Deque<Open> commands) {
+    while (!commands.isEmpty() && commands.element().isAnswered) {
+      commands.remove();
+    }
+  }
+
+  private Lane laneOf(Open open) {
+    return Objects.requireNonNull(lanes.get(open.lane));
+  }
+
+  private void wake(Lane lane) {
+    Open head = lane.queue.peek();
+    if (head != null && hasRoom(lane, head) && hasNoWritesToFollow(head)) {
+      ready.add(head);
+    }
+  }
+
+  /** Starts the commands whose wait has ended, the oldest first. */
+  void startQueued(Gate gate) {
+    if (isStarting || ready.isEmpty()) {
+      return; // a command that is answered at once must not deepen the stack
+    }
+    isStarting = true;
+    try {
+      while (!ready.isEmpty()
+          && gate.admits(ready.first().command(), ready.first() == all.peek())) {
+        startBatch(laneOf(Objects.requireNonNull(ready.pollFirst())));
+      }
+    } finally {
+      isStarting = false;
+    }
+  }
+
+  private void startBatch(Lane lane) {
+    List<CheckedCommand> candidates = candidates(lane);
+    long nowNanos = nanoClock.getAsLong();
+    int length =
+        candidates.size() == 1
+            ? 1
+            : batching.length(candidates, (nowNanos - lane.sinceNanos) / lane.lastLength);
+    Deque<Open> batch = new ArrayDeque<>(length);
+    while (batch.size() < length) {
+      batch.add(lane.queue.remove());
+    }
+    queuedCount -= length;
+    lane.sinceNanos = nowNanos;
+    run(lane, batch.element(), length);
+    wake(lane);
+    batching.run(candidates.subList(0, length), () -> requeue(lane, batch));
+  }
+
+  /** Single-key commands share a batch only if they share their key, because that is one write. */
+  private List<CheckedCommand> candidates(Lane lane) {
+    Open first = lane.queue.element();
+    int limit = lane.running > 0 || first.runsAlone ? 1 : MAX_BATCH;
+    List<CheckedCommand> candidates = new ArrayList<>();
+    long otherWrite = -1;
+    for (Open next : lane.queue) {
+      if (candidates.size() == limit || !Objects.equals(next.key, first.key)) {
+        break;
+      }
+      if (next.followsWrites) {
+        otherWrite = otherWrite < 0 ? oldestWriteOutside(first.lane) : otherWrite;
+        if (otherWrite < next.number) {
+          break;
+        }
+      }
+      candidates.add(next.command());
+    }
+    return candidates;
+  }
+
+  private long oldestWriteOutside(int lane) {
+    for (Open write : writes) {
+      if (write.lane != lane && !write.isAnswered) {
+        return write.number;
+      }
+    }
+    return Long.MAX_VALUE;
+  }
+
+  private void requeue(Lane lane, Deque<Open> batch) {
+    lane.running -= batch.size();
+    queuedCount += batch.size();
+    batch.forEach(open -> open.runsAlone = true);
+    batch.descendingIterator().forEachRemaining(lane.queue::addFirst);
+    wake(lane);
+    whenReady.run();
+  }
+}

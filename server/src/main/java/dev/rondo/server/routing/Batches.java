@@ -1,0 +1,155 @@
+package dev.rondo.server.routing;
+
+import dev.rondo.cluster.Feature;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.server.command.access.AccessControl;
+import dev.rondo.server.command.dispatch.Batching;
+import dev.rondo.server.command.dispatch.CheckedCommand;
+import dev.rondo.server.command.table.Command;
+import dev.rondo.server.command.table.CommandFlag;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.storage.key.Key;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Decides which of a client's waiting commands run as one transaction. A batch has the guarantees
+ * of its commands: they have the same levels, and either all or none of them write, and may be
+ * retried.
+ */
+public final class Batches {
+  /**
+   * Slower scripts gain nothing on a single node, and together they could reach the limits of one.
+   */
+  private static final long QUICK_SCRIPT_NANOS = 20_000_000;
+
+  /** Only a single read is hedged, so reads from a slow node form no batch. */
+  private static final long QUICK_READ_NANOS = 5_000_000;
+
+  private static final long MAX_BYTES = 256 << 10;
+
+  /** Each further key makes a conflict with another client more likely. */
+  private static final int MAX_KEYS = 256;
+
+  /** Fewer single writes take less time than a commit over several slots. */
+  private static final int MIN_ACROSS_SLOTS = 3;
+
+  /** The batches of a node without a cluster, where only scripts wait. */
+  public static final Batching OF_SINGLE_NODE =
+      new Batching() {
+        @Override
+        public int length(List<CheckedCommand> queue, long nanosEach) {
+          return nanosEach < QUICK_SCRIPT_NANOS ? countAlike(queue, any -> true) : 1;
+        }
+
+        @Override
+        public void run(List<CheckedCommand> members, Runnable separately) {
+          if (members.size() == 1) {
+            Batching.NONE.run(members, separately);
+          } else {
+            RoutedBatch batch = new RoutedBatch(members, true);
+            batch.runHere(batch.target(separately));
+          }
+        }
+      };
+
+  /** What the commands of a batch have in common. */
+  private record Traits(
+      Consistency levels, boolean writes, boolean isRepeatable, boolean runsScripts) {
+    static Traits of(Consistency levels, List<Command> commands) {
+      int writes = 0;
+      boolean isRepeatable = true;
+      boolean runsScripts = false;
+      for (Command command : commands) {
+        writes += command.spec().changesData() ? 1 : 0;
+        isRepeatable &= command.isRepeatable();
+        runsScripts |= command.spec().transactionRunner() != null;
+      }
+      return new Traits(
+          levels,
+          writes > 0,
+          isRepeatable && (writes == 0 || writes == commands.size()),
+          runsScripts);
+    }
+  }
+
+  private final ClusterState state;
+  private final BooleanSupplier needsOneSlot;
+  private final TimedOutSlots timedOut;
+
+  Batches(ClusterState state, BooleanSupplier needsOneSlot, TimedOutSlots timedOut) {
+    this.state = state;
+    this.needsOneSlot = needsOneSlot;
+    this.timedOut = timedOut;
+  }
+
+  /** See {@link Batching#length}. */
+  int length(List<CheckedCommand> queue, long nanosEach) {
+    CheckedCommand first = queue.get(0);
+    List<Command> commands = first.commands();
+    Consistency levels = first.consistency();
+    Traits traits = Traits.of(levels, commands);
+    boolean isLeased = state.isLeased(levels.write());
+    if (traits.runsScripts() ? needsOneSlot.getAsBoolean() : !state.has(Feature.BATCHES)) {
+      return 1;
+    }
+    // a transaction reads at the level of writes
+    if (!traits.writes()
+        && !(isLeased && levels.read().equals(levels.write()) && nanosEach < QUICK_READ_NANOS)) {
+      return 1;
+    }
+    Predicate<Key> isUsual = key -> traits.writes() || !timedOut.has(key.slot());
+    // across coordinators, a transaction is atomic only at levels that use leases
+    if (!needsOneSlot.getAsBoolean() && (isLeased || state.keepsTogether())) {
+      int length = countAlike(queue, isUsual);
+      if (length >= MIN_ACROSS_SLOTS || !traits.writes()) {
+        return length;
+      }
+    }
+    int slot = commands.get(0).keys(first.session().database()).get(0).slot();
+    return countAlike(queue, isUsual.and(key -> key.slot() == slot));
+  }
+
+  private static int countAlike(List<CheckedCommand> queue, Predicate<Key> mayUse) {
+    Traits common = null;
+    Set<Key> keys = new HashSet<>();
+    long bytes = 0;
+    int length = 0;
+    for (CheckedCommand next : queue) {
+      List<Command> commands = next.commands();
+      Traits traits = Traits.of(next.consistency(), commands);
+      boolean fits = common == null || common.equals(traits);
+      common = traits;
+      for (Command command : commands) {
+        bytes += command.sizeBytes();
+        fits &= isSameInTransaction(command, next);
+        for (Key key : command.usedKeys(next.session().database())) {
+          fits &= !keys.add(key) || mayUse.test(key);
+        }
+      }
+      if (!fits || bytes > MAX_BYTES || keys.size() > MAX_KEYS) {
+        break;
+      }
+      length++;
+    }
+    return Math.max(1, length);
+  }
+
+  /** A transaction cannot work in steps, or reply in parts. EXEC checks its permissions again. */
+  private static boolean isSameInTransaction(Command command, CheckedCommand of) {
+    CommandSpec spec = command.spec();
+    return Router.mayRunElsewhere(spec)
+        && !spec.is(CommandFlag.NO_MULTI)
+        && !spec.is(CommandFlag.ADMIN)
+        && !spec.is(CommandFlag.NEVER_FORWARDED)
+        && !spec.is(CommandFlag.MAY_TAKE_LONG)
+        && (spec.changesData() || spec.is(CommandFlag.FAST) || of.transaction() != null)
+        && !spec.hasLargePayload(
+            command.arguments(), of.dispatcher().keyspace().largeValues(of.consistency()))
+        && AccessControl.denial(of.session().access().account(), command) == null;
+  }
+}

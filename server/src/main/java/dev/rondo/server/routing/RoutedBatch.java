@@ -1,0 +1,196 @@
+package dev.rondo.server.routing;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.keyspace.RetryGuard;
+import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.dispatch.Batching;
+import dev.rondo.server.command.dispatch.CheckedCommand;
+import dev.rondo.server.command.dispatch.DataLimit;
+import dev.rondo.server.command.replies.ErrorReplies;
+import dev.rondo.server.command.replies.Reply;
+import dev.rondo.server.command.replies.ReplyTarget;
+import dev.rondo.server.command.table.Command;
+import dev.rondo.server.command.table.CommandFlag;
+import dev.rondo.server.command.transactions.QueuedTransaction;
+import dev.rondo.server.command.transactions.QueuedTransaction.Queued;
+import dev.rondo.server.session.TransactionState;
+import dev.rondo.server.session.WatchedKeys;
+import dev.rondo.storage.key.Key;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Consecutive commands of one client as one transaction; see {@link Batches}. */
+final class RoutedBatch extends RoutedCall {
+  /** Longer replies come from single commands, which wait for the client to read. */
+  static final long MAX_REPLY_BYTES = 1 << 20;
+
+  /** The errors after which a transaction has changed nothing. */
+  private static final List<String> REFUSALS =
+      List.of("EXECABORT ", "BUSY ", "CLUSTERDOWN ", "MISCONF ");
+
+  /** The reply of each command. */
+  private record Replies(List<byte[]> encoded) implements Reply {
+    @Override
+    public void writeTo(ReplyWriter out) {
+      encoded.forEach(out::encoded);
+    }
+  }
+
+  private final List<CheckedCommand> members;
+  private final QueuedTransaction transaction;
+  private final List<Key> keys;
+  private final boolean isKnownToAll;
+
+  /**
+   * @param isKnownToAll whether all nodes accept a {@link ForwardRequest.Batch}
+   */
+  RoutedBatch(List<CheckedCommand> members, boolean isKnownToAll) {
+    super(
+        members.get(0).dispatcher(),
+        members.get(0).command(),
+        members.get(0).session(),
+        members.get(0).consistency());
+    this.members = members;
+    this.isKnownToAll = isKnownToAll;
+    List<Queued> queue = new ArrayList<>(members.size());
+    members.forEach(member -> member.commands().forEach(each -> queue.add(new Queued(each, null))));
+    this.transaction = new QueuedTransaction(session.database(), queue, WatchedKeys.NONE);
+    this.keys = List.copyOf(transaction.keys());
+    if (writes()) {
+      uses(keys);
+    }
+  }
+
+  @Override
+  Route route(Router router) {
+    return router.route(this);
+  }
+
+  @Override
+  Stream<Command> commands() {
+    return transaction.commands().stream().map(Queued::command);
+  }
+
+  @Override
+  List<Key> keys() {
+    return keys;
+  }
+
+  @Override
+  boolean writes() {
+    return !transaction.writtenKeys().isEmpty();
+  }
+
+  @Override
+  boolean isRepeatable() {
+    return transaction.isRepeatable();
+  }
+
+  @Override
+  boolean runsScripts() {
+    return transaction.runsScripts();
+  }
+
+  @Override
+  RetryGuard guard(long since) {
+    return super.guard(since).ofBatch();
+  }
+
+  @Override
+  ForwardRequest forwarded() {
+    List<byte[][]> commands =
+        commands().map(each -> each.spec().forwarded(each.arguments())).toList();
+    return isKnownToAll
+        ? new ForwardRequest.Batch(caller(), commands)
+        : new ForwardRequest.Transaction(caller(), commands, WatchedKeys.NONE);
+  }
+
+  @Override
+  void runHere(ReplyTarget target) {
+    if (transaction.has(CommandFlag.DENYOOM) && dispatcher.checks().refusesData(session)) {
+      refuse(new CommandException(ErrorReplies.execAbort(DataLimit.REFUSAL)), target);
+      return;
+    }
+    transaction.run(
+        dispatcher,
+        session,
+        dispatcher.keyspace(),
+        consistency,
+        MAX_REPLY_BYTES,
+        Completions.of(
+            replies -> target.deliver(new Replies(replies.orElseThrow().split())),
+            cause -> refuse(cause, target)));
+  }
+
+  @Override
+  void answer(byte[] encoded, ReplyTarget target) {
+    TransactionReply reply = TransactionReply.decode(encoded);
+    List<Queued> commands = transaction.commands();
+    if (reply instanceof TransactionReply.Done done && done.replies().size() == commands.size()) {
+      for (int i = 0; i < commands.size(); i++) {
+        dispatcher
+            .reports()
+            .ranElsewhere(commands.get(i).command(), session, done.replies().get(i));
+      }
+      target.deliver(new Replies(done.replies()));
+    } else {
+      String error =
+          reply instanceof TransactionReply.Failed failed
+              ? failed.error()
+              : "TIMEOUT another node answered for other commands";
+      refuse(new CommandException(error), target);
+    }
+  }
+
+  /** The statistics count only the errors that the client gets. */
+  @Override
+  void refuse(Throwable cause, ReplyTarget target) {
+    target.deliverFailure(cause, out -> out.error(ErrorReplies.textOf(cause)));
+  }
+
+  /** Takes the outcome of the last attempt; see {@link Batching#run}. */
+  ReplyTarget target(Runnable separately) {
+    return new ReplyTarget() {
+      @Override
+      public void deliver(Reply reply) {
+        session.connection().execute(() -> answerEach(((Replies) reply).encoded()));
+      }
+
+      @Override
+      public void deliverFailure(Throwable cause, Reply reply) {
+        String error = ErrorReplies.textOf(cause);
+        boolean hasNoEffect = !writes() || REFUSALS.stream().anyMatch(error::startsWith);
+        session.connection().execute(hasNoEffect ? separately : () -> refuseEach(error));
+      }
+    };
+  }
+
+  private void answerEach(List<byte[]> replies) {
+    int next = 0;
+    for (CheckedCommand member : members) {
+      TransactionState multi = member.transaction();
+      int count = multi == null ? 1 : multi.size();
+      List<byte[]> own = replies.subList(next, next + count);
+      next += count;
+      member
+          .target()
+          .deliver(
+              out -> {
+                if (multi != null) {
+                  dispatcher.reports().ranElsewhere(member.command(), session, new byte[0]);
+                  out.array(count);
+                }
+                own.forEach(out::encoded);
+              });
+    }
+  }
+
+  private void refuseEach(String error) {
+    for (CheckedCommand member : members) {
+      dispatcher.reports().failedElsewhere(member.command(), session, error);
+      dispatcher.refuse(member.command(), new CommandException(error), member.target());
+    }
+  }
+}

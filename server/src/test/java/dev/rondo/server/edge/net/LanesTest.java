@@ -1,0 +1,221 @@
+package dev.rondo.server.edge.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.resp.InlineArguments;
+import dev.rondo.resp.ReplyBuffer;
+import dev.rondo.resp.ReplyWriter;
+import dev.rondo.resp.RespVersion;
+import dev.rondo.server.command.Bytes;
+import dev.rondo.server.command.CommandHarness;
+import dev.rondo.server.command.dispatch.Batching;
+import dev.rondo.server.command.dispatch.CheckedCommand;
+import dev.rondo.server.command.dispatch.CommandRouting;
+import dev.rondo.server.command.dispatch.Dispatcher;
+import dev.rondo.server.command.lists.ListCommands;
+import dev.rondo.server.command.replies.Reply;
+import dev.rondo.server.command.replies.ReplyTarget;
+import dev.rondo.server.command.strings.StringCommands;
+import dev.rondo.server.command.table.Command;
+import dev.rondo.server.command.transactions.TransactionCommands;
+import dev.rondo.server.config.consistency.ConsistencyChoice;
+import dev.rondo.server.edge.net.PipelineOrder.Mode;
+import dev.rondo.server.routing.Batches;
+import dev.rondo.server.session.Session;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** When the commands of a connection to a cluster start, and which of them run together. */
+final class LanesTest implements CommandRouting, Batching {
+  private record Started(List<CheckedCommand> batch, Runnable separately) {}
+
+  private final CommandHarness node =
+      CommandHarness.open(
+          Stream.of(
+                  new StringCommands(() -> 100).rows(),
+                  new ListCommands().rows(),
+                  new TransactionCommands().rows())
+              .flatMap(List::stream)
+              .toList());
+  private final Dispatcher local = node.dispatcher();
+  private final Dispatcher dispatcher =
+      new Dispatcher(
+          local.table(),
+          local.keyspace(),
+          local.checks(),
+          local.reports(),
+          local::consistencyPolicy,
+          this,
+          null);
+  private Mode mode = Mode.CONNECTION;
+  private final PipelineOrder order =
+      new PipelineOrder(node.session(), dispatcher, () -> mode, this::proceed);
+  private final Queue<Command> unsent = new ArrayDeque<>();
+  private final Map<String, Started> running = new LinkedHashMap<>();
+  private final List<String> replies = new ArrayList<>();
+  private boolean isPaused;
+
+  private final class Request implements ReplyTarget {
+    final int index = replies.size();
+    Lanes.@Nullable Open open;
+
+    @Override
+    public void deliver(Reply reply) {
+      ReplyBuffer buffer = ReplyBuffer.onHeap();
+      reply.writeTo(new ReplyWriter(buffer, RespVersion.RESP2));
+      replies.set(index, Bytes.text(buffer.takeBytes()).replace("\r\n", " ").strip());
+      if (open != null) {
+        order.end(open);
+      }
+    }
+  }
+
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  @Override
+  public void route(
+      Dispatcher same, Command command, Session session, Consistency levels, ReplyTarget target) {
+    if (command.spec().hasKeys()) {
+      run(List.of(new CheckedCommand(same, command, null, session, levels, target)), () -> {});
+    } else {
+      same.runHere(command, session, levels, target);
+    }
+  }
+
+  @Override
+  public Batching batching() {
+    return this;
+  }
+
+  @Override
+  public int length(List<CheckedCommand> queue, long nanosEach) {
+    return Batches.OF_SINGLE_NODE.length(queue, nanosEach);
+  }
+
+  @Override
+  public void run(List<CheckedCommand> batch, Runnable separately) {
+    String name =
+        batch.stream()
+            .flatMap(each -> each.commands().stream())
+            .map(each -> each.spec() + " " + Bytes.text(each.arguments()[1]))
+            .collect(Collectors.joining(", "));
+    assertThat(running.put(name, new Started(batch, separately))).isNull();
+  }
+
+  private void proceed() {
+    order.startQueued((command, isOldest) -> !isPaused);
+    while (!unsent.isEmpty() && (!replies.contains("") || order.mayOverlap(unsent.element()))) {
+      boolean overlaps = replies.contains("");
+      Command command = unsent.remove();
+      Request request = new Request();
+      replies.add("");
+      order.dispatch(command, ConsistencyChoice.NONE, request, overlaps);
+      if (replies.get(request.index).isEmpty()) {
+        request.open = order.begin(command);
+      }
+    }
+  }
+
+  /** Returns what runs afterwards. */
+  private Set<String> send(String... lines) {
+    Stream.of(lines)
+        .forEach(line -> unsent.add(local.table().command(InlineArguments.split(Bytes.of(line)))));
+    proceed();
+    return running.keySet();
+  }
+
+  private Set<String> finish(String name) {
+    Started started = running.remove(name);
+    Batches.OF_SINGLE_NODE.run(started.batch(), started.separately());
+    return send();
+  }
+
+  @Test
+  void writesOfAHotKeyFollowAsOneBatchAndStopNoOtherKey() {
+    assertThat(send("INCR a", "INCR a", "GET b", "INCR a")).containsExactly("INCR a", "GET b");
+    assertThat(finish("INCR a")).containsExactly("GET b", "INCR a, INCR a");
+    finish("INCR a, INCR a");
+    assertThat(replies).containsExactly(":1", ":2", "", ":3");
+  }
+
+  @Test
+  void readsAndWritesThatMayBeRetriedShareNoBatchWithOthers() {
+    send("INCR a", "INCR a", "SET a 1", "SET a 2", "GET a", "GET a");
+    assertThat(finish("INCR a")).containsExactly("INCR a");
+    assertThat(finish("INCR a")).containsExactly("SET a, SET a");
+    assertThat(finish("SET a, SET a")).containsExactly("GET a, GET a");
+  }
+
+  @Test
+  void commandsOfOneSlotDoNotPassEachOther() {
+    assertThat(send("INCR {t}a", "INCR {t}a", "INCR {t}b", "GET {t}c"))
+        .containsExactly("INCR {t}a");
+    assertThat(finish("INCR {t}a")).containsExactly("INCR {t}a", "INCR {t}b");
+    assertThat(finish("INCR {t}b")).containsExactly("INCR {t}a");
+    assertThat(finish("INCR {t}a")).containsExactly("GET {t}c");
+  }
+
+  @Test
+  void pushWaitsForExactlyTheEarlierWrites() {
+    assertThat(send("INCR a", "LPUSH q 1", "LPUSH q 2", "INCR b", "LPUSH q 3"))
+        .containsExactly("INCR a", "INCR b");
+    assertThat(finish("INCR a")).containsExactly("INCR b", "LPUSH q, LPUSH q");
+    assertThat(finish("LPUSH q, LPUSH q")).containsExactly("INCR b");
+    assertThat(finish("INCR b")).containsExactly("LPUSH q");
+  }
+
+  @Test
+  void transactionsFollowAsOneBatchAndEachGetsItsReplies() {
+    send("MGET a b", "MULTI", "INCR a", "INCR b", "EXEC", "MULTI", "INCR a", "EXEC", "GET c");
+    assertThat(finish("MGET a")).containsExactly("INCR a, INCR b, INCR a");
+    assertThat(finish("INCR a, INCR b, INCR a")).containsExactly("GET c");
+    assertThat(replies.subList(1, 8))
+        .containsExactly("+OK", "+QUEUED", "+QUEUED", "*2 :1 :1", "+OK", "+QUEUED", "*1 :2");
+  }
+
+  @Test
+  void orderWithinSlotsLetsPushesAndMultiKeyCommandsPass() {
+    mode = Mode.SLOT;
+    assertThat(send("INCR a", "LPUSH q 1", "MGET {t}a {t}b", "MGET {a}b {a}c", "MGET x y"))
+        .containsExactly("INCR a", "LPUSH q", "MGET {t}a");
+  }
+
+  @Test
+  void errorOfOneCommandDoesNotConcernItsBatch() {
+    send("INCR a", "INCRBY a x", "INCR a");
+    finish("INCR a");
+    finish("INCRBY a, INCR a");
+    assertThat(replies).containsExactly(":1", "-ERR value is not an integer or out of range", ":2");
+  }
+
+  @Test
+  void commandsOfARefusedBatchRunAloneInOrder() {
+    send("INCR a", "DECR a", "INCR a");
+    finish("INCR a");
+    running.remove("DECR a, INCR a").separately().run();
+    assertThat(finish("DECR a")).containsExactly("INCR a");
+  }
+
+  @Test
+  void queuedCommandsWaitAtTheGate() {
+    send("INCR a", "INCR a");
+    isPaused = true;
+    assertThat(finish("INCR a")).isEmpty();
+    isPaused = false;
+    assertThat(send()).containsExactly("INCR a");
+  }
+}
