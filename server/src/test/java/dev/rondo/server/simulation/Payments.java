@@ -2,12 +2,17 @@ package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.linearizability.Model;
 import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.cluster.scratch.ScratchMemory;
 import dev.rondo.cluster.scratch.ScratchView;
+import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.dispatch.TransactionRunner;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
@@ -17,8 +22,10 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -26,7 +33,8 @@ import java.util.stream.Stream;
  * specified by the {@link Model}. It runs as a command does, and claims its keys. {@code SCRIPTPAY}
  * does the same as a script does, so only validation protects its first attempt. Both run on the
  * client's node. {@code SCRIPTINCR counter [id]} adds 1 to its keys, and is forwarded as a script
- * is.
+ * is. {@code SCRIPTSWAP number key...} sets its keys, and replies their former numbers. It is also
+ * pipelined as a script is, and shares commits.
  */
 final class Payments {
   /** More than a script gets without asking. */
@@ -38,6 +46,7 @@ final class Payments {
    * @param hasMemory whether a script gets the memory that it asks for after its changes
    */
   static List<CommandSpec> rows(OpenTransaction.Factory transactions, BooleanSupplier hasMemory) {
+    Runner scripts = new Runner(transactions, hasMemory);
     Stream<CommandSpec> paying =
         Stream.of(
                 CommandSpec.named("pay", 5, CommandGroup.STRING, Payments::asCommand),
@@ -45,7 +54,7 @@ final class Payments {
                     "scriptpay",
                     5,
                     CommandGroup.STRING,
-                    call -> new Script(call, work(call), transactions, hasMemory).begin()))
+                    call -> scripts.run(call, work(call), (sum, out) -> out.integer(sum))))
             .map(
                 row -> row.flags(CommandFlag.WRITE).keys(KeySpec.at(1, "RW"), KeySpec.at(2, "RO")));
     // these flags send it to the coordinator of its first key, without a time limit
@@ -54,10 +63,26 @@ final class Payments {
                 "scriptincr",
                 -2,
                 CommandGroup.STRING,
-                call -> new Script(call, counting(call), transactions, hasMemory).begin())
+                call -> scripts.run(call, counting(call), (sum, out) -> out.integer(sum)))
             .flags(CommandFlag.WRITE, CommandFlag.MOVES, CommandFlag.MAY_TAKE_LONG)
             .keys(KeySpec.allFrom(1, 1, "RW"));
-    return Stream.concat(paying, Stream.of(counting)).toList();
+    CommandSpec swapping =
+        CommandSpec.named("scriptswap", -3, CommandGroup.SCRIPTING, call -> swap(call, scripts))
+            .flags(CommandFlag.MAY_REPLICATE)
+            .keys(KeySpec.allFrom(2, 1, "RW"))
+            .transactionsRunBy(scripts);
+    return Stream.concat(paying, Stream.of(counting, swapping)).toList();
+  }
+
+  private static void swap(Invocation call, Runner scripts) {
+    byte[] value = SimCommand.bytes(call.text(1));
+    Update<String> swap = (current, nowMillis) -> Change.putString("" + balance(current), value);
+    Transaction<String> work =
+        view -> String.join(", ", call.keys().stream().map(key -> view.update(key, swap)).toList());
+    scripts.run(
+        call,
+        work.behind(call.session().fence()),
+        (former, out) -> out.bulk(SimCommand.bytes(former)));
   }
 
   private static Transaction<Long> counting(Invocation call) {
@@ -95,27 +120,75 @@ final class Payments {
     call.transact(call.keys(), work(call), (sum, out) -> out.integer(sum));
   }
 
+  /** Runs the scripts of one node. */
+  private static final class Runner implements TransactionRunner {
+    private final OpenTransaction.Factory transactions;
+    private final BooleanSupplier hasMemory;
+
+    /** Whether work is running, so that a script is one of several in its transaction. */
+    private boolean isNested;
+
+    Runner(OpenTransaction.Factory transactions, BooleanSupplier hasMemory) {
+      this.transactions = transactions;
+      this.hasMemory = hasMemory;
+    }
+
+    <T> void run(Invocation call, Transaction<T> work, BiConsumer<T, ReplyWriter> reply) {
+      if (isNested) {
+        call.transact(call.keys(), work, reply);
+      } else {
+        transact(
+            call.keyspace(),
+            call.keys(),
+            call.consistency(),
+            work,
+            Completions.of(result -> call.reply(out -> reply.accept(result, out)), call::fail));
+      }
+    }
+
+    @Override
+    public <T> void transact(
+        Keyspace keyspace,
+        List<Key> keys,
+        Consistency consistency,
+        Transaction<T> work,
+        Completion<T> done) {
+      new Script<>(
+              this, work, host -> transactions.open(keyspace, keys, consistency, work, host), done)
+          .begin();
+    }
+
+    <T> T runOn(ScratchView view, Transaction<T> work) {
+      isNested = true;
+      try {
+        return view.run(work);
+      } finally {
+        isNested = false;
+      }
+    }
+  }
+
   /** Where a script's thread would wait, the work stops. It begins again on the same view. */
-  private static final class Script implements OpenTransaction.Host {
+  private static final class Script<T> implements OpenTransaction.Host {
     private static final class Waits extends RuntimeException {
       private static final long serialVersionUID = 1L;
     }
 
-    private final Invocation call;
-    private final Transaction<Long> work;
+    private final Runner runner;
+    private final Transaction<T> work;
     private final OpenTransaction open;
-    private final BooleanSupplier hasMemory;
+    private final Completion<T> done;
     private CompletableFuture<?> awaited;
 
     Script(
-        Invocation call,
-        Transaction<Long> work,
-        OpenTransaction.Factory transactions,
-        BooleanSupplier hasMemory) {
-      this.hasMemory = hasMemory;
-      this.call = call;
+        Runner runner,
+        Transaction<T> work,
+        Function<OpenTransaction.Host, OpenTransaction> opening,
+        Completion<T> done) {
+      this.runner = runner;
       this.work = work;
-      this.open = transactions.open(call.keyspace(), call.keys(), call.consistency(), work, this);
+      this.done = done;
+      this.open = opening.apply(this);
     }
 
     void begin() {
@@ -123,9 +196,9 @@ final class Payments {
     }
 
     private void run(ScratchView view) {
-      long sum;
+      T result;
       try (ScratchMemory memory = new ScratchMemory(this::reserve)) {
-        sum = view.run(work);
+        result = runner.runOn(view, work);
         memory.take(REPLY_BYTES);
       } catch (Waits waits) {
         var unused = awaited.whenComplete((value, cause) -> run(view));
@@ -134,7 +207,7 @@ final class Payments {
         open.validate(unlessRepeated(() -> fail(failure)));
         return;
       }
-      open.commit(unlessRepeated(() -> succeed(sum)));
+      open.commit(unlessRepeated(() -> succeed(result)));
     }
 
     private Completion<OpenTransaction.Outcome> unlessRepeated(Runnable reply) {
@@ -144,14 +217,14 @@ final class Payments {
           this::fail);
     }
 
-    private void succeed(long sum) {
+    private void succeed(T result) {
       open.close();
-      call.reply(out -> out.integer(sum));
+      done.success(result);
     }
 
     private void fail(Throwable cause) {
       open.close();
-      call.fail(cause);
+      done.failure(cause);
     }
 
     @Override
@@ -164,7 +237,7 @@ final class Payments {
 
     @Override
     public boolean reserve(long bytes) {
-      return bytes <= 0 || hasMemory.getAsBoolean();
+      return bytes <= 0 || runner.hasMemory.getAsBoolean();
     }
 
     @Override

@@ -1,0 +1,94 @@
+package dev.rondo.server.simulation;
+
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.share.ShareSettings;
+import dev.rondo.cluster.simulation.Simulation;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The layout, level and settings of a cluster, as a seed chooses them. Each choice has its own
+ * random stream, so a new one changes no other.
+ *
+ * @param wanDelay one way
+ * @param level of the clients; each of these is linearizable
+ */
+record Deployment(
+    List<String> regions,
+    int nodes,
+    int seeds,
+    List<String> racks,
+    Duration wanDelay,
+    Level level,
+    int slowPercent,
+    ShareSettings shares,
+    boolean needsSeedMajority,
+    boolean sharesConnections) {
+  private static final List<String> REGIONS = List.of("east", "west", "north");
+
+  /** One cluster in five has two regions. */
+  static Deployment any(Simulation simulation) {
+    return of(
+        simulation,
+        choose(simulation, "regions", List.of(1, 1, 1, 1, 2)),
+        choose(
+            simulation,
+            "level",
+            List.of(
+                Level.Named.QUORUM,
+                Level.Named.QUORUM,
+                Level.Named.SERIAL,
+                Level.Named.LOCAL_QUORUM)));
+  }
+
+  static Deployment withRegions(Simulation simulation) {
+    return of(
+        simulation,
+        choose(simulation, "regions", List.of(2, 2, 2, 2, 3)),
+        Level.Named.LOCAL_QUORUM);
+  }
+
+  private static Deployment of(Simulation simulation, int regions, Level level) {
+    int nodes =
+        SimCluster.REPLICAS * regions + simulation.randomFor("nodes").nextInt(regions == 1 ? 3 : 2);
+    return new Deployment(
+        regions == 1 ? List.of("") : REGIONS.subList(0, regions),
+        nodes,
+        regions == 1 ? choose(simulation, "seeds", List.of(3, nodes)) : nodes,
+        choose(
+            simulation, "racks", List.of(List.of(""), List.of("a", "b"), List.of("a", "b", "c"))),
+        Duration.ofMillis(simulation.randomFor("WAN").nextInt(5, 60)),
+        level,
+        simulation.randomFor("stores").nextInt(20),
+        oneIn(4, simulation, "shares") ? new ShareSettings(0, 0) : ShareSettings.DEFAULT,
+        oneIn(4, simulation, "bootstrap"),
+        oneIn(3, simulation, "connections"));
+  }
+
+  private static <T> T choose(Simulation simulation, String name, List<T> choices) {
+    return choices.get(simulation.randomFor(name).nextInt(choices.size()));
+  }
+
+  private static boolean oneIn(int count, Simulation simulation, String name) {
+    return simulation.randomFor(name).nextInt(count) == 0;
+  }
+
+  /** A cluster whose nodes are yet to be started. */
+  SimCluster build(Simulation simulation) {
+    // at the other levels, fallback nodes would take writes that are merged, and not linearizable
+    SimCluster cluster =
+        SimCluster.of(simulation, nodes)
+            .seeds(seeds)
+            .centres(regions)
+            .racks(racks)
+            .wanDelay(wanDelay)
+            .sloppy(level == Level.Named.SERIAL)
+            .slowPercent(slowPercent)
+            .build();
+    cluster.level = level;
+    cluster.shares = shares;
+    cluster.needsSeedMajority = needsSeedMajority;
+    cluster.sharesConnections = sharesConnections;
+    return cluster;
+  }
+}

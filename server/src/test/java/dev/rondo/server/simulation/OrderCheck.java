@@ -1,0 +1,175 @@
+package dev.rondo.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Checks "Pipeline ordering" of {@code docs/reference/CONSISTENCY.md} for one connection. Only that
+ * connection writes its keys, and each write stores its position in the pipeline, from 1 on. So a
+ * reply shows which writes have taken effect.
+ *
+ * <p>A command must see the acknowledged writes that precede it, and no later write. Once a command
+ * is known to have taken effect, other clients must see those writes, too.
+ */
+final class OrderCheck {
+  /** How a command is ordered. */
+  enum Kind {
+    READ,
+    WRITE,
+    /** A list push, XADD or ZADD. */
+    PUSH,
+    /** A script, a transaction or a multi-key command. */
+    BARRIER
+  }
+
+  /**
+   * A command and its keys.
+   *
+   * @param read the keys whose former values begin its reply
+   */
+  record Use(Kind kind, List<String> read, List<String> written, Exchange exchange) {
+    Stream<String> keys() {
+      return Stream.concat(read.stream(), written.stream());
+    }
+
+    /** The position of the write that it saw in each key; 0 for none. */
+    Map<String, Integer> seen() {
+      Map<String, Integer> seen = new TreeMap<>();
+      String[] values = exchange.reply().replace(Answer.NIL, "0").split(", ", -1);
+      for (int i = 0; exchange.isDone() && i < read.size(); i++) {
+        seen.put(read.get(i), Integer.valueOf(values[i]));
+      }
+      return seen;
+    }
+  }
+
+  /** The connection's commands, in the order in which they were sent. */
+  final List<Use> pipeline = new ArrayList<>();
+
+  /** The reads of other clients. */
+  final List<Use> observations = new ArrayList<>();
+
+  private final boolean ordersAcrossSlots;
+  private final boolean mayRetry;
+
+  /**
+   * @param ordersAcrossSlots false for {@code cluster-pipeline-order slot}
+   * @param mayRetry whether writes may be retried, or their coordinator may change
+   */
+  OrderCheck(boolean ordersAcrossSlots, boolean mayRetry) {
+    this.ordersAcrossSlots = ordersAcrossSlots;
+    this.mayRetry = mayRetry;
+  }
+
+  /** The documented rule. */
+  boolean isOrdered(Use earlier, Use later) {
+    boolean waits =
+        earlier.kind == Kind.BARRIER
+            || later.kind == Kind.BARRIER
+            || (later.kind == Kind.PUSH && earlier.kind != Kind.READ);
+    if (!share(earlier, later, key -> CommitScene.key(key).slot())) {
+      return waits && ordersAcrossSlots;
+    }
+    boolean areWrites = earlier.kind != Kind.READ && later.kind != Kind.READ;
+    return waits || !areWrites || !mayRetry || share(earlier, later, key -> key);
+  }
+
+  private static boolean share(Use one, Use other, Function<String, Object> part) {
+    return one.keys().map(part).anyMatch(other.keys().map(part).toList()::contains);
+  }
+
+  /** Throws if the replies contradict the order. */
+  void check() {
+    List<Map<String, Integer>> implied = new ArrayList<>();
+    for (Use use : pipeline) {
+      int position = implied.size() + 1;
+      Map<String, Integer> writes = new TreeMap<>();
+      for (int i = 0; i < implied.size(); i++) {
+        if (pipeline.get(i).exchange.isDone() && isOrdered(pipeline.get(i), use)) {
+          implied.get(i).forEach((key, write) -> writes.merge(key, write, Math::max));
+        }
+      }
+      checkSees(use, writes, position);
+      use.seen()
+          .forEach((key, write) -> require(write < position, use, "sees a later write", write));
+      use.written.forEach(key -> writes.put(key, position));
+      implied.add(writes);
+    }
+    long[] knownNanos = knownNanos();
+    for (Use observation : observations) {
+      Collection<Integer> seen = observation.seen().values();
+      for (int position = 1; position <= pipeline.size(); position++) {
+        if (seen.contains(position) || knownNanos[position] < observation.exchange.beganNanos) {
+          checkSees(observation, implied.get(position - 1), position);
+        }
+      }
+    }
+  }
+
+  /** For each position, when a reply first showed that its command had taken effect. */
+  private long[] knownNanos() {
+    long[] known = new long[pipeline.size() + 1];
+    for (int i = 0; i < pipeline.size(); i++) {
+      Exchange exchange = pipeline.get(i).exchange;
+      known[i + 1] = exchange.isDone() ? exchange.endedNanos() : Long.MAX_VALUE;
+    }
+    for (Use use : Stream.concat(pipeline.stream(), observations.stream()).toList()) {
+      for (int write : use.seen().values()) {
+        require(
+            write == 0 || !pipeline.get(write - 1).exchange.isRefused(),
+            use,
+            "sees a refused write",
+            write);
+        known[write] = Math.min(known[write], use.exchange.endedNanos());
+      }
+    }
+    return known;
+  }
+
+  private void checkSees(Use use, Map<String, Integer> writes, int position) {
+    use.seen()
+        .forEach(
+            (key, seen) ->
+                require(
+                    seen >= writes.getOrDefault(key, 0),
+                    use,
+                    "lacks write " + writes.get(key),
+                    position));
+  }
+
+  /** A list must have each acknowledged push once, in order, and no refused one. */
+  void checkList(String key, List<Integer> items) {
+    List<Integer> expected = new ArrayList<>();
+    for (int position = 1; position <= pipeline.size(); position++) {
+      Use use = pipeline.get(position - 1);
+      if (use.written.contains(key)
+          && !use.exchange.isRefused()
+          && (use.exchange.isDone() || items.contains(position))) {
+        expected.add(position);
+      }
+    }
+    assertThat(items).as(() -> key + " after" + upTo(pipeline.size())).isEqualTo(expected);
+  }
+
+  private void require(boolean holds, Use use, String mistake, int position) {
+    if (!holds) {
+      throw new AssertionError(
+          "%s %s; the pipeline, backwards:%s".formatted(use.exchange, mistake, upTo(position)));
+    }
+  }
+
+  private String upTo(int position) {
+    return IntStream.iterate(position, i -> i > 0, i -> i - 1)
+        .mapToObj(i -> "%n%4d %s".formatted(i, pipeline.get(i - 1).exchange))
+        .collect(Collectors.joining());
+  }
+}

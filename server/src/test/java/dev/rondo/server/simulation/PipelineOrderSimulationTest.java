@@ -1,0 +1,77 @@
+package dev.rondo.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.simulation.Seeds;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
+
+/** The commands of a shared connection take effect in the documented order. */
+final class PipelineOrderSimulationTest {
+  private static final List<Fault> FAULTS =
+      List.of(
+          Fault.CRASH,
+          Fault.VANISH,
+          Fault.PAUSE,
+          Fault.PARTITION,
+          Fault.CUT_ONE_LINK,
+          Fault.CUT_ONE_WAY,
+          Fault.BREAK_CONNECTION,
+          Fault.BAD_NETWORK,
+          Fault.SLOW_DISK);
+
+  @Test
+  void pipelinesKeepTheirOrderWithoutFaults() {
+    Seeds.run(
+        Seeds.count(4),
+        simulation -> {
+          SimCluster cluster =
+              SimCluster.of(simulation, 3 + simulation.newRandom().nextInt(3))
+                  .slowPercent(30)
+                  .formed();
+          simulation.runFor(Duration.ofSeconds(2)); // until the leases are granted
+          Pipelines pipelines = new Pipelines(cluster, false);
+          pipelines.start(Duration.ofMillis(10), Duration.ofSeconds(1));
+          simulation.runFor(Duration.ofMillis(1100));
+          pipelines.check();
+          assertThat(pipelines.exchanges()).isNotEmpty().allMatch(Exchange::isDone);
+        });
+  }
+
+  @Test
+  void pipelinesKeepTheirOrderUnderRetriesAndFailovers() {
+    Seeds.run(
+        Seeds.count(2, 16),
+        simulation -> {
+          SimCluster cluster = FormedRings.formed(Deployment.any(simulation).build(simulation));
+          Pipelines pipelines = new Pipelines(cluster, true);
+          RandomGenerator random = simulation.randomFor("faults");
+          for (int i = 0; i < 8; i++) {
+            interrupt(cluster, pipelines, random);
+          }
+          cluster.heal();
+          pipelines.check();
+          assertThat(pipelines.exchanges()).anyMatch(Exchange::isDone);
+        });
+  }
+
+  /** One fault begins and ends while commands are in flight. */
+  private static void interrupt(SimCluster cluster, Pipelines pipelines, RandomGenerator random) {
+    Duration length = Duration.ofMillis(random.nextInt(random.nextBoolean() ? 500 : 2500));
+    pipelines.start(Duration.ofMillis(120), length.plusSeconds(1));
+    cluster.members.forEach(node -> pipelines.burst());
+    cluster.simulation.runFor(Duration.ofNanos(random.nextInt(4_000_000)));
+    List<SimMember> nodes = new ArrayList<>(cluster.members);
+    Collections.shuffle(nodes, new Random(random.nextLong()));
+    Fault fault = FAULTS.get(random.nextInt(FAULTS.size()));
+    fault.inject(cluster, nodes.subList(0, 2), random, end -> {});
+    cluster.simulation.runFor(length);
+    cluster.endFaults();
+    cluster.simulation.runFor(Duration.ofSeconds(1));
+  }
+}

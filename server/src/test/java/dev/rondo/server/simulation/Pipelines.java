@@ -1,0 +1,241 @@
+package dev.rondo.server.simulation;
+
+import dev.rondo.cluster.node.Node;
+import dev.rondo.server.simulation.OrderCheck.Kind;
+import dev.rondo.server.simulation.OrderCheck.Use;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Applications that send commands on a shared connection without waiting for replies, and other
+ * clients that read their keys. An {@link OrderCheck} judges each connection.
+ */
+final class Pipelines {
+  private static final int COMMANDS_PER_CONNECTION = 60;
+  private static final int MAX_BURST = 10;
+  private static final int MAX_GAP_NANOS = 1_500_000;
+  private static final Pattern KEY = Pattern.compile("[<>=](\\S*#[^ ;]*)");
+
+  /**
+   * A command. It reads the keys after {@code <}, writes those after {@code >}, and does both after
+   * {@code =}. {@code #} is the connection's name, and {@code $} the position in the pipeline.
+   */
+  private record Template(Kind kind, String line) {}
+
+  private static final List<String> LISTS = List.of("#list", "{#}list");
+  private static final List<Template> READS =
+      Stream.concat(
+              templates(
+                  Kind.READ,
+                  "GET <{#}a",
+                  "GET <{#}b",
+                  "GET <#x",
+                  "GET <#y",
+                  "LINDEX <#list -1",
+                  "LINDEX <{#}list -1",
+                  "ZSCORE <#jobs m"),
+              templates(
+                  Kind.BARRIER,
+                  "MGET <{#}a <{#}b",
+                  "MGET <#x <{#}a <#y <{#}b",
+                  "MULTI; LINDEX <#list -1; GET <#x; GET <{#}a; EXEC"))
+          .toList();
+  private static final List<Template> COMMANDS =
+      Stream.of(
+              READS.stream(),
+              templates(
+                  Kind.WRITE,
+                  "SET >{#}a $",
+                  "SET >{#}b $",
+                  "SET >#x $",
+                  "SET >#y $",
+                  "SET ={#}a $ GET",
+                  "GETSET ={#}b $",
+                  "GETSET =#x $"),
+              templates(Kind.PUSH, "RPUSH >#list $", "RPUSH >{#}list $", "ZADD >#jobs $ m"),
+              templates(
+                  Kind.BARRIER,
+                  "MSET >#y $ >{#}b $",
+                  "MULTI; GETSET ={#}a $; GETSET ={#}b $; RPUSH >{#}list $; EXEC",
+                  "MULTI; GET <#y; GETSET =#x $; SET >{#}a $; EXEC",
+                  "SCRIPTSWAP $ ={#}a ={#}b",
+                  "SCRIPTSWAP $ =#x",
+                  "SCRIPTSWAP $ =#y ={#}a"))
+          .flatMap(some -> some)
+          .toList();
+
+  private final SimCluster cluster;
+  private final SimClient client;
+  private final boolean mayRetry;
+  private final List<Connection> connections = new ArrayList<>();
+
+  /**
+   * @param mayRetry whether writes may be retried, or their coordinator may change
+   */
+  Pipelines(SimCluster cluster, boolean mayRetry) {
+    this.cluster = cluster;
+    this.client = new SimClient(cluster, cluster::isHome);
+    this.mayRetry = mayRetry;
+  }
+
+  private static Stream<Template> templates(Kind kind, String... lines) {
+    return Stream.of(lines).map(line -> new Template(kind, line));
+  }
+
+  /** Sends bursts for some time, with pauses of up to {@code thinking}. */
+  void start(Duration thinking, Duration duration) {
+    client.repeat(
+        thinking,
+        duration,
+        next -> {
+          burst();
+          next.run();
+        });
+  }
+
+  /** Sends a few commands on one connection, in the next milliseconds. */
+  void burst() {
+    SimMember at = client.anyNode();
+    if (at.takesClients()) {
+      connections.stream()
+          .filter(each -> each.at == at && each.isOpen())
+          .findFirst()
+          .orElseGet(() -> connect(at))
+          .burst(1 + client.random().nextInt(MAX_BURST));
+    }
+  }
+
+  private Connection connect(SimMember at) {
+    Connection connection = new Connection(at);
+    connections.add(connection);
+    return connection;
+  }
+
+  /** The commands of all pipelines. */
+  Stream<Exchange> exchanges() {
+    return connections.stream().flatMap(each -> each.order.pipeline.stream()).map(Use::exchange);
+  }
+
+  /** Reads all keys of a healed cluster, and checks all replies. */
+  void check() {
+    awaitAnswers();
+    connections.forEach(connection -> READS.forEach(connection::observe));
+    awaitAnswers();
+    connections.forEach(Connection::check);
+  }
+
+  private void awaitAnswers() {
+    cluster.simulation.runUntil(
+        "all pipelines are answered",
+        Duration.ofSeconds(30),
+        () -> connections.stream().allMatch(each -> each.unanswered == 0));
+  }
+
+  private final class Connection {
+    final String name = "pipe" + client.random().nextInt(1000) + "-" + connections.size();
+    final OrderCheck order = new OrderCheck(true, mayRetry);
+
+    /** Only a few, so that some connections have long runs without a barrier, or of scripts. */
+    final List<Template> commands =
+        Stream.generate(() -> client.any(COMMANDS)).limit(2L + client.random().nextInt(8)).toList();
+
+    final SimMember at;
+    final Node process;
+    final SimConnection connection;
+    int unanswered;
+
+    Connection(SimMember at) {
+      this.at = at;
+      this.process = at.node();
+      this.connection = at.connect(Witness.NONE, cluster.level);
+    }
+
+    boolean isOpen() {
+      return at.takesClients()
+          && at.node() == process
+          && order.pipeline.size() < COMMANDS_PER_CONNECTION;
+    }
+
+    void burst(int count) {
+      if (count == 0 || !isOpen() || unanswered > 2 * MAX_BURST) {
+        return;
+      }
+      order.pipeline.add(send(at, connection, client.any(commands), this::observeOvertaken));
+      if (client.random().nextInt(3) > 0) {
+        burst(count - 1);
+      } else {
+        observe(client.any(READS));
+        client.after(
+            Duration.ofNanos(client.random().nextInt(MAX_GAP_NANOS)), () -> burst(count - 1));
+      }
+    }
+
+    /** A command that ends before an earlier write may have overtaken it, but only for a moment. */
+    void observeOvertaken(Use ended) {
+      List<String> keys =
+          order.pipeline.subList(0, order.pipeline.indexOf(ended)).stream()
+              .filter(use -> !use.exchange().hasEnded() && order.isOrdered(use, ended))
+              .flatMap(use -> use.written().stream())
+              .toList();
+      READS.stream()
+          .filter(
+              read ->
+                  !keys.isEmpty() && read.kind == Kind.READ && keys.containsAll(keys(read, '<')))
+          .forEach(this::observe);
+    }
+
+    void observe(Template read) {
+      SimMember node = client.anyNode();
+      if (node.takesClients()) {
+        order.observations.add(
+            send(node, node.connect(Witness.NONE, cluster.level), read, ended -> {}));
+      }
+    }
+
+    Use send(SimMember node, SimConnection on, Template template, Consumer<Use> next) {
+      String line =
+          KEY.matcher(template.line)
+              .replaceAll("$1")
+              .replace("#", name)
+              .replace("$", "" + (order.pipeline.size() + 1));
+      Exchange exchange =
+          new Exchange(node.toString(), cluster.level, line, cluster.simulation.nowNanos());
+      Use use = new Use(template.kind, keys(template, '<'), keys(template, '>'), exchange);
+      unanswered++;
+      SimClient.send(
+          cluster,
+          on,
+          exchange,
+          ended -> {
+            unanswered--;
+            client.after(Duration.ofNanos(1), () -> next.accept(use));
+          });
+      return use;
+    }
+
+    List<String> keys(Template template, char sign) {
+      return KEY.matcher(template.line)
+          .results()
+          .filter(key -> key.group().charAt(0) == sign || key.group().charAt(0) == '=')
+          .map(key -> key.group(1).replace("#", name))
+          .toList();
+    }
+
+    void check() {
+      order.check();
+      for (String list : LISTS) {
+        String key = list.replace("#", name);
+        String items = cluster.ask(client.anyNode(), "LRANGE " + key + " 0 -1").text();
+        order.checkList(
+            key,
+            items.isEmpty()
+                ? List.of()
+                : Stream.of(items.split(", ")).map(Integer::valueOf).toList());
+      }
+    }
+  }
+}
