@@ -64,10 +64,10 @@ import dev.rondo.server.edge.tls.Tls;
 import dev.rondo.server.feature.blocking.AwaitedKeys;
 import dev.rondo.server.feature.blocking.BlockedClients;
 import dev.rondo.server.feature.events.KeyspaceNotifications;
-import dev.rondo.server.routing.ClusterBroadcast;
+
 import dev.rondo.server.routing.ClusterRouting;
 import dev.rondo.server.routing.DirectRouting;
-import dev.rondo.server.routing.EventBroadcast;
+
 import dev.rondo.server.routing.FanOutKeyspace;
 import dev.rondo.server.routing.ForwardService;
 import dev.rondo.server.routing.KeyspaceService;
@@ -128,7 +128,7 @@ final class ClusterMember implements OtherNodes {
   private final MetadataExchange exchange;
   private final SharedUsers sharedUsers;
   private final MemberExpiries expiries;
-  private final KeyspaceNotifications notifications;
+  private final SubscriberService subscribers; private final KeyspaceNotifications notifications;
   private final AwaitedKeys awaited;
   private final RemoteTracking remoteTracking;
   private final SlotMoves slotMoves;
@@ -177,9 +177,9 @@ final class ClusterMember implements OtherNodes {
     this.settings =
         new ClusterWideSettings(config, node, metadata, exchange, sharedUsers, scheduler);
     this.expiries = new MemberExpiries(node, replica, config, clock);
-    this.notifications =
+    this.subscribers = new SubscriberService(peers, clients.subscriptions()); this.notifications =
         new KeyspaceNotifications(
-            clients.subscriptions(), new EventBroadcast(state, forwarder), expiries);
+            clients.subscriptions(), subscribers.newEventBroadcast(), expiries);
     this.awaited = new AwaitedKeys(scheduler, replica);
     BlockedClients blocked = clients.blocked();
     blocked.whenAwaited(new RemoteKeys(peers, blocked::isAwaited, blocked::wake)::awaited);
@@ -369,7 +369,7 @@ final class ClusterMember implements OtherNodes {
 
   @Override
   public Broadcast broadcast() {
-    return new ClusterBroadcast(peers);
+    return subscribers.newBroadcast();
   }
 
   @Override
@@ -477,7 +477,7 @@ final class ClusterMember implements OtherNodes {
                     clients.pause(),
                     clock,
                     config.get(StorageSettings.DATABASES)),
-                new SubscriberService(clients.subscriptions()),
+                subscribers,
                 exchange));
     settings.start();
     bus.start(node);

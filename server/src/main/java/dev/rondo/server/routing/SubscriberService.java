@@ -1,19 +1,46 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.server.routing.ForwardRequest.RevokeFilter;
+import dev.rondo.server.routing.ForwardRequest.LeaseFilter;
+import dev.rondo.server.feature.events.RemoteSubscribers;
+import dev.rondo.server.command.pubsub.Broadcast;
 import dev.rondo.server.routing.ForwardRequest.Events;
 import dev.rondo.server.routing.ForwardRequest.Publish;
 import dev.rondo.server.routing.ForwardRequest.Subscribers;
 import dev.rondo.server.session.Subscriptions;
 import dev.rondo.storage.Completion;
 
-/** Delivers the messages of other nodes to this node's subscribers, and counts the subscribers. */
-public record SubscriberService(Subscriptions subscriptions) implements RequestHandlers.Feature {
+/** Pub/sub between nodes: delivers the messages of other nodes, and creates the senders of this node's. */
+public final class SubscriberService implements RequestHandlers.Feature {
+  private final Peers peers;
+  private final Subscriptions subscriptions;
+  private final HeldFilters held;
+  private final GrantedFilters granted;
+
+  public SubscriberService(Peers peers, Subscriptions subscriptions) {
+    this.peers = peers;
+    this.subscriptions = subscriptions;
+    this.held = new HeldFilters(peers);
+    this.granted = new GrantedFilters(peers, subscriptions);
+  }
+
+  /** Creates a sender of published messages. */
+  public Broadcast newBroadcast() {
+    return new ClusterBroadcast(peers, held, granted);
+  }
+
+  /** Creates a sender of keyspace events. */
+  public RemoteSubscribers newEventBroadcast() {
+    return new EventBroadcast(peers.state(), peers.forwarder(), held);
+  }
+
+
   @Override
   public void addHandlers(RequestHandlers table) {
     table
         .notice(Publish.class, m -> subscriptions.publish(m.kind(), m.channel(), m.message()))
         .notice(Events.class, m -> m.notifications().forEach(e -> e.publish(subscriptions)))
-        .on(Subscribers.class, (at, asked, done) -> subscribers(asked, done));
+        .on(LeaseFilter.class, (at, asked, done) -> done.success(ForwardReplyCodec.filter(granted.grant(asked.holder())))).notice(RevokeFilter.class, m -> held.revoke(m.grantor())).on(Subscribers.class, (at, asked, done) -> subscribers(asked, done));
   }
 
   private void subscribers(Subscribers asked, Completion<byte[]> done) {

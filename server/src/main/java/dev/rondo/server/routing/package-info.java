@@ -13,7 +13,7 @@
  * <p>The package has no sockets, threads or clocks of its own.
  *
  * <p>In this module it may use {@code acl}, {@code blocking}, {@code command}, {@code config},
- * {@code events}, {@code metadata} and {@code session}.
+ * {@code events}, {@code metadata}, {@code syntax} and {@code session}.
  */
 @NullMarked
 package dev.rondo.server.routing;

@@ -14,7 +14,7 @@ public final class OwnSubscriptions {
   private final Map<SubscriptionKind, Set<String>> names = new EnumMap<>(SubscriptionKind.class);
   private volatile int channels;
   private volatile int patterns;
-  private volatile int shardChannels;
+  private volatile int shardChannels; private boolean awaitsConfirmation;
 
   /** Adds a name; false when it exists already. */
   boolean add(SubscriptionKind kind, String name) {
@@ -73,4 +73,9 @@ public final class OwnSubscriptions {
   public boolean any() {
     return channels + patterns + shardChannels > 0;
   }
+
+/** Whether a SUBSCRIBE has taken effect, and is not answered yet. Messages must follow its reply. */
+public boolean awaitsConfirmation() { return awaitsConfirmation; }
+
+public void awaitsConfirmation(boolean awaits) { awaitsConfirmation = awaits; }
 }

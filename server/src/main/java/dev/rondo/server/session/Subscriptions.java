@@ -1,5 +1,6 @@
 package dev.rondo.server.session;
 
+import java.util.stream.Stream;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.redis.syntax.GlobPattern;
 import java.nio.charset.StandardCharsets;
@@ -243,4 +244,7 @@ public final class Subscriptions {
   public int count(SubscriptionKind kind) {
     return of(kind).size();
   }
+
+/** The names of a kind that have subscribers. */
+public Stream<String> names(SubscriptionKind kind) { return of(kind).keySet().stream(); }
 }

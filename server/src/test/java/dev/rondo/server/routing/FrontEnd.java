@@ -64,7 +64,7 @@ final class FrontEnd implements AutoCloseable {
   final RecordingObserver observer = new RecordingObserver();
   final Subscriptions subscriptions = new Subscriptions();
   final Session session;
-  final Peers peers;
+  final Peers peers; final SubscriberService subscribers;
   final Replica replica;
   final Requests requests;
   final ReplicatedKeyspace coordinator;
@@ -96,7 +96,7 @@ final class FrontEnd implements AutoCloseable {
     DirectNetwork.Link link = cluster.network.linkOf(id);
     Timers timers = new Timers(cluster.nanos::get, () -> {});
     peers = new Peers(state, link, cluster, cluster.nanos::get, RoutingSettings.DEFAULT);
-    requests = new Requests(link, cluster.nanos::get, InFlightLimits.DEFAULT, () -> {});
+    subscribers = new SubscriberService(peers, subscriptions); requests = new Requests(link, cluster.nanos::get, InFlightLimits.DEFAULT, () -> {});
     coordinator =
         new ReplicatedKeyspace(
             state,
@@ -194,7 +194,7 @@ final class FrontEnd implements AutoCloseable {
         List.of(
             new KeyspaceService(
                 replica, new AwaitedKeys(cluster, replica), pause, clock, FrontEnds.DATABASES),
-            new SubscriberService(subscriptions),
+            subscribers,
             new MetadataExchange(peers, Runnable::run, metadata)));
   }
 

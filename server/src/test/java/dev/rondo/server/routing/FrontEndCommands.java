@@ -30,7 +30,7 @@ final class FrontEndCommands {
     rows.addAll(
         new PubSubCommands(
                 node.subscriptions,
-                new ClusterBroadcast(node.peers),
+                node.subscribers.newBroadcast(),
                 () -> cluster.countsAllNodes,
                 true)
             .rows());

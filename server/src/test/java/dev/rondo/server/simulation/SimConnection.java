@@ -29,7 +29,10 @@ final class SimConnection implements ClientConnection {
   /** Forwarded commands name their client's address, so the other node finds its witness. */
   private static final Pattern ADDRESS = Pattern.compile("client:(\\d+)/");
 
-  private final SimMember member;
+  /** The messages that the client has received, in RESP. */
+final List<String> pushed = new ArrayList<>();
+
+private final SimMember member;
   private final Witnesses witnesses;
   private final int number;
   private final Dispatcher dispatcher;
@@ -156,7 +159,8 @@ final class SimConnection implements ClientConnection {
 
   @Override
   public void push(Consumer<ReplyWriter> message) {
-    throw new AssertionError("no simulated client subscribes");
+    ReplyBuffer buffer = ReplyBuffer.onHeap(); message.accept(new ReplyWriter(buffer, session.respVersion()));
+pushed.add(new String(buffer.takeBytes(), StandardCharsets.ISO_8859_1)); buffer.release();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.rondo.server.simulation;
 
+import dev.rondo.server.command.pubsub.PubSubCommands;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.keyspace.Consistency;
@@ -73,7 +74,7 @@ final class SimFrontEnd implements ForwardHandler {
   private final Witnesses witnesses;
   private final Dispatcher dispatcher;
   private final ForwardService forwards;
-  final Metadata metadata;
+  final Subscriptions subscriptions = new Subscriptions(); final SubscriberService subscribers; final Metadata metadata;
   private final MetadataExchange exchange;
   final Users users = new Users(() -> "", () -> false);
   final SharedUsers sharedUsers;
@@ -94,7 +95,7 @@ final class SimFrontEnd implements ForwardHandler {
     this.witnesses = witnesses;
     ClusterState state = node.state();
     this.peers = new Peers(state, node.forwarder(), scheduler, nanoClock, RoutingSettings.DEFAULT);
-    Keyspace keyspace =
+    this.subscribers = new SubscriberService(peers, subscriptions); Keyspace keyspace =
         new FanOutKeyspace(
             peers,
             new WitnessedKeyspace(node.keyspace(), state.self(), witnesses),
@@ -144,7 +145,7 @@ final class SimFrontEnd implements ForwardHandler {
             new SortedSetCommands(random).rows(),
             new StreamCommands(clock).rows(),
             new TransactionCommands().rows(),
-            new ConsistencyCommands().rows(),
+            new ConsistencyCommands().rows(), new PubSubCommands(subscriptions, subscribers.newBroadcast(), () -> true, false).rows(),
             Payments.rows(node.keyspace(), hasMemory),
             new KeyCommands(DATABASES, clock, random, key -> -1, scheduler::schedule, log).rows())
         .flatMap(List::stream)
@@ -166,7 +167,7 @@ final class SimFrontEnd implements ForwardHandler {
         RoutingSettings.DEFAULT,
         List.of(
             new KeyspaceService(replica, awaited, pause, clock, DATABASES),
-            new SubscriberService(new Subscriptions()),
+            subscribers,
             exchange));
   }
 

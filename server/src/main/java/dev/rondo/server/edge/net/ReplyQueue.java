@@ -42,6 +42,9 @@ final class ReplyQueue {
 
     /** Waits until its next part may follow. */
     private @Nullable Consumer<Boolean> nextPart;
+
+/** Its reply is sent regardless of CLIENT REPLY. */
+void unmute() { silent = false; }
   }
 
   private final ByteBufAllocator allocator;
@@ -114,7 +117,7 @@ final class ReplyQueue {
 
   /** Writes a message that is not a reply, after everything written so far. */
   void push(Reply message) {
-    if (isStreaming()) {
+    if (isStreaming() || session.subscriptions().awaitsConfirmation()) {
       pushBehindReplies(message);
     } else {
       write(message, writer);

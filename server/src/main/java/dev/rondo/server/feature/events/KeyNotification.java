@@ -1,5 +1,7 @@
 package dev.rondo.server.feature.events;
 
+import java.util.ArrayList;
+import java.util.List;
 import dev.rondo.server.session.Subscriptions;
 import dev.rondo.storage.key.Key;
 import java.nio.charset.StandardCharsets;
@@ -15,17 +17,22 @@ import java.nio.charset.StandardCharsets;
 public record KeyNotification(Key key, String event, boolean onKeyChannel, boolean onEventChannel) {
   /** Publishes it to this node's subscribers, first on the key's channel, as Redis does. */
   public void publish(Subscriptions subscriptions) {
-    byte[] name = event.getBytes(StandardCharsets.ISO_8859_1);
-    if (onKeyChannel) {
-      byte[] channel = channel("__keyspace@", key.bytes());
-      subscriptions.publishEvent(key.slot(), channel, name);
-    }
-    if (onEventChannel) {
-      subscriptions.publishEvent(key.slot(), channel("__keyevent@", name), key.bytes());
-    }
-  }
+    if (onKeyChannel) { subscriptions.publishEvent(key.slot(), keyChannel(), name()); }
+if (onEventChannel) { subscriptions.publishEvent(key.slot(), eventChannel(), key.bytes()); } }
 
-  private byte[] channel(String prefix, byte[] rest) {
+/** The channels on which it is published. */
+public List<byte[]> channels() { List<byte[]> channels = new ArrayList<>(2);
+if (onKeyChannel) { channels.add(keyChannel()); }
+if (onEventChannel) { channels.add(eventChannel()); }
+return channels; }
+
+private byte[] name() { return event.getBytes(StandardCharsets.ISO_8859_1); }
+
+private byte[] keyChannel() { return channel("__keyspace@", key.bytes()); }
+
+private byte[] eventChannel() { return channel("__keyevent@", name()); }
+
+private byte[] channel(String prefix, byte[] rest) {
     byte[] head = (prefix + key.database() + "__:").getBytes(StandardCharsets.ISO_8859_1);
     byte[] channel = new byte[head.length + rest.length];
     System.arraycopy(head, 0, channel, 0, head.length);

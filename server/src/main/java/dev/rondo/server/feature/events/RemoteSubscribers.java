@@ -6,6 +6,6 @@ public interface RemoteSubscribers {
   /** For a single node. */
   RemoteSubscribers NONE = notification -> {};
 
-  /** Sends a notification to all live nodes; does not wait. */
+  /** Sends a notification to the live nodes that may have a subscriber; does not wait. */
   void send(KeyNotification notification);
 }
