@@ -40,7 +40,7 @@ final class ChangeEvents {
       all.add(all.indexOf(KeyEvent.MISSED) + 1, KeyEvent.NEW);
     } else if (effect instanceof Change.Edit && hasExpiredFields(current, nowMillis)) {
       all.add(0, KeyEvent.FIELDS_EXPIRED);
-    } else if (written != null && !isGone && all.stream().anyMatch(KeyEvent::replaces)) {
+    } else if (written != null && !isGone && replaces(all)) {
       // RESTORE counts the key as new, and publishes these last
       int at = all.contains(KeyEvent.NEW) ? all.size() : 0;
       all.addAll(at, KeyEvent.ofReplacement(current.type(), written.type()));
@@ -62,4 +62,6 @@ final class ChangeEvents {
         && current.shownElements() instanceof MapElements fields
         && fields.fieldExpiries().firstMillis() < nowMillis;
   }
+
+private static boolean replaces(List<KeyEvent> events) { for (KeyEvent event : events) { if (event.replaces()) { return true; } } return false; }
 }

@@ -208,10 +208,10 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     }
   }
 
-  /** The head does not show which other fields have expired, and that is an event. */
+  /** Other fields that have expired stay, and the sweeper removes and publishes them. */
   @Override
   boolean mayUseHead() {
-    return !update.fields().isEmpty() && retryGuard == null && !observed && !doubt.exists();
+    return !update.fields().isEmpty() && retryGuard == null && !doubt.exists();
   }
 
   @Override
@@ -239,7 +239,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     if (versioning.generations().applyTo(head)) {
       written = withGenerations(head, edit, written);
     }
-    checkBallot(head, written);
+    checkBallot(head, written); if (observed) { events = ChangeEvents.of(view, change, written, nowMillis); }
     return Outcome.put(change.result(), written);
   }
 
