@@ -18,7 +18,7 @@ final class ValueOrder {
   }
 
   /**
-   * The order after some edits from the one before, in O(n + k log k) for k edits: the elements
+   * The order after some edits from the one before, in O(n + k log n) for k edits: the elements
    * that were not edited stay in their order, at new places.
    */
   static int[] after(ElementEdits edits, ArrayElements before, int[] order, ArrayElements after) {
@@ -34,7 +34,8 @@ final class ValueOrder {
       }
     }
     int[] newPlaces = newPlaces(before.size(), gone, put);
-    int[] kept = Arrays.stream(order).filter(i -> !gone.get(i)).map(i -> newPlaces[i]).toArray();
+    int[] kept = new int[order.length - gone.cardinality()]; int next = 0;
+for (int place : order) { if (!gone.get(place)) { kept[next++] = newPlaces[place]; } }
     return merged(kept, sorted(put.stream(), after), after);
   }
 
@@ -59,17 +60,21 @@ final class ValueOrder {
         .toArray();
   }
 
-  private static int[] merged(int[] one, int[] other, ArrayElements elements) {
-    int[] all = new int[one.length + other.length];
-    int i = 0;
-    int j = 0;
-    for (int at = 0; at < all.length; at++) {
-      boolean takeOne =
-          j == other.length || (i < one.length && isBefore(one[i], other[j], elements));
-      all[at] = takeOne ? one[i++] : other[j++];
-    }
-    return all;
-  }
+/** Searches the rank of each new element, so that most others are not read. */
+private static int[] merged(int[] kept, int[] put, ArrayElements elements) {
+int[] all = new int[kept.length + put.length]; int from = 0;
+for (int i = 0; i < put.length; i++) {
+int to = rankAmong(kept, from, put[i], elements);
+System.arraycopy(kept, from, all, from + i, to - from);
+all[to + i] = put[i]; from = to; }
+System.arraycopy(kept, from, all, from + put.length, kept.length - from);
+return all; }
+
+private static int rankAmong(int[] order, int from, int place, ArrayElements elements) {
+int low = from; int high = order.length;
+while (low < high) { int middle = (low + high) >>> 1;
+if (isBefore(order[middle], place, elements)) { low = middle + 1; } else { high = middle; } }
+return low; }
 
   /** Places ascend as keys do. */
   private static boolean isBefore(int place, int other, ArrayElements elements) {

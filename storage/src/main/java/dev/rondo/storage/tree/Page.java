@@ -42,11 +42,11 @@ public sealed interface Page {
 
     /** The child below which a key stands or would stand. */
     int childOf(byte[] key) {
-      int low = 0;
+      long prefix = PageRef.prefixOf(key); int low = 0;
       int high = children.length - 1;
       while (low < high) {
         int middle = (low + high + 1) >>> 1;
-        if (Arrays.compareUnsigned(children[middle].firstKey(), key) <= 0) {
+        if (children[middle].beginsBy(key, prefix)) {
           low = middle;
         } else {
           high = middle - 1;

@@ -1,5 +1,7 @@
 package dev.rondo.storage.tree;
 
+import dev.rondo.storage.bytes.ByteCursor;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,13 +13,18 @@ public final class PageRef {
   static final long UNSTORED = 0;
 
   private final byte[] firstKey;
-  private final Summary summary;
+  
+
+// Copies that save a search one cache miss for each child that it passes.
+private final long keyPrefix; private final int count;
+
+private final Summary summary;
   private final @Nullable Page page;
   private volatile long id;
 
   /** A page that is stored. */
   PageRef(byte[] firstKey, Summary summary, long id) {
-    this.firstKey = firstKey;
+    this.firstKey = firstKey; this.keyPrefix = prefixOf(firstKey); this.count = summary.count();
     this.summary = summary;
     this.page = null;
     this.id = id;
@@ -25,7 +32,7 @@ public final class PageRef {
 
   /** A new page. */
   PageRef(byte[] firstKey, Summary summary, Page page) {
-    this.firstKey = firstKey;
+    this.firstKey = firstKey; this.keyPrefix = prefixOf(firstKey); this.count = summary.count();
     this.summary = summary;
     this.page = page;
   }
@@ -35,7 +42,16 @@ public final class PageRef {
     return firstKey;
   }
 
-  Summary summary() {
+  /** The first eight bytes of a key, padded with zeros. */
+static long prefixOf(byte[] key) { return ByteCursor.wrap(key.length < Long.BYTES ? Arrays.copyOf(key, Long.BYTES) : key).getLong(); }
+
+/** Whether {@link #firstKey} is not higher than a key, which has this {@link #prefixOf}. */
+boolean beginsBy(byte[] key, long prefix) { return keyPrefix == prefix ? Arrays.compareUnsigned(firstKey, key) <= 0 : Long.compareUnsigned(keyPrefix, prefix) < 0; }
+
+/** The number of elements below. */
+int count() { return count; }
+
+Summary summary() {
     return summary;
   }
 

@@ -82,7 +82,7 @@ public final class PageTree {
   }
 
   private Summary summary(PageRef ref, int from, int to) {
-    int count = ref.summary().count();
+    int count = ref.count();
     if (Math.max(from, 0) >= Math.min(to, count)) {
       return Summary.NONE;
     }
@@ -95,7 +95,7 @@ public final class PageTree {
       int before = 0;
       for (PageRef child : inner.children()) {
         sum = sum.plus(summary(child, from - before, to - before));
-        before += child.summary().count();
+        before += child.count();
       }
     } else if (page instanceof Leaf leaf) {
       sum = measure.of(leaf.elements(), Math.max(from, 0), Math.min(to, count));
@@ -105,7 +105,7 @@ public final class PageTree {
 
   /** How many elements there are. */
   public int size() {
-    return root.summary().count();
+    return root.count();
   }
 
   /** The value under a key; null when there is none. */
@@ -131,7 +131,7 @@ public final class PageTree {
     while (page instanceof Inner inner) {
       int child = inner.childOf(key);
       for (int i = 0; i < child; i++) {
-        before += inner.children()[i].summary().count();
+        before += inner.children()[i].count();
       }
       page = inner.children()[child].page(source);
     }
@@ -203,7 +203,7 @@ public final class PageTree {
 
   private void find(
       PageRef ref, int first, int from, int to, Predicate<Summary> hasAny, IntConsumer places) {
-    if (first >= to || first + ref.summary().count() <= from || !hasAny.test(ref.summary())) {
+    if (first >= to || first + ref.count() <= from || !hasAny.test(ref.summary())) {
       return;
     }
     Page page = ref.page(source);
@@ -211,7 +211,7 @@ public final class PageTree {
       int place = first;
       for (PageRef child : inner.children()) {
         find(child, place, from, to, hasAny, places);
-        place += child.summary().count();
+        place += child.count();
       }
     } else if (page instanceof Leaf leaf) {
       for (int i = Math.max(0, from - first);
@@ -232,8 +232,8 @@ public final class PageTree {
     Page page = root.page(source);
     while (page instanceof Inner inner) {
       int child = 0;
-      while (place >= before + inner.children()[child].summary().count()) {
-        before += inner.children()[child++].summary().count();
+      while (place >= before + inner.children()[child].count()) {
+        before += inner.children()[child++].count();
       }
       page = inner.children()[child].page(source);
     }
