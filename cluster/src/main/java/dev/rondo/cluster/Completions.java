@@ -76,6 +76,8 @@ public final class Completions {
         return done.borrows();
       }
 
+@Override public boolean isRestartable() { return done.isRestartable(); }
+
       @Override
       public boolean isAbandoned() {
         return done.isAbandoned();

@@ -16,4 +16,6 @@ record DescribedTransaction<T extends @Nullable Object>(
   public T run(Transaction.View view) {
     return work.run(view);
   }
+
+@Override public boolean isRestartable() { return work.isRestartable(); }
 }

@@ -105,6 +105,8 @@ public final class HolderReads {
       return done.borrows();
     }
 
+@Override public boolean isRestartable() { return done.isRestartable(); }
+
     @Override
     public boolean isAbandoned() {
       return done.isAbandoned();

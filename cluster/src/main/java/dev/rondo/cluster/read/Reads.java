@@ -195,6 +195,8 @@ public final class Reads {
             return done.borrows();
           }
 
+@Override public boolean isRestartable() { return done.isRestartable(); }
+
           @Override
           public boolean isAbandoned() {
             return done.isAbandoned();

@@ -65,6 +65,8 @@ final class LocalKeyspace implements Keyspace {
             return done.borrows();
           }
 
+@Override public boolean isRestartable() { return done.isRestartable(); }
+
           @Override
           public void failure(Throwable cause) {
             done.failure(cause);
@@ -140,7 +142,7 @@ final class LocalKeyspace implements Keyspace {
                 .run(work);
     Completion<T> last =
         claims.repeating(done, NO_DEADLINE, then -> transactLocally(keys, work, then));
-    new RowTransaction<>(replica, keys, run, work.origin(), last).start();
+    new RowTransaction<>(replica, keys, run, work.origin(), last).restartable(work.isRestartable()).start();
   }
 
   @Override

@@ -82,6 +82,8 @@ final class RowRecovery {
             return done.borrows();
           }
 
+@Override public boolean isRestartable() { return done.isRestartable(); }
+
           @Override
           public boolean isAbandoned() {
             return done.isAbandoned();

@@ -30,7 +30,7 @@ final class RowTransaction<T extends @Nullable Object>
   private final long origin;
   private final Completion<T> done;
   private final Set<Key> recovered = new HashSet<>();
-  private @Nullable Attempt last;
+  private @Nullable Attempt last; private boolean isRestartable;
 
   /** Its element of the {@link EventQueue}; null if it has no events. */
   private @Nullable Runnable publication;
@@ -52,7 +52,11 @@ final class RowTransaction<T extends @Nullable Object>
     this.done = done;
   }
 
-  void start() {
+  RowTransaction<T> restartable(boolean restartable) { isRestartable = restartable; return this; }
+
+@Override public boolean isRestartable() { return isRestartable; }
+
+void start() {
     if (keys == null) {
       replica.store().transactExclusively(this, this);
     } else {

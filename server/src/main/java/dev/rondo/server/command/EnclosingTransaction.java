@@ -12,4 +12,7 @@ public interface EnclosingTransaction {
    * @throws CommandException if there is no room
    */
   void afterCommit(Runnable task, long bytes);
+
+/** Whether an earlier run of the transaction has counted the command, and shown it to monitors. */
+boolean hasReported();
 }

@@ -229,7 +229,7 @@ public final class Invocation {
       return;
     }
     replyBytes += out.buffer().readableBytes() - before;
-    context.reports().completed(this, elapsedNanos(), null);
+    report(null);
   }
 
   /** Writes an encoded part of a long reply. */
@@ -246,8 +246,11 @@ public final class Invocation {
     }
     String error = ErrorReplies.textOf(cause);
     out.error(Bytes.of(error));
-    context.reports().completed(this, elapsedNanos(), error);
-  }
+    report(error); }
+
+private void report(@Nullable String error) { long nanos = elapsedNanos(); if (!isReported()) { context.reports().completed(this, nanos, error); } }
+
+private boolean isReported() { return !mayWait() && keyspace instanceof EnclosingTransaction transaction && transaction.hasReported(); }
 
   private long elapsedNanos() {
     return session.stopwatch().end(context.reports().nanoClock()) - startedNanos;
@@ -276,7 +279,7 @@ public final class Invocation {
   @SuppressWarnings("NullAway") // takes null: the checker ignores type arguments
   private final class EntryAnswer extends Answer<@Nullable Entry> {
     private final @Nullable Key key;
-    private final @Nullable Function<Entry, LongReply> inParts;
+    private final @Nullable Function<Entry, LongReply> inParts; private boolean isCounted;
 
     /**
      * @param key for {@code keymiss}; null for none
@@ -290,10 +293,15 @@ public final class Invocation {
       this.inParts = inParts;
     }
 
+/** The end of a turn would let later commands overtake the second read. */
+@Override public boolean isRestartable() { return turn == null; }
+
+private void count(boolean found) { if (!isCounted) { isCounted = true; noteLookup(found); } }
+
     @Override
     public void success(@Nullable Entry entry) {
       if (entry != null && inParts != null && ReplyStream.isLong(entry, Integer.MAX_VALUE)) {
-        replyLong(entry.owned(), inParts); // a sparse string is small, and its reply is long
+        count(true); replyLong(entry.owned(), inParts); // a sparse string is small, and its reply is long
       } else if (entry != null && entry.isTemporary()) {
         replyEncodedNow(out -> accept(entry, out));
       } else {
@@ -303,7 +311,7 @@ public final class Invocation {
 
     @Override
     public void accept(@Nullable Entry entry, ReplyWriter out) {
-      noteLookup(entry != null);
+      count(entry != null);
       if (entry == null && key != null) {
         keyspace.happened(key, KeyEvent.MISSED);
       }
@@ -313,7 +321,6 @@ public final class Invocation {
 
   private void replyLong(Entry entry, Function<Entry, LongReply> inParts) {
     endTurn();
-    noteLookup(true);
     LongReply reply;
     try {
       reply = inParts.apply(entry);
@@ -373,7 +380,7 @@ public final class Invocation {
 
   /** Counts a look-up of a key for the statistics; {@link #read} does it by itself. */
   public void noteLookup(boolean found) {
-    context.reports().observer().lookedUp(found);
+    if (!isReported()) { context.reports().observer().lookedUp(found); }
   }
 
   /** Changes a key and answers with the result. */

@@ -1,5 +1,6 @@
 package dev.rondo.storage.engine;
 
+import dev.rondo.storage.pages.PageMiss;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.StoreException;
@@ -134,17 +135,16 @@ public final class DiskStore implements Store {
     }
     StoredRow row;
     try {
-      row = rows.readInMemory(key, needsElements, done.borrows());
+      row = rows.readInMemory(key, needsElements, done.borrows(), done.isRestartable());
     } catch (RuntimeException | Error e) {
       done.failure(e);
       return;
     }
-    if (row != null) {
-      done.success(row.entryOrNull());
-    } else {
-      threads.execute(readOnThread(key, needsElements, done));
-    }
-  }
+    if (row == null || !completes(done, row)) { threads.execute(readOnThread(key, needsElements, done)); } }
+
+@SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
+private static boolean completes(Completion<@Nullable Entry> done, StoredRow row) {
+try { done.success(row.entryOrNull()); return true; } catch (PageMiss again) { return false; } }
 
   @Override
   public void prefetch(List<Key> keys, boolean withContents) {

@@ -146,7 +146,7 @@ public final class TreePages implements PageSources, NewTrees {
 
   @Override
   public PageSource now(Key physical, long collection) {
-    return new Source(physical, collection, null);
+    return new Source(physical, collection, null, null);
   }
 
   /** Whether using a row's contents may need pages that are not in memory. */
@@ -182,14 +182,27 @@ public final class TreePages implements PageSources, NewTrees {
     }
   }
 
-  /** A page would have to be read from the disk. */
-  private static final class NotInMemory extends RuntimeException {
-    private static final long serialVersionUID = 1L;
+/** Limits the pages that some work uses, until it is closed; see {@link PageMiss}. */
+public final class Allowance implements AutoCloseable {
+private int pagesLeft; private int readsLeft;
+private volatile boolean isOpen = true;
 
-    NotInMemory() {
-      super("a page is not in memory", null, false, false);
-    }
-  }
+private Allowance(int maxPages, int maxReads) { this.pagesLeft = maxPages; this.readsLeft = maxReads; }
+
+/** The same row with these limits. Without disk reads it needs no lock: cached pages never change. */
+public StoredRow limit(Key physical, StoredRow row) {
+if (!needsPages(row)) { return row; }
+TreeElements tree = (TreeElements) row.entry().elements();
+return row.with(tree.from(new Source(physical, tree.collection(), null, this))); }
+
+private void take(boolean isCached) { if (isOpen && (pagesLeft-- <= 0 || (!isCached && readsLeft-- <= 0))) { throw new PageMiss(); } }
+
+/** Lifts the limits, because the results of the work are stored, and read later. */
+@Override public void close() { isOpen = false; }
+}
+
+/** Allows so many cached pages, besides those that the rows hold. */
+public Allowance allowCached(int maxPages) { return new Allowance(maxPages, 0); }
 
   /**
    * Applies a mutation to a large collection, unless that takes too long.
@@ -200,24 +213,13 @@ public final class TreePages implements PageSources, NewTrees {
    * @return null when it needs more
    */
   public <T extends @Nullable Object> Mutation.@Nullable Outcome<T> applyWithin(
-      Key physical, StoredRow row, Mutation<T> mutation, int maxPages, int maxReads) {
-    TreeElements tree = (TreeElements) row.entry().elements();
-    Source source = new Source(physical, tree.collection(), null);
-    source.mayWait = false;
-    source.pagesLeft = maxPages;
-    source.readsLeft = maxReads;
-    try {
-      Mutation.Outcome<T> outcome = mutation.apply(row.entry().with(tree.from(source)));
+      Key physical, StoredRow row, Mutation<T> mutation, int maxPages, int maxReads) { try (Allowance allowance = new Allowance(maxPages, maxReads)) { Mutation.Outcome<T> outcome = mutation.apply(allowance.limit(physical, row).entry());
       Entry after = outcome.entry();
       // a collection that became small is read here, and not by the caller
       return after == null
           ? outcome
           : new Mutation.Outcome<>(outcome.result(), outcome.action(), after.fitting(minElements));
-    } catch (NotInMemory missing) {
-      return null;
-    } finally {
-      source.mayWait = true; // for callers that read the outcome later
-    }
+    } catch (PageMiss missing) { return null; }
   }
 
   /** An entry whose pages are read from a snapshot. */
@@ -233,7 +235,7 @@ public final class TreePages implements PageSources, NewTrees {
       TreeElements tree = (TreeElements) current.elements();
       snapshot = table.snapshot();
 
-      source = new Source(physical, tree.collection(), snapshot);
+      source = new Source(physical, tree.collection(), snapshot, null);
       entry = current.with(tree.from(this));
     }
 
@@ -276,14 +278,9 @@ public final class TreePages implements PageSources, NewTrees {
     private final Key physical;
     private final long collection;
     private final Table.@Nullable Snapshot asOf;
-    private volatile boolean closed;
-    private volatile boolean mayWait = true;
+    private final @Nullable Allowance allowance; private volatile boolean closed;
 
-    // The limits while it may not wait.
-    private int pagesLeft;
-    private int readsLeft;
-
-    Source(Key physical, long collection, Table.@Nullable Snapshot asOf) {
+Source(Key physical, long collection, Table.@Nullable Snapshot asOf, @Nullable Allowance allowance) { this.allowance = allowance;
       this.physical = physical;
       this.collection = collection;
       this.asOf = asOf;
@@ -295,15 +292,14 @@ public final class TreePages implements PageSources, NewTrees {
         throw new IllegalStateException("a page is read after the row was given back");
       }
       Page cached = cache.get(id);
-      if (!mayWait && (pagesLeft-- == 0 || (cached == null && readsLeft-- == 0))) {
-        throw new NotInMemory();
-      }
+      if (allowance != null) { allowance.take(cached != null); }
       return cached != null ? cached : read(id);
     }
 
     @Override
     public Runnable pin() {
-      throw new IllegalStateException("these pages can only be read under the lock of their row");
+      if (allowance != null && allowance.isOpen) { throw new PageMiss(); // a thread of the store has a snapshot
+} throw new IllegalStateException("these pages can only be read under the lock of their row");
     }
 
     /** A collection is unreadable if one of its pages is. */

@@ -1,5 +1,6 @@
 package dev.rondo.storage.rows;
 
+import dev.rondo.storage.pages.PageMiss;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.change.DatabaseMap;
 import dev.rondo.storage.change.PhysicalDatabases;
@@ -37,7 +38,7 @@ public final class RowOperations {
 
   private static final int MAX_RACES = 8;
 
-  /** A change of a large collection that uses more pages takes too long for an event loop. */
+  /** Work on large collections that uses more pages takes too long for an event loop. */
   private static final int MAX_PAGES_AT_ONCE = 64;
 
   /** Enough pages for one element. Reading them before the lock would apply its change twice. */
@@ -80,8 +81,8 @@ public final class RowOperations {
    * Reads a row.
    *
    * @param borrows whether the entry may be {@linkplain Entry#isBorrowed borrowed}
-   */
-  public @Nullable StoredRow readInMemory(Key key, boolean needsElements, boolean borrows) {
+ * @param isRestartable whether using it may throw a {@link PageMiss}
+ */ public @Nullable StoredRow readInMemory(Key key, boolean needsElements, boolean borrows, boolean isRestartable) {
     int stripe = StripedLocks.stripeOf(key);
     if (StripedLocks.isChanging(locks.version(stripe))) {
       return readLocked(key, stripe, needsElements);
@@ -92,7 +93,7 @@ public final class RowOperations {
       StoredRow row = lookup.inMemory(physical, needsElements, borrows);
       // ids of emptied databases are used again: with an old map the result may be another row
       if (map == databases.current()) {
-        return inMemory(row);
+        return isRestartable && row != null && TreePages.needsPages(row) ? pages.allowCached(MAX_PAGES_AT_ONCE).limit(physical, row) : inMemory(row);
       }
     }
   }
@@ -334,7 +335,7 @@ public final class RowOperations {
 
   public <T extends @Nullable Object> @Nullable Result<T> transactInMemory(
       Set<Key> named, StoreTransaction<T> work) {
-    return transact(named, work, Map.of(), false);
+    try { return transact(named, work, Map.of(), false); } catch (PageMiss again) { return null; }
   }
 
   public <T extends @Nullable Object> T transactAnywhere(Set<Key> named, StoreTransaction<T> work) {
@@ -360,18 +361,18 @@ public final class RowOperations {
     }
 
     try {
-      Map<Key, StoredRow> base = new HashMap<>();
+      Map<Key, StoredRow> base = new HashMap<>(); TreePages.Allowance allowance = pages.allowCached(MAX_PAGES_AT_ONCE);
       for (Key key : named) {
         Key physical = databases.physical(key);
         StoredRow row = rowUnderLock(physical, true, loaded.get(key), diskUnderLock, false);
-        if (row == null || (loaded.isEmpty() && TreePages.needsPages(row))) {
+        if (row == null || (loaded.isEmpty() && TreePages.needsPages(row) && !work.isRestartable())) {
           return null;
         }
-        base.put(physical, row);
+        base.put(physical, loaded.isEmpty() ? allowance.limit(physical, row) : row);
       }
       StagedRows transaction = new StagedRows(new Named(base), databases.current(), false);
       T result = work.run(transaction);
-      publisher.publish(stripes, transaction.operations());
+      allowance.close(); publisher.publish(stripes, transaction.operations());
       work.applied();
       return new Result<>(result);
     } finally {

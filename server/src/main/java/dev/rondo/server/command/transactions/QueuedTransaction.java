@@ -1,5 +1,7 @@
 package dev.rondo.server.command.transactions;
 
+import java.util.BitSet;
+import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
@@ -102,7 +104,7 @@ public final class QueuedTransaction {
   private final int database;
   private final List<Queued> commands;
   private final WatchedKeys watched;
-  private final Set<Key> keys;
+  private final Set<Key> keys; private final boolean onlyUsesKeys;
   private final Set<Key> writtenKeys = new LinkedHashSet<>();
 
   /**
@@ -113,13 +115,13 @@ public final class QueuedTransaction {
     this.commands = List.copyOf(commands);
     this.watched = watched;
     this.keys = new LinkedHashSet<>(watched.keys());
-    for (Queued queued : commands) {
-      List<Key> named = queued.keys(database);
+    boolean allHaveKeys = true; for (Queued queued : commands) {
+      List<Key> named = queued.keys(database); allHaveKeys &= !named.isEmpty() && queued.spec().group() != CommandGroup.PUBSUB;
       keys.addAll(named);
       if (queued.spec().changesData()) {
         writtenKeys.addAll(named);
       }
-    }
+    } this.onlyUsesKeys = allHaveKeys;
   }
 
   /** What a session has queued and watches. */
@@ -243,7 +245,7 @@ public final class QueuedTransaction {
             .anyMatch(queued -> queued.command().mayWrite() && !queued.spec().publishes());
     Transaction<Optional<Replies>> work =
         Transaction.of(
-                mayWrite ? Transaction.Kind.ISOLATED : Transaction.Kind.READS_AS_WRITER, run::work)
+                mayWrite ? Transaction.Kind.ISOLATED : Transaction.Kind.READS_AS_WRITER, run)
             .by(session.caching().origin(), session.retryGuard(), null)
             .behind(session.fence());
     if (runner != null) {
@@ -256,7 +258,7 @@ public final class QueuedTransaction {
   }
 
   /** One run; a completion, so that unused replies are released. */
-  private final class Run implements Completion<Optional<Replies>> {
+  private final class Run implements Transaction<Optional<Replies>>, Completion<Optional<Replies>> {
     private final CommandContext context;
     private final Session session;
     private final Keyspace keyspace;
@@ -266,7 +268,12 @@ public final class QueuedTransaction {
     private final Completion<Optional<Replies>> done;
     private final int firstDatabase;
     private final List<Runnable> afterCommit = new ArrayList<>(0);
-    private @Nullable ReplyBuffer written;
+    
+
+/** The indexes of the commands that any run has completed. */
+private final BitSet completed = new BitSet();
+
+private @Nullable ReplyBuffer written;
 
     Run(
         CommandContext context,
@@ -286,7 +293,10 @@ public final class QueuedTransaction {
       this.firstDatabase = session.database();
     }
 
-    Optional<Replies> work(Transaction.View view) {
+    /** Commands on the state of the client or the node would take effect twice. */
+@Override public boolean isRestartable() { return runner == null && onlyUsesKeys; }
+
+@Override public Optional<Replies> run(Transaction.View view) {
       release();
       afterCommit.clear();
       session.database(firstDatabase); // an earlier run may have selected another
@@ -331,7 +341,7 @@ public final class QueuedTransaction {
             new TransactionKeyspace(view, keyspace.replicas(), this::defer);
         Denial denial = queued.denial();
         if (denial == null) {
-          view.runPart(() -> context.run(queued.command(), session, inside, consistency, target));
+          inside.hasReported(isRestartable() && completed.get(lengths.size())); view.runPart(() -> { context.run(queued.command(), session, inside, consistency, target); completed.set(lengths.size()); });
         } else {
           context.checks().access().refused(session, denial, Context.MULTI);
           context.refuse(queued.command(), new CommandException(denial.replyInExec()), target);

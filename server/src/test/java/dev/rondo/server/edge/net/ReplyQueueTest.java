@@ -75,4 +75,9 @@ final class ReplyQueueTest {
     queue.give(waits, text("popped"));
     assertThat(written()).containsExactly("+push", "+popped");
   }
+
+@Test void messageFollowsTheLateConfirmationOfItsSubscription() {
+ReplyQueue.Place place = place(); queue.reserve(place, true); session.subscriptions().awaitsConfirmation(true);
+queue.push(text("message")); place.unmute(); queue.give(place, text("subscribed"));
+assertThat(written()).containsExactly("+subscribed", "+message"); }
 }
