@@ -83,7 +83,7 @@ private static final class Scene {
 
 }
 
-private static void onThreeNodes(Consumer<Scene> scenario) { Seeds.run(Seeds.count(1, 20), simulation -> scenario.accept(new Scene(FormedRings.formed(new SimCluster(simulation, 3, 3, true, 0))))); }
+private static void onThreeNodes(Consumer<Scene> scenario) { Seeds.run(Seeds.count(1, 20), simulation -> scenario.accept(new Scene(SimCluster.of(simulation, 3).seeds(3).formed()))); }
 
 private static Scene started(SimCluster cluster) { cluster.members.forEach(SimMember::start); cluster.awaitService(LIMIT); Scene s = new Scene(cluster); s.chatter(1000); return s; }
 
@@ -164,7 +164,7 @@ private static Scene started(SimCluster cluster) { cluster.members.forEach(SimMe
   @Test
   void otherRegionsGetEverything() {
     Seeds.run(1, simulation -> {
-      Scene s = started(SimCluster.inCentres(simulation, 4, List.of("east", "west")));
+      Scene s = started(SimCluster.of(simulation, 4).seeds(2).centres(List.of("east", "west")).build());
       assertThat(s.chatter(300)).hasSameElementsAs(s.cluster.in("west").stream().map(each -> each.machine.address()).toList());
     });
   }
@@ -172,7 +172,7 @@ private static Scene started(SimCluster cluster) { cluster.members.forEach(SimMe
   @Test
   void allNodesGetEverythingDuringAnUpgrade() {
     Seeds.run(1, simulation -> {
-      SimCluster mixed = new SimCluster(simulation, 3, 3, true, 0);
+      SimCluster mixed = SimCluster.of(simulation, 3).seeds(3).build();
       mixed.member(2).protocolVersion = ClusterVersion.PREVIOUS;
       Scene s = started(mixed);
       assertThat(s.chatter(300)).hasSize(2);
