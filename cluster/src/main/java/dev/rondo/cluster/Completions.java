@@ -76,7 +76,10 @@ public final class Completions {
         return done.borrows();
       }
 
-@Override public boolean isRestartable() { return done.isRestartable(); }
+      @Override
+      public boolean mayReadAgain() {
+        return done.mayReadAgain();
+      }
 
       @Override
       public boolean isAbandoned() {

@@ -11,8 +11,8 @@ public enum Feature {
   /** LOCAL levels use the leases of their region, and their writes cross the WAN once. */
   REGIONS(11),
 
-/** Messages and keyspace events go only to the nodes whose leased filter they pass. */
-CHANNEL_FILTERS(11),
+  /** Messages and keyspace events go only to the nodes whose leased filter they pass. */
+  CHANNEL_FILTERS(11),
   /** Changes of users have version vectors, so that concurrent ones undo no revocation. */
   USER_VERSIONS(11),
   /** Data directories have on-disk format 10. */

@@ -26,10 +26,16 @@ public interface Completion<T extends @Nullable Object> {
     return false;
   }
 
-  /** Whether {@link #success} has no effect before it has read all that it needs of a large collection. The store may then abandon it with an error, and call it again on a thread that may wait for the disk. */
-default boolean isRestartable() { return false; }
+  /**
+   * Whether {@link #success} has no effect before it has read all that it needs of a large
+   * collection. The store may then abandon it with an error, and call it again on a thread that may
+   * wait for the disk.
+   */
+  default boolean mayReadAgain() {
+    return false;
+  }
 
-/** Whether nobody waits for the result any more. A read that has not started may fail then. */
+  /** Whether nobody waits for the result any more. A read that has not started may fail then. */
   default boolean isAbandoned() {
     return false;
   }

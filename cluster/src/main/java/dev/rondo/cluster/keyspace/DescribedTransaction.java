@@ -17,5 +17,8 @@ record DescribedTransaction<T extends @Nullable Object>(
     return work.run(view);
   }
 
-@Override public boolean isRestartable() { return work.isRestartable(); }
+  @Override
+  public boolean isRestartable() {
+    return work.isRestartable();
+  }
 }

@@ -17,8 +17,10 @@ public interface Transaction<T extends @Nullable Object> {
   /** Does the work on this view of the keys. */
   T run(View view);
 
-/** See {@link StoreTransaction#isRestartable}. */
-default boolean isRestartable() { return false; }
+  /** See {@link StoreTransaction#isRestartable}. */
+  default boolean isRestartable() {
+    return false;
+  }
 
   /** The client of this node that requested it; 0 when that does not matter. */
   default long origin() {

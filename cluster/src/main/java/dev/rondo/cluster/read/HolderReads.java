@@ -105,7 +105,10 @@ public final class HolderReads {
       return done.borrows();
     }
 
-@Override public boolean isRestartable() { return done.isRestartable(); }
+    @Override
+    public boolean mayReadAgain() {
+      return done.mayReadAgain();
+    }
 
     @Override
     public boolean isAbandoned() {

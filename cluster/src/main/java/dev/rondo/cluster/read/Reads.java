@@ -195,7 +195,10 @@ public final class Reads {
             return done.borrows();
           }
 
-@Override public boolean isRestartable() { return done.isRestartable(); }
+          @Override
+          public boolean mayReadAgain() {
+            return done.mayReadAgain();
+          }
 
           @Override
           public boolean isAbandoned() {

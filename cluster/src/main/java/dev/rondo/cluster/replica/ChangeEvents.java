@@ -63,5 +63,12 @@ final class ChangeEvents {
         && fields.fieldExpiries().firstMillis() < nowMillis;
   }
 
-private static boolean replaces(List<KeyEvent> events) { for (KeyEvent event : events) { if (event.replaces()) { return true; } } return false; }
+  private static boolean replaces(List<KeyEvent> events) {
+    for (KeyEvent event : events) {
+      if (event.replaces()) {
+        return true;
+      }
+    }
+    return false;
+  }
 }

@@ -65,7 +65,10 @@ final class LocalKeyspace implements Keyspace {
             return done.borrows();
           }
 
-@Override public boolean isRestartable() { return done.isRestartable(); }
+          @Override
+          public boolean mayReadAgain() {
+            return done.mayReadAgain();
+          }
 
           @Override
           public void failure(Throwable cause) {
@@ -142,7 +145,9 @@ final class LocalKeyspace implements Keyspace {
                 .run(work);
     Completion<T> last =
         claims.repeating(done, NO_DEADLINE, then -> transactLocally(keys, work, then));
-    new RowTransaction<>(replica, keys, run, work.origin(), last).restartable(work.isRestartable()).start();
+    new RowTransaction<>(replica, keys, run, work.origin(), last)
+        .restartable(work.isRestartable())
+        .start();
   }
 
   @Override

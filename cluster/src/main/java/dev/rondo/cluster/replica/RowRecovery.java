@@ -82,7 +82,10 @@ final class RowRecovery {
             return done.borrows();
           }
 
-@Override public boolean isRestartable() { return done.isRestartable(); }
+          @Override
+          public boolean mayReadAgain() {
+            return done.mayReadAgain();
+          }
 
           @Override
           public boolean isAbandoned() {

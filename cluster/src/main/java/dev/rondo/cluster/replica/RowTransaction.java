@@ -30,7 +30,8 @@ final class RowTransaction<T extends @Nullable Object>
   private final long origin;
   private final Completion<T> done;
   private final Set<Key> recovered = new HashSet<>();
-  private @Nullable Attempt last; private boolean isRestartable;
+  private @Nullable Attempt last;
+  private boolean isRestartable;
 
   /** Its element of the {@link EventQueue}; null if it has no events. */
   private @Nullable Runnable publication;
@@ -52,11 +53,17 @@ final class RowTransaction<T extends @Nullable Object>
     this.done = done;
   }
 
-  RowTransaction<T> restartable(boolean restartable) { isRestartable = restartable; return this; }
+  RowTransaction<T> restartable(boolean restartable) {
+    isRestartable = restartable;
+    return this;
+  }
 
-@Override public boolean isRestartable() { return isRestartable; }
+  @Override
+  public boolean isRestartable() {
+    return isRestartable;
+  }
 
-void start() {
+  void start() {
     if (keys == null) {
       replica.store().transactExclusively(this, this);
     } else {

@@ -123,7 +123,9 @@ public final class VersionWriter {
             new TransactionView(
                     replica, names, attempt, nowMillis, permit, new ChangedKeys(guard), work)
                 .runReplicated(work);
-    new RowTransaction<>(replica, keys, run, work.origin(), done).restartable(work.isRestartable()).start();
+    new RowTransaction<>(replica, keys, run, work.origin(), done)
+        .restartable(work.isRestartable())
+        .start();
   }
 
   /**

@@ -239,7 +239,10 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     if (versioning.generations().applyTo(head)) {
       written = withGenerations(head, edit, written);
     }
-    checkBallot(head, written); if (observed) { events = ChangeEvents.of(view, change, written, nowMillis); }
+    checkBallot(head, written);
+    if (observed) {
+      events = ChangeEvents.of(view, change, written, nowMillis);
+    }
     return Outcome.put(change.result(), written);
   }
 

@@ -13,6 +13,8 @@ public interface EnclosingTransaction {
    */
   void afterCommit(Runnable task, long bytes);
 
-/** Whether an earlier run of the transaction has counted the command, and shown it to monitors. */
-boolean hasReported();
+  /**
+   * Whether an earlier run of the transaction has counted the command, and shown it to monitors.
+   */
+  boolean hasReported();
 }

@@ -246,11 +246,21 @@ public final class Invocation {
     }
     String error = ErrorReplies.textOf(cause);
     out.error(Bytes.of(error));
-    report(error); }
+    report(error);
+  }
 
-private void report(@Nullable String error) { long nanos = elapsedNanos(); if (!isReported()) { context.reports().completed(this, nanos, error); } }
+  private void report(@Nullable String error) {
+    long nanos = elapsedNanos();
+    if (!isReported()) {
+      context.reports().completed(this, nanos, error);
+    }
+  }
 
-private boolean isReported() { return !mayWait() && keyspace instanceof EnclosingTransaction transaction && transaction.hasReported(); }
+  private boolean isReported() {
+    return !mayWait()
+        && keyspace instanceof EnclosingTransaction transaction
+        && transaction.hasReported();
+  }
 
   private long elapsedNanos() {
     return session.stopwatch().end(context.reports().nanoClock()) - startedNanos;
@@ -279,7 +289,8 @@ private boolean isReported() { return !mayWait() && keyspace instanceof Enclosin
   @SuppressWarnings("NullAway") // takes null: the checker ignores type arguments
   private final class EntryAnswer extends Answer<@Nullable Entry> {
     private final @Nullable Key key;
-    private final @Nullable Function<Entry, LongReply> inParts; private boolean isCounted;
+    private final @Nullable Function<Entry, LongReply> inParts;
+    private boolean isCounted;
 
     /**
      * @param key for {@code keymiss}; null for none
@@ -293,15 +304,24 @@ private boolean isReported() { return !mayWait() && keyspace instanceof Enclosin
       this.inParts = inParts;
     }
 
-/** The end of a turn would let later commands overtake the second read. */
-@Override public boolean isRestartable() { return turn == null; }
+    /** The end of a turn would let later commands overtake the second read. */
+    @Override
+    public boolean mayReadAgain() {
+      return turn == null;
+    }
 
-private void count(boolean found) { if (!isCounted) { isCounted = true; noteLookup(found); } }
+    private void count(boolean found) {
+      if (!isCounted) {
+        isCounted = true;
+        noteLookup(found);
+      }
+    }
 
     @Override
     public void success(@Nullable Entry entry) {
       if (entry != null && inParts != null && ReplyStream.isLong(entry, Integer.MAX_VALUE)) {
-        count(true); replyLong(entry.owned(), inParts); // a sparse string is small, and its reply is long
+        count(true);
+        replyLong(entry.owned(), inParts); // a sparse string is small, and its reply is long
       } else if (entry != null && entry.isTemporary()) {
         replyEncodedNow(out -> accept(entry, out));
       } else {
@@ -380,7 +400,9 @@ private void count(boolean found) { if (!isCounted) { isCounted = true; noteLook
 
   /** Counts a look-up of a key for the statistics; {@link #read} does it by itself. */
   public void noteLookup(boolean found) {
-    if (!isReported()) { context.reports().observer().lookedUp(found); }
+    if (!isReported()) {
+      context.reports().observer().lookedUp(found);
+    }
   }
 
   /** Changes a key and answers with the result. */

@@ -64,10 +64,8 @@ import dev.rondo.server.edge.tls.Tls;
 import dev.rondo.server.feature.blocking.AwaitedKeys;
 import dev.rondo.server.feature.blocking.BlockedClients;
 import dev.rondo.server.feature.events.KeyspaceNotifications;
-
 import dev.rondo.server.routing.ClusterRouting;
 import dev.rondo.server.routing.DirectRouting;
-
 import dev.rondo.server.routing.FanOutKeyspace;
 import dev.rondo.server.routing.ForwardService;
 import dev.rondo.server.routing.KeyspaceService;
@@ -128,7 +126,8 @@ final class ClusterMember implements OtherNodes {
   private final MetadataExchange exchange;
   private final SharedUsers sharedUsers;
   private final MemberExpiries expiries;
-  private final SubscriberService subscribers; private final KeyspaceNotifications notifications;
+  private final SubscriberService subscribers;
+  private final KeyspaceNotifications notifications;
   private final AwaitedKeys awaited;
   private final RemoteTracking remoteTracking;
   private final SlotMoves slotMoves;
@@ -177,7 +176,8 @@ final class ClusterMember implements OtherNodes {
     this.settings =
         new ClusterWideSettings(config, node, metadata, exchange, sharedUsers, scheduler);
     this.expiries = new MemberExpiries(node, replica, config, clock);
-    this.subscribers = new SubscriberService(peers, clients.subscriptions()); this.notifications =
+    this.subscribers = new SubscriberService(peers, clients.subscriptions());
+    this.notifications =
         new KeyspaceNotifications(
             clients.subscriptions(), subscribers.newEventBroadcast(), expiries);
     this.awaited = new AwaitedKeys(scheduler, replica);

@@ -1,16 +1,16 @@
 package dev.rondo.server.routing;
 
-import java.util.stream.Stream;
-import dev.rondo.server.session.SubscriptionKind;
-import dev.rondo.server.session.Subscriptions;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.redis.syntax.GlobPattern;
-import java.util.LinkedHashSet;
+import dev.rondo.server.session.SubscriptionKind;
+import dev.rondo.server.session.Subscriptions;
 import java.util.Collection;
-import java.util.TreeMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The channels and patterns that have subscribers on one node. Immutable. */
 final class ChannelFilter {
@@ -27,7 +27,9 @@ final class ChannelFilter {
   private final Set<String> channels;
   private final Map<String, GlobPattern> patterns = new TreeMap<>();
 
-  /** @param channels includes shard channels */
+  /**
+   * @param channels includes shard channels
+   */
   ChannelFilter(Collection<String> channels, Collection<String> patterns) {
     this.channels = new LinkedHashSet<>(channels);
     patterns.forEach(name -> this.patterns.put(name, GlobPattern.compile(Bytes.of(name))));
@@ -36,15 +38,19 @@ final class ChannelFilter {
   /** A filter that covers all subscriptions that exist throughout this call. */
   static ChannelFilter of(Subscriptions all) {
     List<String> channels =
-        Stream.concat(all.names(SubscriptionKind.CHANNEL), all.names(SubscriptionKind.SHARD_CHANNEL))
-            .limit(MAX_CHANNELS + 1L).toList();
+        Stream.concat(
+                all.names(SubscriptionKind.CHANNEL), all.names(SubscriptionKind.SHARD_CHANNEL))
+            .limit(MAX_CHANNELS + 1L)
+            .toList();
     List<String> patterns = all.names(SubscriptionKind.PATTERN).limit(MAX_PATTERNS + 1L).toList();
     return fits(channels, MAX_CHANNELS) && fits(patterns, MAX_PATTERNS)
-        ? new ChannelFilter(channels, patterns) : EVERYTHING;
+        ? new ChannelFilter(channels, patterns)
+        : EVERYTHING;
   }
 
   private static boolean fits(List<String> names, int maxNames) {
-    return names.size() <= maxNames && names.stream().allMatch(name -> name.length() <= MAX_NAME_BYTES);
+    return names.size() <= maxNames
+        && names.stream().allMatch(name -> name.length() <= MAX_NAME_BYTES);
   }
 
   List<String> channels() {
@@ -57,7 +63,8 @@ final class ChannelFilter {
 
   /** Whether a message on a channel may have a subscriber. */
   boolean passes(byte[] channel) {
-    if (passesEverything() || (channel.length <= MAX_NAME_BYTES && channels.contains(Bytes.text(channel)))) {
+    if (passesEverything()
+        || (channel.length <= MAX_NAME_BYTES && channels.contains(Bytes.text(channel)))) {
       return true;
     }
     for (GlobPattern pattern : patterns.values()) {
@@ -68,11 +75,20 @@ final class ChannelFilter {
     return false;
   }
 
-  boolean passesAny(List<byte[]> names) { for (byte[] name : names) { if (passes(name)) { return true; } } return false; }
+  boolean passesAny(List<byte[]> names) {
+    for (byte[] name : names) {
+      if (passes(name)) {
+        return true;
+      }
+    }
+    return false;
+  }
 
-/** Whether all messages of a subscription pass. */
+  /** Whether all messages of a subscription pass. */
   boolean covers(SubscriptionKind kind, String name) {
-    return kind == SubscriptionKind.PATTERN ? passesEverything() || patterns.containsKey(name) : passes(Bytes.of(name));
+    return kind == SubscriptionKind.PATTERN
+        ? passesEverything() || patterns.containsKey(name)
+        : passes(Bytes.of(name));
   }
 
   private boolean passesEverything() {

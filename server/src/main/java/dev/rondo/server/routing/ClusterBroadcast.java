@@ -12,21 +12,36 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Sends published messages to the other live nodes that may have a subscriber, each once, and asks them for their subscribers.
- * Messages of one thread reach a node in their order. Thread-safe.
+ * Sends published messages to the other live nodes that may have a subscriber, each once, and asks
+ * them for their subscribers. Messages of one thread reach a node in their order. Thread-safe.
  */
 final class ClusterBroadcast implements Broadcast {
 
-  private final Peers peers; private final HeldFilters held; private final GrantedFilters granted;
+  private final Peers peers;
+  private final HeldFilters held;
+  private final GrantedFilters granted;
 
-  ClusterBroadcast(Peers peers, HeldFilters held, GrantedFilters granted) {this.peers = peers; this.held = held; this.granted = granted;}
+  ClusterBroadcast(Peers peers, HeldFilters held, GrantedFilters granted) {
+    this.peers = peers;
+    this.held = held;
+    this.granted = granted;
+  }
 
   @Override
   public void toOtherNodes(SubscriptionKind kind, byte[] channel, byte[] message) {
-    List<NodeId> nodes = peers.state().liveOthers().stream().filter(node -> held.forMessageTo(node).passes(channel)).toList();
-if (!nodes.isEmpty()) { peers.tell(nodes, new ForwardRequest.Publish(kind, channel, message), missed -> {}); } }
+    List<NodeId> nodes =
+        peers.state().liveOthers().stream()
+            .filter(node -> held.forMessageTo(node).passes(channel))
+            .toList();
+    if (!nodes.isEmpty()) {
+      peers.tell(nodes, new ForwardRequest.Publish(kind, channel, message), missed -> {});
+    }
+  }
 
-@Override public void whenSubscribed(SubscriptionKind kind, List<String> names, Runnable task) { granted.whenCovered(kind, names, task); }
+  @Override
+  public void whenSubscribed(SubscriptionKind kind, List<String> names, Runnable task) {
+    granted.whenCovered(kind, names, task);
+  }
 
   /** Any cheap question will do: it is answered after the messages before it. */
   @Override

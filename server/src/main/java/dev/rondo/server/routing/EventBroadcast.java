@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends notifications to the other live nodes that may have a subscriber, in batches and in their order; see {@link Outbox}.
- * Thread-safe.
+ * Sends notifications to the other live nodes that may have a subscriber, in batches and in their
+ * order; see {@link Outbox}. Thread-safe.
  */
 final class EventBroadcast implements RemoteSubscribers {
   private static final Logger LOG = LoggerFactory.getLogger(EventBroadcast.class);
@@ -23,16 +23,25 @@ final class EventBroadcast implements RemoteSubscribers {
           ForwardRequest.Events::new, event -> EVENT_BYTES + event.key().bytes().length);
 
   private final ClusterState state;
-  private final Forwarder forwarder; private final HeldFilters filters;
+  private final Forwarder forwarder;
+  private final HeldFilters filters;
   private final Map<NodeId, Outbox<KeyNotification>> outboxes = new ConcurrentHashMap<>();
 
-  EventBroadcast(ClusterState state, Forwarder forwarder, HeldFilters filters) {this.state = state; this.forwarder = forwarder; this.filters = filters;}
+  EventBroadcast(ClusterState state, Forwarder forwarder, HeldFilters filters) {
+    this.state = state;
+    this.forwarder = forwarder;
+    this.filters = filters;
+  }
 
   @Override
   public void send(KeyNotification notification) {
     List<NodeId> others = state.liveOthers();
     List<byte[]> channels = notification.channels();
-for (NodeId node : others) { if (filters.forMessageTo(node).passesAny(channels)) { outboxes.computeIfAbsent(node, this::outbox).add(notification); } }
+    for (NodeId node : others) {
+      if (filters.forMessageTo(node).passesAny(channels)) {
+        outboxes.computeIfAbsent(node, this::outbox).add(notification);
+      }
+    }
     if (outboxes.size() > others.size()) {
       // a member that is only unreachable keeps its outbox, and so the order of its events
       outboxes.keySet().removeIf(node -> state.addressOf(node) == null);

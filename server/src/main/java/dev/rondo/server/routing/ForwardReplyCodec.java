@@ -126,15 +126,25 @@ final class ForwardReplyCodec {
     return number;
   }
 
-  static byte[] filter(ChannelFilter filter) { FieldWriter out = begin();
-out.list(filter.channels(), name -> out.bytes(Bytes.of(name)));
-return out.list(filter.patterns(), name -> out.bytes(Bytes.of(name))).done(); }
+  static byte[] filter(ChannelFilter filter) {
+    FieldWriter out = begin();
+    out.list(filter.channels(), name -> out.bytes(Bytes.of(name)));
+    return out.list(filter.patterns(), name -> out.bytes(Bytes.of(name))).done();
+  }
 
-static ChannelFilter decodeFilter(byte[] bytes) { return decode(bytes, in -> new ChannelFilter(names(in, ChannelFilter.MAX_CHANNELS), names(in, ChannelFilter.MAX_PATTERNS))); }
+  static ChannelFilter decodeFilter(byte[] bytes) {
+    return decode(
+        bytes,
+        in ->
+            new ChannelFilter(
+                names(in, ChannelFilter.MAX_CHANNELS), names(in, ChannelFilter.MAX_PATTERNS)));
+  }
 
-private static List<String> names(FieldReader in, int maxNames) { return in.list(1, maxNames, () -> Bytes.text(in.bytes(ChannelFilter.MAX_NAME_BYTES))); }
+  private static List<String> names(FieldReader in, int maxNames) {
+    return in.list(1, maxNames, () -> Bytes.text(in.bytes(ChannelFilter.MAX_NAME_BYTES)));
+  }
 
-/** Numbers by name. */
+  /** Numbers by name. */
   static byte[] counts(Map<String, Long> counts) {
     FieldWriter out = begin().varint(counts.size());
     counts.forEach((name, count) -> out.bytes(Bytes.of(name)).varint(count));

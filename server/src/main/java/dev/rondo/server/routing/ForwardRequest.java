@@ -313,14 +313,22 @@ sealed interface ForwardRequest {
   }
 
   /** Asks for a lease on the node's {@link ChannelFilter}; answered with the filter. */
-record LeaseFilter(NodeId holder) implements ForwardRequest {
-static final Kind<LeaseFilter, RequestReader> KIND = new Kind<>(80, (m, out) -> out.i64(m.holder.actor()), in -> new LeaseFilter(new NodeId(in.i64()))); }
+  record LeaseFilter(NodeId holder) implements ForwardRequest {
+    static final Kind<LeaseFilter, RequestReader> KIND =
+        new Kind<>(
+            80, (m, out) -> out.i64(m.holder.actor()), in -> new LeaseFilter(new NodeId(in.i64())));
+  }
 
-/** Ends the leases on the sender's filter; answered with nothing. */
-record RevokeFilter(NodeId grantor) implements ForwardRequest {
-static final Kind<RevokeFilter, RequestReader> KIND = new Kind<>(81, (m, out) -> out.i64(m.grantor.actor()), in -> new RevokeFilter(new NodeId(in.i64()))); }
+  /** Ends the leases on the sender's filter; answered with nothing. */
+  record RevokeFilter(NodeId grantor) implements ForwardRequest {
+    static final Kind<RevokeFilter, RequestReader> KIND =
+        new Kind<>(
+            81,
+            (m, out) -> out.i64(m.grantor.actor()),
+            in -> new RevokeFilter(new NodeId(in.i64())));
+  }
 
-/** Keyspace notifications for the node's subscribers; no answer. */
+  /** Keyspace notifications for the node's subscribers; no answer. */
   record Events(List<KeyNotification> notifications) implements ForwardRequest {
     static final Kind<Events, RequestReader> KIND =
         new Kind<>(

@@ -1,17 +1,17 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.server.session.SubscriptionKind;
-import dev.rondo.server.session.Subscriptions;
-import org.jspecify.annotations.Nullable;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.AllOf;
-import dev.rondo.storage.Done;
-import dev.rondo.storage.Completion;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import com.google.errorprone.annotations.concurrent.GuardedBy;
-import java.util.concurrent.TimeUnit;
+import dev.rondo.server.session.SubscriptionKind;
+import dev.rondo.server.session.Subscriptions;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The leases on this node's {@link ChannelFilter} that other nodes may hold. A new subscription is
@@ -26,7 +26,8 @@ final class GrantedFilters {
   private final Subscriptions subscriptions;
 
   /** A node that missed a renewal uses its previous filter, so each has up to four. */
-  @GuardedBy("this") private final List<Grant> grants = new ArrayList<>();
+  @GuardedBy("this")
+  private final List<Grant> grants = new ArrayList<>();
 
   GrantedFilters(Peers peers, Subscriptions subscriptions) {
     this.peers = peers;
@@ -43,10 +44,15 @@ final class GrantedFilters {
     return filter;
   }
 
-  /** Runs a task once no node filters out the messages of some subscriptions, which must exist already. */
+  /**
+   * Runs a task once no node filters out the messages of some subscriptions, which must exist
+   * already.
+   */
   void whenCovered(SubscriptionKind kind, List<String> names, Runnable task) {
-    List<Grant> outdated = valid().stream()
-        .filter(grant -> !names.stream().allMatch(name -> grant.filter.covers(kind, name))).toList();
+    List<Grant> outdated =
+        valid().stream()
+            .filter(grant -> !names.stream().allMatch(name -> grant.filter.covers(kind, name)))
+            .toList();
     AllOf.each(outdated, Grant::revoke, Completions.always(task));
   }
 
@@ -61,11 +67,14 @@ final class GrantedFilters {
     private final long endNanos = peers.nanoTime() + LEASE_NANOS;
 
     /** At most one for each connection. */
-    @GuardedBy("this") private final List<Completion<Done>> waiting = new ArrayList<>();
+    @GuardedBy("this")
+    private final List<Completion<Done>> waiting = new ArrayList<>();
 
     private volatile boolean isRevoked;
 
-    /** @param holder null if it is unknown */
+    /**
+     * @param holder null if it is unknown
+     */
     Grant(@Nullable NodeId holder, ChannelFilter filter) {
       this.holder = holder;
       this.filter = filter;
@@ -85,14 +94,17 @@ final class GrantedFilters {
         end();
       } else if (isFirst) {
         if (holder != null) {
-          peers.tell(List.of(holder), new ForwardRequest.RevokeFilter(peers.state().self()),
+          peers.tell(
+              List.of(holder),
+              new ForwardRequest.RevokeFilter(peers.state().self()),
               missed -> {
                 if (missed.isEmpty()) {
                   end();
                 }
               });
         }
-        peers.after(Math.max(0, TimeUnit.NANOSECONDS.toMillis(endNanos - peers.nanoTime())) + 1, this::end);
+        peers.after(
+            Math.max(0, TimeUnit.NANOSECONDS.toMillis(endNanos - peers.nanoTime())) + 1, this::end);
       }
     }
 

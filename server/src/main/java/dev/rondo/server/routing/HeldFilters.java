@@ -1,14 +1,14 @@
 package dev.rondo.server.routing;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
-import com.google.errorprone.annotations.concurrent.GuardedBy;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The {@link ChannelFilter}s that this node has leased from others, so that it sends them only what
@@ -40,7 +40,9 @@ final class HeldFilters {
       lease = leases.computeIfAbsent(node, absent -> new Lease(now));
     }
     // a SUBSCRIBE must not wait for another region
-    if (lease.countMessage(now) && peers.state().has(Feature.CHANNEL_FILTERS) && peers.state().isNear(node)) {
+    if (lease.countMessage(now)
+        && peers.state().has(Feature.CHANNEL_FILTERS)
+        && peers.state().isNear(node)) {
       renew(node, lease, now);
     }
     return lease.filterAt(now);
@@ -48,7 +50,10 @@ final class HeldFilters {
 
   private void renew(NodeId node, Lease lease, long now) {
     long revocations = lease.revocations();
-    peers.ask(node, new ForwardRequest.LeaseFilter(peers.state().self()), ForwardReplyCodec::decodeFilter,
+    peers.ask(
+        node,
+        new ForwardRequest.LeaseFilter(peers.state().self()),
+        ForwardReplyCodec::decodeFilter,
         Completions.of(
             filter -> lease.granted(filter, now + LEASE_NANOS, revocations),
             cause -> LOG.debug("node {} did not report its channels", node, cause)));
@@ -63,11 +68,20 @@ final class HeldFilters {
   }
 
   private static final class Lease {
-    @GuardedBy("this") private ChannelFilter filter = ChannelFilter.EVERYTHING;
-    @GuardedBy("this") private long endNanos;
-    @GuardedBy("this") private long revocations;
-    @GuardedBy("this") private long countedSinceNanos;
-    @GuardedBy("this") private long messages;
+    @GuardedBy("this")
+    private ChannelFilter filter = ChannelFilter.EVERYTHING;
+
+    @GuardedBy("this")
+    private long endNanos;
+
+    @GuardedBy("this")
+    private long revocations;
+
+    @GuardedBy("this")
+    private long countedSinceNanos;
+
+    @GuardedBy("this")
+    private long messages;
 
     Lease(long now) {
       countedSinceNanos = now;

@@ -1,16 +1,19 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.server.routing.ForwardRequest.RevokeFilter;
-import dev.rondo.server.routing.ForwardRequest.LeaseFilter;
-import dev.rondo.server.feature.events.RemoteSubscribers;
 import dev.rondo.server.command.pubsub.Broadcast;
+import dev.rondo.server.feature.events.RemoteSubscribers;
 import dev.rondo.server.routing.ForwardRequest.Events;
+import dev.rondo.server.routing.ForwardRequest.LeaseFilter;
 import dev.rondo.server.routing.ForwardRequest.Publish;
+import dev.rondo.server.routing.ForwardRequest.RevokeFilter;
 import dev.rondo.server.routing.ForwardRequest.Subscribers;
 import dev.rondo.server.session.Subscriptions;
 import dev.rondo.storage.Completion;
 
-/** Pub/sub between nodes: delivers the messages of other nodes, and creates the senders of this node's. */
+/**
+ * Pub/sub between nodes: delivers the messages of other nodes, and creates the senders of this
+ * node's.
+ */
 public final class SubscriberService implements RequestHandlers.Feature {
   private final Peers peers;
   private final Subscriptions subscriptions;
@@ -34,13 +37,17 @@ public final class SubscriberService implements RequestHandlers.Feature {
     return new EventBroadcast(peers.state(), peers.forwarder(), held);
   }
 
-
   @Override
   public void addHandlers(RequestHandlers table) {
     table
         .notice(Publish.class, m -> subscriptions.publish(m.kind(), m.channel(), m.message()))
         .notice(Events.class, m -> m.notifications().forEach(e -> e.publish(subscriptions)))
-        .on(LeaseFilter.class, (at, asked, done) -> done.success(ForwardReplyCodec.filter(granted.grant(asked.holder())))).notice(RevokeFilter.class, m -> held.revoke(m.grantor())).on(Subscribers.class, (at, asked, done) -> subscribers(asked, done));
+        .on(
+            LeaseFilter.class,
+            (at, asked, done) ->
+                done.success(ForwardReplyCodec.filter(granted.grant(asked.holder()))))
+        .notice(RevokeFilter.class, m -> held.revoke(m.grantor()))
+        .on(Subscribers.class, (at, asked, done) -> subscribers(asked, done));
   }
 
   private void subscribers(Subscribers asked, Completion<byte[]> done) {

@@ -14,7 +14,8 @@ public final class OwnSubscriptions {
   private final Map<SubscriptionKind, Set<String>> names = new EnumMap<>(SubscriptionKind.class);
   private volatile int channels;
   private volatile int patterns;
-  private volatile int shardChannels; private boolean awaitsConfirmation;
+  private volatile int shardChannels;
+  private boolean awaitsConfirmation;
 
   /** Adds a name; false when it exists already. */
   boolean add(SubscriptionKind kind, String name) {
@@ -74,8 +75,14 @@ public final class OwnSubscriptions {
     return channels + patterns + shardChannels > 0;
   }
 
-/** Whether a SUBSCRIBE has taken effect, and is not answered yet. Messages must follow its reply. */
-public boolean awaitsConfirmation() { return awaitsConfirmation; }
+  /**
+   * Whether a SUBSCRIBE has taken effect, and is not answered yet. Messages must follow its reply.
+   */
+  public boolean awaitsConfirmation() {
+    return awaitsConfirmation;
+  }
 
-public void awaitsConfirmation(boolean awaits) { awaitsConfirmation = awaits; }
+  public void awaitsConfirmation(boolean awaits) {
+    awaitsConfirmation = awaits;
+  }
 }

@@ -1,6 +1,5 @@
 package dev.rondo.server.session;
 
-import java.util.stream.Stream;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.redis.syntax.GlobPattern;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -245,6 +245,8 @@ public final class Subscriptions {
     return of(kind).size();
   }
 
-/** The names of a kind that have subscribers. */
-public Stream<String> names(SubscriptionKind kind) { return of(kind).keySet().stream(); }
+  /** The names of a kind that have subscribers. */
+  public Stream<String> names(SubscriptionKind kind) {
+    return of(kind).keySet().stream();
+  }
 }

@@ -69,7 +69,9 @@ final class ForwardCodecTest {
               new KeyNotification(new Key(5, Bytes.of("")), "del", true, true)));
 
   private static final ForwardRequest WATCH = new ForwardRequest.Watch(new NodeId(7));
-  private static final ForwardRequest LEASE = new ForwardRequest.LeaseFilter(new NodeId(7)); private static final ForwardRequest REVOKE = new ForwardRequest.RevokeFilter(new NodeId(7)); private static final ForwardRequest CHANGED =
+  private static final ForwardRequest LEASE = new ForwardRequest.LeaseFilter(new NodeId(7));
+  private static final ForwardRequest REVOKE = new ForwardRequest.RevokeFilter(new NodeId(7));
+  private static final ForwardRequest CHANGED =
       new ForwardRequest.Changed(List.of(Bytes.of("k"), new byte[0]));
 
   private static final ForwardRequest FOR_USER =
@@ -173,7 +175,9 @@ final class ForwardCodecTest {
     assertThat(hex(ForwardCodec.encode(EVENTS)))
         .isEqualTo("0109" + "02" + "0001" + "03736574" + "016b" + "0503" + "0364656c" + "00");
     assertThat(hex(ForwardCodec.encode(WATCH))).isEqualTo("010b" + "0000000000000007");
-    assertThat(hex(ForwardCodec.encode(LEASE))).isEqualTo("0150" + "0000000000000007"); assertThat(hex(ForwardCodec.encode(REVOKE))).isEqualTo("0151" + "0000000000000007"); assertThat(hex(ForwardCodec.encode(CHANGED))).isEqualTo("010c" + "02" + "016b" + "00");
+    assertThat(hex(ForwardCodec.encode(LEASE))).isEqualTo("0150" + "0000000000000007");
+    assertThat(hex(ForwardCodec.encode(REVOKE))).isEqualTo("0151" + "0000000000000007");
+    assertThat(hex(ForwardCodec.encode(CHANGED))).isEqualTo("010c" + "02" + "016b" + "00");
     assertThat(hex(ForwardCodec.encode(SUBSCRIBERS))).isEqualTo("010f02" + "02" + "02612a" + "00");
     assertThat(hex(ForwardCodec.encode(new ForwardRequest.PushMetadata(new byte[] {7}))))
         .isEqualTo("0132" + "01" + "07");
@@ -206,7 +210,9 @@ final class ForwardCodecTest {
             PUBLISH,
             AWAIT,
             EVENTS,
-            WATCH, LEASE, REVOKE,
+            WATCH,
+            LEASE,
+            REVOKE,
             CHANGED,
             SUBSCRIBERS,
             new ForwardRequest.PushMetadata(new byte[] {7}),

@@ -64,7 +64,8 @@ final class FrontEnd implements AutoCloseable {
   final RecordingObserver observer = new RecordingObserver();
   final Subscriptions subscriptions = new Subscriptions();
   final Session session;
-  final Peers peers; final SubscriberService subscribers;
+  final Peers peers;
+  final SubscriberService subscribers;
   final Replica replica;
   final Requests requests;
   final ReplicatedKeyspace coordinator;
@@ -96,7 +97,8 @@ final class FrontEnd implements AutoCloseable {
     DirectNetwork.Link link = cluster.network.linkOf(id);
     Timers timers = new Timers(cluster.nanos::get, () -> {});
     peers = new Peers(state, link, cluster, cluster.nanos::get, RoutingSettings.DEFAULT);
-    subscribers = new SubscriberService(peers, subscriptions); requests = new Requests(link, cluster.nanos::get, InFlightLimits.DEFAULT, () -> {});
+    subscribers = new SubscriberService(peers, subscriptions);
+    requests = new Requests(link, cluster.nanos::get, InFlightLimits.DEFAULT, () -> {});
     coordinator =
         new ReplicatedKeyspace(
             state,

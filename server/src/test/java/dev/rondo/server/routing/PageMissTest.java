@@ -1,6 +1,8 @@
 package dev.rondo.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.cluster.vectorclock.Deletions;
@@ -11,21 +13,20 @@ import dev.rondo.server.command.dispatch.Audit;
 import dev.rondo.server.command.dispatch.CommandChecks;
 import dev.rondo.server.command.dispatch.CommandReports;
 import dev.rondo.server.command.dispatch.Dispatcher;
+import dev.rondo.server.command.lists.ListCommands;
 import dev.rondo.server.command.table.CommandTable;
+import dev.rondo.server.command.transactions.TransactionCommands;
+import dev.rondo.server.config.consistency.ConsistencyPolicy;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Monitors;
 import dev.rondo.server.session.Session;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.HybridClock;
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.server.config.consistency.ConsistencyPolicy;
-import dev.rondo.server.command.transactions.TransactionCommands;
-import dev.rondo.server.command.lists.ListCommands;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import java.util.stream.Stream;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Commands that start on an event loop, and again on a thread because a page is not cached. */
@@ -35,13 +36,18 @@ final class PageMissTest {
   private final SettableClock clock = new SettableClock();
   private final DiskStore store = HeapStores.open(8 << 20, clock, 1);
   private final RecordingObserver observer = new RecordingObserver();
-  private final Session client = new Session(1, new ForwardedConnection("client:1"), 0, Account.unrestricted());
-  private final Dispatcher dispatcher = Dispatcher.local(
-      new CommandTable(Stream.of(new ListCommands().rows(), new TransactionCommands().rows()).flatMap(List::stream).toList()),
-      new Replica(store, clock, new HybridClock(clock), Deletions.PURGE).keyspace(),
-      CommandChecks.withoutLimits(new ClientPause(clock), clock),
-      new CommandReports(observer, new Monitors(clock), Audit.NONE, () -> 0),
-      () -> ConsistencyPolicy.of(Consistency.ONE));
+  private final Session client =
+      new Session(1, new ForwardedConnection("client:1"), 0, Account.unrestricted());
+  private final Dispatcher dispatcher =
+      Dispatcher.local(
+          new CommandTable(
+              Stream.of(new ListCommands().rows(), new TransactionCommands().rows())
+                  .flatMap(List::stream)
+                  .toList()),
+          new Replica(store, clock, new HybridClock(clock), Deletions.PURGE).keyspace(),
+          CommandChecks.withoutLimits(new ClientPause(clock), clock),
+          new CommandReports(observer, new Monitors(clock), Audit.NONE, () -> 0),
+          () -> ConsistencyPolicy.of(Consistency.ONE));
 
   private String run(String line) {
     return DirectClient.run(dispatcher, client, line);
@@ -62,7 +68,8 @@ final class PageMissTest {
 
   @Test
   void longReadIsAnsweredOnce() {
-    assertThat(run("LRANGE list 0 -1")).isEqualTo("*" + ITEMS + "\r\n" + "$1\r\nx\r\n".repeat(ITEMS));
+    assertThat(run("LRANGE list 0 -1"))
+        .isEqualTo("*" + ITEMS + "\r\n" + "$1\r\nx\r\n".repeat(ITEMS));
     assertThat(observer.completed).containsExactly("lrange");
   }
 

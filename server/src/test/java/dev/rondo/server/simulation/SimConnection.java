@@ -30,9 +30,9 @@ final class SimConnection implements ClientConnection {
   private static final Pattern ADDRESS = Pattern.compile("client:(\\d+)/");
 
   /** The messages that the client has received, in RESP. */
-final List<String> pushed = new ArrayList<>();
+  final List<String> pushed = new ArrayList<>();
 
-private final SimMember member;
+  private final SimMember member;
   private final Witnesses witnesses;
   private final int number;
   private final Dispatcher dispatcher;
@@ -159,8 +159,10 @@ private final SimMember member;
 
   @Override
   public void push(Consumer<ReplyWriter> message) {
-    ReplyBuffer buffer = ReplyBuffer.onHeap(); message.accept(new ReplyWriter(buffer, session.respVersion()));
-pushed.add(new String(buffer.takeBytes(), StandardCharsets.ISO_8859_1)); buffer.release();
+    ReplyBuffer buffer = ReplyBuffer.onHeap();
+    message.accept(new ReplyWriter(buffer, session.respVersion()));
+    pushed.add(new String(buffer.takeBytes(), StandardCharsets.ISO_8859_1));
+    buffer.release();
   }
 
   @Override

@@ -1,6 +1,5 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.server.command.pubsub.PubSubCommands;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.keyspace.Consistency;
@@ -23,6 +22,7 @@ import dev.rondo.server.command.durability.LogSync;
 import dev.rondo.server.command.hashes.HashCommands;
 import dev.rondo.server.command.keys.KeyCommands;
 import dev.rondo.server.command.lists.ListCommands;
+import dev.rondo.server.command.pubsub.PubSubCommands;
 import dev.rondo.server.command.sets.SetCommands;
 import dev.rondo.server.command.sortedsets.SortedSetCommands;
 import dev.rondo.server.command.streams.StreamCommands;
@@ -74,7 +74,9 @@ final class SimFrontEnd implements ForwardHandler {
   private final Witnesses witnesses;
   private final Dispatcher dispatcher;
   private final ForwardService forwards;
-  final Subscriptions subscriptions = new Subscriptions(); final SubscriberService subscribers; final Metadata metadata;
+  final Subscriptions subscriptions = new Subscriptions();
+  final SubscriberService subscribers;
+  final Metadata metadata;
   private final MetadataExchange exchange;
   final Users users = new Users(() -> "", () -> false);
   final SharedUsers sharedUsers;
@@ -95,7 +97,8 @@ final class SimFrontEnd implements ForwardHandler {
     this.witnesses = witnesses;
     ClusterState state = node.state();
     this.peers = new Peers(state, node.forwarder(), scheduler, nanoClock, RoutingSettings.DEFAULT);
-    this.subscribers = new SubscriberService(peers, subscriptions); Keyspace keyspace =
+    this.subscribers = new SubscriberService(peers, subscriptions);
+    Keyspace keyspace =
         new FanOutKeyspace(
             peers,
             new WitnessedKeyspace(node.keyspace(), state.self(), witnesses),
@@ -145,7 +148,8 @@ final class SimFrontEnd implements ForwardHandler {
             new SortedSetCommands(random).rows(),
             new StreamCommands(clock).rows(),
             new TransactionCommands().rows(),
-            new ConsistencyCommands().rows(), new PubSubCommands(subscriptions, subscribers.newBroadcast(), () -> true, false).rows(),
+            new ConsistencyCommands().rows(),
+            new PubSubCommands(subscriptions, subscribers.newBroadcast(), () -> true, false).rows(),
             Payments.rows(node.keyspace(), hasMemory),
             new KeyCommands(DATABASES, clock, random, key -> -1, scheduler::schedule, log).rows())
         .flatMap(List::stream)
@@ -166,9 +170,7 @@ final class SimFrontEnd implements ForwardHandler {
         () -> RequestLimits.DEFAULT,
         RoutingSettings.DEFAULT,
         List.of(
-            new KeyspaceService(replica, awaited, pause, clock, DATABASES),
-            subscribers,
-            exchange));
+            new KeyspaceService(replica, awaited, pause, clock, DATABASES), subscribers, exchange));
   }
 
   void shareMetadata() {

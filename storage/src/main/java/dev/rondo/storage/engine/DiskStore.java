@@ -1,6 +1,5 @@
 package dev.rondo.storage.engine;
 
-import dev.rondo.storage.pages.PageMiss;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.StoreException;
@@ -12,6 +11,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.pages.PageMiss;
 import dev.rondo.storage.pages.TreeDraft;
 import dev.rondo.storage.rows.Result;
 import dev.rondo.storage.rows.RowOperations;
@@ -135,16 +135,25 @@ public final class DiskStore implements Store {
     }
     StoredRow row;
     try {
-      row = rows.readInMemory(key, needsElements, done.borrows(), done.isRestartable());
+      row = rows.readInMemory(key, needsElements, done.borrows(), done.mayReadAgain());
     } catch (RuntimeException | Error e) {
       done.failure(e);
       return;
     }
-    if (row == null || !completes(done, row)) { threads.execute(readOnThread(key, needsElements, done)); } }
+    if (row == null || !completes(done, row)) {
+      threads.execute(readOnThread(key, needsElements, done));
+    }
+  }
 
-@SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
-private static boolean completes(Completion<@Nullable Entry> done, StoredRow row) {
-try { done.success(row.entryOrNull()); return true; } catch (PageMiss again) { return false; } }
+  @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
+  private static boolean completes(Completion<@Nullable Entry> done, StoredRow row) {
+    try {
+      done.success(row.entryOrNull());
+      return true;
+    } catch (PageMiss again) {
+      return false;
+    }
+  }
 
   @Override
   public void prefetch(List<Key> keys, boolean withContents) {

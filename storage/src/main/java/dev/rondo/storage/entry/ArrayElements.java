@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Elements that fit in a row, in ascending order of their keys, compared as unsigned bytes.
  *
- * <p>Immutable, except for orders that are computed when they are first needed. A change copies the references to all elements, but reads only the changed ones: each other would be a cache miss.
+ * <p>Immutable, except for orders that are computed when they are first needed. A change copies the
+ * references to all elements, but reads only the changed ones: each other would be a cache miss.
  */
 public final class ArrayElements extends MapElements {
   private static final Comparator<byte[]> BY_BYTES = Arrays::compareUnsigned;
@@ -32,7 +33,8 @@ public final class ArrayElements extends MapElements {
   private final SingleElement[] values;
   private final long latestHybridTime;
   private final long weightBytes;
-  private final int dottedValues; private final int borrowedValues;
+  private final int dottedValues;
+  private final int borrowedValues;
   private volatile int @Nullable [] byValue;
   private volatile int @Nullable [] byHash;
 
@@ -43,39 +45,76 @@ public final class ArrayElements extends MapElements {
    * @param keys ascending, without duplicates; the caller must not use them any more
    * @param values the values of each key: at least one
    */
-  private ArrayElements(byte[][] keys, SingleElement[] values) { this(keys, values, Totals.of(keys, values)); }
+  private ArrayElements(byte[][] keys, SingleElement[] values) {
+    this(keys, values, Totals.of(keys, values));
+  }
 
-private ArrayElements(byte[][] keys, SingleElement[] values, Totals totals) {
-this.keys = keys; this.values = values;
-this.latestHybridTime = totals.latestOf(values); this.weightBytes = totals.weightBytes; this.dottedValues = totals.dottedValues; this.borrowedValues = totals.borrowedValues; }
+  private ArrayElements(byte[][] keys, SingleElement[] values, Totals totals) {
+    this.keys = keys;
+    this.values = values;
+    this.latestHybridTime = totals.latestOf(values);
+    this.weightBytes = totals.weightBytes;
+    this.dottedValues = totals.dottedValues;
+    this.borrowedValues = totals.borrowedValues;
+  }
 
-/** The sums over all elements, while elements are added and removed. */
-private static final class Totals {
-int size; long weightBytes = 64; int dottedValues; int borrowedValues;
-private long latestBefore; private long latestAdded; private long latestRemoved;
+  /** The sums over all elements, while elements are added and removed. */
+  private static final class Totals {
+    int size;
+    long weightBytes = 64;
+    int dottedValues;
+    int borrowedValues;
+    private long latestBefore;
+    private long latestAdded;
+    private long latestRemoved;
 
-static Totals of(byte[][] keys, SingleElement[] values) { Totals totals = new Totals();
-for (int i = 0; i < keys.length; i++) { totals.add(keys[i], values[i]); }
-return totals; }
+    static Totals of(byte[][] keys, SingleElement[] values) {
+      Totals totals = new Totals();
+      for (int i = 0; i < keys.length; i++) {
+        totals.add(keys[i], values[i]);
+      }
+      return totals;
+    }
 
-static Totals of(ArrayElements elements) { Totals totals = new Totals();
-totals.size = elements.size(); totals.weightBytes = elements.weightBytes; totals.dottedValues = elements.dottedValues; totals.borrowedValues = elements.borrowedValues; totals.latestBefore = elements.latestHybridTime;
-return totals; }
+    static Totals of(ArrayElements elements) {
+      Totals totals = new Totals();
+      totals.size = elements.size();
+      totals.weightBytes = elements.weightBytes;
+      totals.dottedValues = elements.dottedValues;
+      totals.borrowedValues = elements.borrowedValues;
+      totals.latestBefore = elements.latestHybridTime;
+      return totals;
+    }
 
-void add(byte[] key, SingleElement value) { count(1, key, value); latestAdded = Math.max(latestAdded, value.latestHybridTime()); }
+    void add(byte[] key, SingleElement value) {
+      count(1, key, value);
+      latestAdded = Math.max(latestAdded, value.latestHybridTime());
+    }
 
-void remove(byte[] key, SingleElement value) { count(-1, key, value); latestRemoved = Math.max(latestRemoved, value.latestHybridTime()); }
+    void remove(byte[] key, SingleElement value) {
+      count(-1, key, value);
+      latestRemoved = Math.max(latestRemoved, value.latestHybridTime());
+    }
 
-private void count(int sign, byte[] key, SingleElement value) {
-size += sign; weightBytes += sign * (ELEMENT_BYTES + key.length + value.weightBytes()); dottedValues += sign * value.siblings(); borrowedValues += value.isBorrowed() ? sign : 0; }
+    private void count(int sign, byte[] key, SingleElement value) {
+      size += sign;
+      weightBytes += sign * (ELEMENT_BYTES + key.length + value.weightBytes());
+      dottedValues += sign * value.siblings();
+      borrowedValues += value.isBorrowed() ? sign : 0;
+    }
 
-/** Reads the values only if the latest one may have been removed. */
-long latestOf(SingleElement[] values) {
-if (latestAdded >= latestBefore || latestRemoved < latestBefore) { return Math.max(latestAdded, latestBefore); }
-long latest = 0;
-for (int i = 0; i < values.length && latest < latestBefore; i++) { latest = Math.max(latest, values[i].latestHybridTime()); }
-return latest; }
-}
+    /** Reads the values only if the latest one may have been removed. */
+    long latestOf(SingleElement[] values) {
+      if (latestAdded >= latestBefore || latestRemoved < latestBefore) {
+        return Math.max(latestAdded, latestBefore);
+      }
+      long latest = 0;
+      for (int i = 0; i < values.length && latest < latestBefore; i++) {
+        latest = Math.max(latest, values[i].latestHybridTime());
+      }
+      return latest;
+    }
+  }
 
   private static Elements of(List<byte[]> keys, List<SingleElement> values) {
     return keys.isEmpty()
@@ -267,51 +306,82 @@ return latest; }
    */
   Elements with(Collection<Map.Entry<byte[], SingleElement>> changed) {
     Totals totals = Totals.of(this);
-int[] places = new int[changed.size()];
-boolean keepsKeys = true;
-int next = 0;
-for (Map.Entry<byte[], SingleElement> change : changed) {
-int place = indexOf(change.getKey());
-places[next++] = place;
-if (place >= 0) { totals.remove(keys[place], values[place]); }
-if (!change.getValue().isEmpty()) { totals.add(change.getKey(), change.getValue()); }
-keepsKeys &= place >= 0 && !change.getValue().isEmpty();
-}
-if (totals.size == 0) { return NONE; }
-ArrayElements after = keepsKeys ? withValues(changed, places, totals) : withKeys(changed, places, totals);
-HashFields.Expiries expiries = fieldExpiries;
-if (expiries != null && expiries.firstMillis() == Entry.NO_EXPIRY && size() > 0 && neverExpire(changed)) { after.fieldExpiries = expiries; }
-return after; }
+    int[] places = new int[changed.size()];
+    boolean keepsKeys = true;
+    int next = 0;
+    for (Map.Entry<byte[], SingleElement> change : changed) {
+      int place = indexOf(change.getKey());
+      places[next++] = place;
+      if (place >= 0) {
+        totals.remove(keys[place], values[place]);
+      }
+      if (!change.getValue().isEmpty()) {
+        totals.add(change.getKey(), change.getValue());
+      }
+      keepsKeys &= place >= 0 && !change.getValue().isEmpty();
+    }
+    if (totals.size == 0) {
+      return NONE;
+    }
+    ArrayElements after =
+        keepsKeys ? withValues(changed, places, totals) : withKeys(changed, places, totals);
+    HashFields.Expiries expiries = fieldExpiries;
+    if (expiries != null
+        && expiries.firstMillis() == Entry.NO_EXPIRY
+        && size() > 0
+        && neverExpire(changed)) {
+      after.fieldExpiries = expiries;
+    }
+    return after;
+  }
 
-private static boolean neverExpire(Collection<Map.Entry<byte[], SingleElement>> fields) {
-for (Map.Entry<byte[], SingleElement> field : fields) {
-if (!field.getValue().isEmpty() && HashFields.expireAtMillis(field.getValue()) != Entry.NO_EXPIRY) { return false; } }
-return true; }
+  private static boolean neverExpire(Collection<Map.Entry<byte[], SingleElement>> fields) {
+    for (Map.Entry<byte[], SingleElement> field : fields) {
+      if (!field.getValue().isEmpty()
+          && HashFields.expireAtMillis(field.getValue()) != Entry.NO_EXPIRY) {
+        return false;
+      }
+    }
+    return true;
+  }
 
-/** The usual change of a session, which can share the keys. */
-private ArrayElements withValues(Collection<Map.Entry<byte[], SingleElement>> changed, int[] places, Totals totals) {
-SingleElement[] replaced = values.clone();
-int next = 0;
-for (Map.Entry<byte[], SingleElement> change : changed) { replaced[places[next++]] = change.getValue(); }
-return new ArrayElements(keys, replaced, totals); }
+  /** The usual change of a session, which can share the keys. */
+  private ArrayElements withValues(
+      Collection<Map.Entry<byte[], SingleElement>> changed, int[] places, Totals totals) {
+    SingleElement[] replaced = values.clone();
+    int next = 0;
+    for (Map.Entry<byte[], SingleElement> change : changed) {
+      replaced[places[next++]] = change.getValue();
+    }
+    return new ArrayElements(keys, replaced, totals);
+  }
 
-/** @param places the {@link #indexOf} each changed key */
-private ArrayElements withKeys(Collection<Map.Entry<byte[], SingleElement>> changed, int[] places, Totals totals) {
-byte[][] newKeys = new byte[totals.size][];
-SingleElement[] newValues = new SingleElement[totals.size];
-int from = 0; int size = 0; int next = 0;
-for (Map.Entry<byte[], SingleElement> change : changed) {
-int place = places[next++];
-int end = place >= 0 ? place : -place - 1;
-System.arraycopy(keys, from, newKeys, size, end - from);
-System.arraycopy(values, from, newValues, size, end - from);
-size += end - from;
-from = place >= 0 ? end + 1 : end;
-if (!change.getValue().isEmpty()) { newKeys[size] = place >= 0 ? keys[place] : change.getKey(); newValues[size++] = change.getValue(); }
-}
-System.arraycopy(keys, from, newKeys, size, keys.length - from);
-System.arraycopy(values, from, newValues, size, keys.length - from);
-return new ArrayElements(newKeys, newValues, totals); }
+  /**
+   * @param places the {@link #indexOf} each changed key
+   */
+  private ArrayElements withKeys(
+      Collection<Map.Entry<byte[], SingleElement>> changed, int[] places, Totals totals) {
+    byte[][] newKeys = new byte[totals.size][];
+    SingleElement[] newValues = new SingleElement[totals.size];
+    int from = 0;
+    int size = 0;
+    int next = 0;
+    for (Map.Entry<byte[], SingleElement> change : changed) {
+      int place = places[next++];
+      int end = place >= 0 ? place : -place - 1;
+      System.arraycopy(keys, from, newKeys, size, end - from);
+      System.arraycopy(values, from, newValues, size, end - from);
+      size += end - from;
+      from = place >= 0 ? end + 1 : end;
+      if (!change.getValue().isEmpty()) {
+        newKeys[size] = place >= 0 ? keys[place] : change.getKey();
+        newValues[size++] = change.getValue();
+      }
+    }
+    System.arraycopy(keys, from, newKeys, size, keys.length - from);
+    System.arraycopy(values, from, newValues, size, keys.length - from);
+    return new ArrayElements(newKeys, newValues, totals);
+  }
 
   /** An edit copies references, so an element that is the same object was not changed. */
   @Override
@@ -334,13 +404,24 @@ return new ArrayElements(newKeys, newValues, totals); }
       }
       i += order <= 0 ? 1 : 0;
       j += order >= 0 ? 1 : 0;
-int shared = sharedRun(i, earlier, j); i += shared; j += shared; } return changes; }
+      int shared = sharedRun(i, earlier, j);
+      i += shared;
+      j += shared;
+    }
+    return changes;
+  }
 
-/** How many elements, from an index of each side on, are the same objects. */
-private int sharedRun(int from, ArrayElements other, int otherFrom) {
-int most = Math.min(keys.length - from, other.keys.length - otherFrom);
-for (int i = 0; i < most; i++) { if (keys[from + i] != other.keys[otherFrom + i] || values[from + i] != other.values[otherFrom + i]) { return i; } }
-return most; }
+  /** How many elements, from an index of each side on, are the same objects. */
+  private int sharedRun(int from, ArrayElements other, int otherFrom) {
+    int most = Math.min(keys.length - from, other.keys.length - otherFrom);
+    for (int i = 0; i < most; i++) {
+      if (keys[from + i] != other.keys[otherFrom + i]
+          || values[from + i] != other.values[otherFrom + i]) {
+        return i;
+      }
+    }
+    return most;
+  }
 
   private static int compareKeys(byte[] one, byte[] other) {
     return one == other ? 0 : Arrays.compareUnsigned(one, other);

@@ -34,8 +34,13 @@ final class ValueOrder {
       }
     }
     int[] newPlaces = newPlaces(before.size(), gone, put);
-    int[] kept = new int[order.length - gone.cardinality()]; int next = 0;
-for (int place : order) { if (!gone.get(place)) { kept[next++] = newPlaces[place]; } }
+    int[] kept = new int[order.length - gone.cardinality()];
+    int next = 0;
+    for (int place : order) {
+      if (!gone.get(place)) {
+        kept[next++] = newPlaces[place];
+      }
+    }
     return merged(kept, sorted(put.stream(), after), after);
   }
 
@@ -60,21 +65,33 @@ for (int place : order) { if (!gone.get(place)) { kept[next++] = newPlaces[place
         .toArray();
   }
 
-/** Searches the rank of each new element, so that most others are not read. */
-private static int[] merged(int[] kept, int[] put, ArrayElements elements) {
-int[] all = new int[kept.length + put.length]; int from = 0;
-for (int i = 0; i < put.length; i++) {
-int to = rankAmong(kept, from, put[i], elements);
-System.arraycopy(kept, from, all, from + i, to - from);
-all[to + i] = put[i]; from = to; }
-System.arraycopy(kept, from, all, from + put.length, kept.length - from);
-return all; }
+  /** Searches the rank of each new element, so that most others are not read. */
+  private static int[] merged(int[] kept, int[] put, ArrayElements elements) {
+    int[] all = new int[kept.length + put.length];
+    int from = 0;
+    for (int i = 0; i < put.length; i++) {
+      int to = rankAmong(kept, from, put[i], elements);
+      System.arraycopy(kept, from, all, from + i, to - from);
+      all[to + i] = put[i];
+      from = to;
+    }
+    System.arraycopy(kept, from, all, from + put.length, kept.length - from);
+    return all;
+  }
 
-private static int rankAmong(int[] order, int from, int place, ArrayElements elements) {
-int low = from; int high = order.length;
-while (low < high) { int middle = (low + high) >>> 1;
-if (isBefore(order[middle], place, elements)) { low = middle + 1; } else { high = middle; } }
-return low; }
+  private static int rankAmong(int[] order, int from, int place, ArrayElements elements) {
+    int low = from;
+    int high = order.length;
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (isBefore(order[middle], place, elements)) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
 
   /** Places ascend as keys do. */
   private static boolean isBefore(int place, int other, ArrayElements elements) {

@@ -182,27 +182,46 @@ public final class TreePages implements PageSources, NewTrees {
     }
   }
 
-/** Limits the pages that some work uses, until it is closed; see {@link PageMiss}. */
-public final class Allowance implements AutoCloseable {
-private int pagesLeft; private int readsLeft;
-private volatile boolean isOpen = true;
+  /** Limits the pages that some work uses, until it is closed; see {@link PageMiss}. */
+  public final class Allowance implements AutoCloseable {
+    private int pagesLeft;
+    private int readsLeft;
+    private volatile boolean isOpen = true;
 
-private Allowance(int maxPages, int maxReads) { this.pagesLeft = maxPages; this.readsLeft = maxReads; }
+    private Allowance(int maxPages, int maxReads) {
+      this.pagesLeft = maxPages;
+      this.readsLeft = maxReads;
+    }
 
-/** The same row with these limits. Without disk reads it needs no lock: cached pages never change. */
-public StoredRow limit(Key physical, StoredRow row) {
-if (!needsPages(row)) { return row; }
-TreeElements tree = (TreeElements) row.entry().elements();
-return row.with(tree.from(new Source(physical, tree.collection(), null, this))); }
+    /**
+     * The same row with these limits. Without disk reads it needs no lock: cached pages never
+     * change.
+     */
+    public StoredRow limit(Key physical, StoredRow row) {
+      if (!needsPages(row)) {
+        return row;
+      }
+      TreeElements tree = (TreeElements) row.entry().elements();
+      return row.with(tree.from(new Source(physical, tree.collection(), null, this)));
+    }
 
-private void take(boolean isCached) { if (isOpen && (pagesLeft-- <= 0 || (!isCached && readsLeft-- <= 0))) { throw new PageMiss(); } }
+    private void take(boolean isCached) {
+      if (isOpen && (pagesLeft-- <= 0 || (!isCached && readsLeft-- <= 0))) {
+        throw new PageMiss();
+      }
+    }
 
-/** Lifts the limits, because the results of the work are stored, and read later. */
-@Override public void close() { isOpen = false; }
-}
+    /** Lifts the limits, because the results of the work are stored, and read later. */
+    @Override
+    public void close() {
+      isOpen = false;
+    }
+  }
 
-/** Allows so many cached pages, besides those that the rows hold. */
-public Allowance allowCached(int maxPages) { return new Allowance(maxPages, 0); }
+  /** Allows so many cached pages, besides those that the rows hold. */
+  public Allowance allowCached(int maxPages) {
+    return new Allowance(maxPages, 0);
+  }
 
   /**
    * Applies a mutation to a large collection, unless that takes too long.
@@ -213,13 +232,17 @@ public Allowance allowCached(int maxPages) { return new Allowance(maxPages, 0); 
    * @return null when it needs more
    */
   public <T extends @Nullable Object> Mutation.@Nullable Outcome<T> applyWithin(
-      Key physical, StoredRow row, Mutation<T> mutation, int maxPages, int maxReads) { try (Allowance allowance = new Allowance(maxPages, maxReads)) { Mutation.Outcome<T> outcome = mutation.apply(allowance.limit(physical, row).entry());
+      Key physical, StoredRow row, Mutation<T> mutation, int maxPages, int maxReads) {
+    try (Allowance allowance = new Allowance(maxPages, maxReads)) {
+      Mutation.Outcome<T> outcome = mutation.apply(allowance.limit(physical, row).entry());
       Entry after = outcome.entry();
       // a collection that became small is read here, and not by the caller
       return after == null
           ? outcome
           : new Mutation.Outcome<>(outcome.result(), outcome.action(), after.fitting(minElements));
-    } catch (PageMiss missing) { return null; }
+    } catch (PageMiss missing) {
+      return null;
+    }
   }
 
   /** An entry whose pages are read from a snapshot. */
@@ -278,9 +301,15 @@ public Allowance allowCached(int maxPages) { return new Allowance(maxPages, 0); 
     private final Key physical;
     private final long collection;
     private final Table.@Nullable Snapshot asOf;
-    private final @Nullable Allowance allowance; private volatile boolean closed;
+    private final @Nullable Allowance allowance;
+    private volatile boolean closed;
 
-Source(Key physical, long collection, Table.@Nullable Snapshot asOf, @Nullable Allowance allowance) { this.allowance = allowance;
+    Source(
+        Key physical,
+        long collection,
+        Table.@Nullable Snapshot asOf,
+        @Nullable Allowance allowance) {
+      this.allowance = allowance;
       this.physical = physical;
       this.collection = collection;
       this.asOf = asOf;
@@ -292,14 +321,18 @@ Source(Key physical, long collection, Table.@Nullable Snapshot asOf, @Nullable A
         throw new IllegalStateException("a page is read after the row was given back");
       }
       Page cached = cache.get(id);
-      if (allowance != null) { allowance.take(cached != null); }
+      if (allowance != null) {
+        allowance.take(cached != null);
+      }
       return cached != null ? cached : read(id);
     }
 
     @Override
     public Runnable pin() {
-      if (allowance != null && allowance.isOpen) { throw new PageMiss(); // a thread of the store has a snapshot
-} throw new IllegalStateException("these pages can only be read under the lock of their row");
+      if (allowance != null && allowance.isOpen) {
+        throw new PageMiss(); // a thread of the store has a snapshot
+      }
+      throw new IllegalStateException("these pages can only be read under the lock of their row");
     }
 
     /** A collection is unreadable if one of its pages is. */

@@ -1,6 +1,5 @@
 package dev.rondo.storage.rows;
 
-import dev.rondo.storage.pages.PageMiss;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.change.DatabaseMap;
 import dev.rondo.storage.change.PhysicalDatabases;
@@ -11,6 +10,7 @@ import dev.rondo.storage.counts.RowCounts;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.pages.PageMiss;
 import dev.rondo.storage.pages.TreePages;
 import dev.rondo.storage.rows.ChunkScanner.Range;
 import dev.rondo.storage.rows.RowLookup.Loaded;
@@ -81,8 +81,10 @@ public final class RowOperations {
    * Reads a row.
    *
    * @param borrows whether the entry may be {@linkplain Entry#isBorrowed borrowed}
- * @param isRestartable whether using it may throw a {@link PageMiss}
- */ public @Nullable StoredRow readInMemory(Key key, boolean needsElements, boolean borrows, boolean isRestartable) {
+   * @param isRestartable whether using it may throw a {@link PageMiss}
+   */
+  public @Nullable StoredRow readInMemory(
+      Key key, boolean needsElements, boolean borrows, boolean isRestartable) {
     int stripe = StripedLocks.stripeOf(key);
     if (StripedLocks.isChanging(locks.version(stripe))) {
       return readLocked(key, stripe, needsElements);
@@ -93,7 +95,9 @@ public final class RowOperations {
       StoredRow row = lookup.inMemory(physical, needsElements, borrows);
       // ids of emptied databases are used again: with an old map the result may be another row
       if (map == databases.current()) {
-        return isRestartable && row != null && TreePages.needsPages(row) ? pages.allowCached(MAX_PAGES_AT_ONCE).limit(physical, row) : inMemory(row);
+        return isRestartable && row != null && TreePages.needsPages(row)
+            ? pages.allowCached(MAX_PAGES_AT_ONCE).limit(physical, row)
+            : inMemory(row);
       }
     }
   }
@@ -335,7 +339,11 @@ public final class RowOperations {
 
   public <T extends @Nullable Object> @Nullable Result<T> transactInMemory(
       Set<Key> named, StoreTransaction<T> work) {
-    try { return transact(named, work, Map.of(), false); } catch (PageMiss again) { return null; }
+    try {
+      return transact(named, work, Map.of(), false);
+    } catch (PageMiss again) {
+      return null;
+    }
   }
 
   public <T extends @Nullable Object> T transactAnywhere(Set<Key> named, StoreTransaction<T> work) {
@@ -361,18 +369,21 @@ public final class RowOperations {
     }
 
     try {
-      Map<Key, StoredRow> base = new HashMap<>(); TreePages.Allowance allowance = pages.allowCached(MAX_PAGES_AT_ONCE);
+      Map<Key, StoredRow> base = new HashMap<>();
+      TreePages.Allowance allowance = pages.allowCached(MAX_PAGES_AT_ONCE);
       for (Key key : named) {
         Key physical = databases.physical(key);
         StoredRow row = rowUnderLock(physical, true, loaded.get(key), diskUnderLock, false);
-        if (row == null || (loaded.isEmpty() && TreePages.needsPages(row) && !work.isRestartable())) {
+        if (row == null
+            || (loaded.isEmpty() && TreePages.needsPages(row) && !work.isRestartable())) {
           return null;
         }
         base.put(physical, loaded.isEmpty() ? allowance.limit(physical, row) : row);
       }
       StagedRows transaction = new StagedRows(new Named(base), databases.current(), false);
       T result = work.run(transaction);
-      allowance.close(); publisher.publish(stripes, transaction.operations());
+      allowance.close();
+      publisher.publish(stripes, transaction.operations());
       work.applied();
       return new Result<>(result);
     } finally {

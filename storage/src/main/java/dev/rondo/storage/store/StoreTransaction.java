@@ -16,8 +16,14 @@ public interface StoreTransaction<T extends @Nullable Object> {
   /** Does the work through {@code rows}, without anything asynchronous. */
   T run(Rows rows);
 
-/** Whether a run may be abandoned with an error wherever it reads a large collection, and repeated. It is then first tried on the caller's thread. Such work must not {@linkplain Rows#hold hold} a row. */
-default boolean isRestartable() { return false; }
+  /**
+   * Whether a run may be abandoned with an error wherever it reads a large collection, and
+   * repeated. It is then first tried on the caller's thread. Such work must not {@linkplain
+   * Rows#hold hold} a row.
+   */
+  default boolean isRestartable() {
+    return false;
+  }
 
   /** Called once, still under the locks, when the changes have taken effect. Must be quick. */
   default void applied() {}

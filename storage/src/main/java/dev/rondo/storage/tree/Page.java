@@ -42,7 +42,8 @@ public sealed interface Page {
 
     /** The child below which a key stands or would stand. */
     int childOf(byte[] key) {
-      long prefix = PageRef.prefixOf(key); int low = 0;
+      long prefix = PageRef.prefixOf(key);
+      int low = 0;
       int high = children.length - 1;
       while (low < high) {
         int middle = (low + high + 1) >>> 1;

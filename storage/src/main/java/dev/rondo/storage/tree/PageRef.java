@@ -13,18 +13,20 @@ public final class PageRef {
   static final long UNSTORED = 0;
 
   private final byte[] firstKey;
-  
 
-// Copies that save a search one cache miss for each child that it passes.
-private final long keyPrefix; private final int count;
+  // Copies that save a search one cache miss for each child that it passes.
+  private final long keyPrefix;
+  private final int count;
 
-private final Summary summary;
+  private final Summary summary;
   private final @Nullable Page page;
   private volatile long id;
 
   /** A page that is stored. */
   PageRef(byte[] firstKey, Summary summary, long id) {
-    this.firstKey = firstKey; this.keyPrefix = prefixOf(firstKey); this.count = summary.count();
+    this.firstKey = firstKey;
+    this.keyPrefix = prefixOf(firstKey);
+    this.count = summary.count();
     this.summary = summary;
     this.page = null;
     this.id = id;
@@ -32,7 +34,9 @@ private final Summary summary;
 
   /** A new page. */
   PageRef(byte[] firstKey, Summary summary, Page page) {
-    this.firstKey = firstKey; this.keyPrefix = prefixOf(firstKey); this.count = summary.count();
+    this.firstKey = firstKey;
+    this.keyPrefix = prefixOf(firstKey);
+    this.count = summary.count();
     this.summary = summary;
     this.page = page;
   }
@@ -43,15 +47,24 @@ private final Summary summary;
   }
 
   /** The first eight bytes of a key, padded with zeros. */
-static long prefixOf(byte[] key) { return ByteCursor.wrap(key.length < Long.BYTES ? Arrays.copyOf(key, Long.BYTES) : key).getLong(); }
+  static long prefixOf(byte[] key) {
+    return ByteCursor.wrap(key.length < Long.BYTES ? Arrays.copyOf(key, Long.BYTES) : key)
+        .getLong();
+  }
 
-/** Whether {@link #firstKey} is not higher than a key, which has this {@link #prefixOf}. */
-boolean beginsBy(byte[] key, long prefix) { return keyPrefix == prefix ? Arrays.compareUnsigned(firstKey, key) <= 0 : Long.compareUnsigned(keyPrefix, prefix) < 0; }
+  /** Whether {@link #firstKey} is not higher than a key, which has this {@link #prefixOf}. */
+  boolean beginsBy(byte[] key, long prefix) {
+    return keyPrefix == prefix
+        ? Arrays.compareUnsigned(firstKey, key) <= 0
+        : Long.compareUnsigned(keyPrefix, prefix) < 0;
+  }
 
-/** The number of elements below. */
-int count() { return count; }
+  /** The number of elements below. */
+  int count() {
+    return count;
+  }
 
-Summary summary() {
+  Summary summary() {
     return summary;
   }
 

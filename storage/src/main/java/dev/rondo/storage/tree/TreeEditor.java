@@ -169,41 +169,56 @@ final class TreeEditor {
     return sum;
   }
 
-private List<PageRef> editedInner(PageRef ref, Inner inner, List<Edit> edits) {
-PageRef[] before = inner.children();
-PageRef[] after = before;
-// as long as one page replaces one, the other children need not be looked at
-Summary summary = ref.summary();
-for (int from = 0; from < edits.size(); ) {
-int child = inner.childOf(edits.get(from).key());
-int to = child + 1 < before.length ? endOf(edits, from + 1, before[child + 1]) : edits.size();
-PageRef old = before[child];
-List<PageRef> pages = edited(old, to - from == edits.size() ? edits : edits.subList(from, to));
-summary = summary != null && canStandIn(pages, old) ? summary.replacing(old.summary(), pages.get(0).summary()) : null;
-after = replaced(after, child + after.length - before.length, pages);
-from = to; }
-if (summary != null) {
-heldBytes += ref.held() == null ? inner.weightBytes() : 0;
-return List.of(new PageRef(after[0].firstKey(), summary, new Inner(after, inner.overLeaves()))); }
-drop(ref);
-return innerPages(joined(Arrays.asList(after), inner.overLeaves()), inner.overLeaves()); }
+  private List<PageRef> editedInner(PageRef ref, Inner inner, List<Edit> edits) {
+    PageRef[] before = inner.children();
+    PageRef[] after = before;
+    // as long as one page replaces one, the other children need not be looked at
+    Summary summary = ref.summary();
+    for (int from = 0; from < edits.size(); ) {
+      int child = inner.childOf(edits.get(from).key());
+      int to = child + 1 < before.length ? endOf(edits, from + 1, before[child + 1]) : edits.size();
+      PageRef old = before[child];
+      List<PageRef> pages =
+          edited(old, to - from == edits.size() ? edits : edits.subList(from, to));
+      summary =
+          summary != null && canStandIn(pages, old)
+              ? summary.replacing(old.summary(), pages.get(0).summary())
+              : null;
+      after = replaced(after, child + after.length - before.length, pages);
+      from = to;
+    }
+    if (summary != null) {
+      heldBytes += ref.held() == null ? inner.weightBytes() : 0;
+      return List.of(
+          new PageRef(after[0].firstKey(), summary, new Inner(after, inner.overLeaves())));
+    }
+    drop(ref);
+    return innerPages(joined(Arrays.asList(after), inner.overLeaves()), inner.overLeaves());
+  }
 
-/** Whether some pages replace another without changing the size of its parent. */
-private static boolean canStandIn(List<PageRef> pages, PageRef old) {
-return pages.size() == 1 && !isSmall(pages.get(0)) && pages.get(0).firstKey().length == old.firstKey().length; }
+  /** Whether some pages replace another without changing the size of its parent. */
+  private static boolean canStandIn(List<PageRef> pages, PageRef old) {
+    return pages.size() == 1
+        && !isSmall(pages.get(0))
+        && pages.get(0).firstKey().length == old.firstKey().length;
+  }
 
-/** A copy with other pages in place of one. A list would read each child to check its class. */
-private static PageRef[] replaced(PageRef[] children, int index, List<PageRef> pages) {
-PageRef[] copy = new PageRef[children.length - 1 + pages.size()];
-System.arraycopy(children, 0, copy, 0, index);
-for (int i = 0; i < pages.size(); i++) { copy[index + i] = pages.get(i); }
-System.arraycopy(children, index + 1, copy, index + pages.size(), children.length - index - 1);
-return copy; }
+  /** A copy with other pages in place of one. A list would read each child to check its class. */
+  private static PageRef[] replaced(PageRef[] children, int index, List<PageRef> pages) {
+    PageRef[] copy = new PageRef[children.length - 1 + pages.size()];
+    System.arraycopy(children, 0, copy, 0, index);
+    for (int i = 0; i < pages.size(); i++) {
+      copy[index + i] = pages.get(i);
+    }
+    System.arraycopy(children, index + 1, copy, index + pages.size(), children.length - index - 1);
+    return copy;
+  }
 
   /** The end of the run of edits, from a given one on, whose keys precede a page. */
   private static int endOf(List<Edit> edits, int from, PageRef next) {
     int end = from;
-    while (end < edits.size() && Arrays.compareUnsigned(edits.get(end).key(), next.firstKey()) < 0) {
+    while (end < edits.size()
+        && Arrays.compareUnsigned(edits.get(end).key(), next.firstKey()) < 0) {
       end++;
     }
     return end;

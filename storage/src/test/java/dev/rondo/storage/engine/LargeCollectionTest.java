@@ -1,7 +1,5 @@
 package dev.rondo.storage.engine;
 
-import dev.rondo.storage.store.StoreTransaction;
-import java.util.function.Consumer;
 import static dev.rondo.storage.engine.TestStore.bytes;
 import static dev.rondo.storage.engine.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,6 +26,7 @@ import dev.rondo.storage.pages.PageCache;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreSettings.Fsync;
+import dev.rondo.storage.store.StoreTransaction;
 import dev.rondo.storage.tree.Edit;
 import dev.rondo.storage.tree.Measure;
 import dev.rondo.storage.tree.Page;
@@ -50,6 +49,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -409,41 +409,70 @@ class LargeCollectionTest {
     assertThat(((Page.Inner) root).children()).allMatch(child -> child.heldBytes() == 0);
   }
 
-/** Returns whether a restartable read has completed on the caller's thread. */
-private boolean readsHere(Consumer<TreeElements> reader) {
-CompletableFuture<Thread> thread = new CompletableFuture<>();
-store.store.read(KEY, true, new Completion<>() {
-@Override public void success(@Nullable Entry entry) { reader.accept((TreeElements) Objects.requireNonNull(entry).elements()); thread.complete(Thread.currentThread()); }
+  /** Returns whether a restartable read has completed on the caller's thread. */
+  private boolean readsHere(Consumer<TreeElements> reader) {
+    CompletableFuture<Thread> thread = new CompletableFuture<>();
+    store.store.read(
+        KEY,
+        true,
+        new Completion<>() {
+          @Override
+          public void success(@Nullable Entry entry) {
+            reader.accept((TreeElements) Objects.requireNonNull(entry).elements());
+            thread.complete(Thread.currentThread());
+          }
 
-@Override public void failure(Throwable cause) { thread.completeExceptionally(cause); }
+          @Override
+          public void failure(Throwable cause) {
+            thread.completeExceptionally(cause);
+          }
 
-@Override public boolean isRestartable() { return true; } });
-return TestStore.await(thread) == Thread.currentThread(); }
+          @Override
+          public boolean mayReadAgain() {
+            return true;
+          }
+        });
+    return TestStore.await(thread) == Thread.currentThread();
+  }
 
-/** The same for a transaction that increments a counter, and then removes a member. */
-private boolean transactsHere(int member, boolean isRestartable) {
-Thread caller = Thread.currentThread();
-return store.transact(List.of(key("counter"), KEY), new StoreTransaction<Boolean>() {
-@Override public Boolean run(Rows rows) { rows.mutate(key("counter"), store.incrementing()); rows.mutate(KEY, editing(new ElementEdits().remove(member(member)))); return Thread.currentThread() == caller; }
+  /** The same for a transaction that increments a counter, and then removes a member. */
+  private boolean transactsHere(int member, boolean isRestartable) {
+    Thread caller = Thread.currentThread();
+    return store.transact(
+        List.of(key("counter"), KEY),
+        new StoreTransaction<Boolean>() {
+          @Override
+          public Boolean run(Rows rows) {
+            rows.mutate(key("counter"), store.incrementing());
+            rows.mutate(KEY, editing(new ElementEdits().remove(member(member))));
+            return Thread.currentThread() == caller;
+          }
 
-@Override public boolean isRestartable() { return isRestartable; } }); }
+          @Override
+          public boolean isRestartable() {
+            return isRestartable;
+          }
+        });
+  }
 
-@Test void onlyWorkOnFewCachedPagesStaysOnTheCallersThread() throws IOException {
-put(KEY, 0, MEMBERS);
-store = TestStore.reopenCold(store, TestStore.settings(directory, Fsync.NO, 64 << 20));
-store.set("counter", "0");
-readsHere(TreeElements::size);
+  @Test
+  void onlyWorkOnFewCachedPagesStaysOnTheCallersThread() throws IOException {
+    put(KEY, 0, MEMBERS);
+    store = TestStore.reopenCold(store, TestStore.settings(directory, Fsync.NO, 64 << 20));
+    store.set("counter", "0");
+    readsHere(TreeElements::size);
 
-assertThat(readsHere(tree -> tree.get(member(1)))).isFalse();
-assertThat(readsHere(tree -> tree.get(member(1)))).isTrue();
-assertThat(readsHere(tree -> tree.pin().run())).isFalse();
-assertThat(transactsHere(1, true)).as("the second tree is not cached").isFalse();
-assertThat(contents(KEY).size()).isEqualTo(MEMBERS - 1);
-assertThat(readsHere(TreeElements::inMemory)).as("too many pages").isFalse();
-assertThat(transactsHere(2, true)).isTrue();
-assertThat(transactsHere(3, false)).isFalse();
+    assertThat(readsHere(tree -> tree.get(member(1)))).isFalse();
+    assertThat(readsHere(tree -> tree.get(member(1)))).isTrue();
+    assertThat(readsHere(tree -> tree.pin().run())).isFalse();
+    assertThat(transactsHere(1, true)).as("the second tree is not cached").isFalse();
+    assertThat(contents(KEY).size()).isEqualTo(MEMBERS - 1);
+    assertThat(readsHere(TreeElements::inMemory)).as("too many pages").isFalse();
+    assertThat(transactsHere(2, true)).isTrue();
+    assertThat(transactsHere(3, false)).isFalse();
 
-store = TestStore.reopenCold(store, settings);
-assertThat(store.get("counter")).isEqualTo("3");
-assertThat(contents(KEY).size()).isEqualTo(MEMBERS - 3); }
+    store = TestStore.reopenCold(store, settings);
+    assertThat(store.get("counter")).isEqualTo("3");
+    assertThat(contents(KEY).size()).isEqualTo(MEMBERS - 3);
+  }
 }

@@ -137,18 +137,31 @@ class MapElementsTest {
         .isInstanceOf(StoreException.class);
   }
 
-/** Times are random, because merges also put elements that are older than others. */
-@Test void editingKeepsTheTotals() {
-long seed = System.nanoTime(); Random random = new Random(seed);
-ArrayElements hash = ArrayElements.EMPTY;
-for (int round = 1; round < 2_000; round++) {
-ElementEdits edits = new ElementEdits();
-for (int i = random.nextInt(3); i >= 0; i--) {
-byte[] key = bytes(Integer.toString(random.nextInt(12))); byte[] value = new byte[random.nextInt(9)];
-switch (random.nextInt(20)) { case 0 -> edits.put(key, HashFields.encode(value, round)); case 1, 2, 3, 4, 5, 6, 7, 8 -> edits.remove(key); default -> edits.put(key, HashFields.encode(value)); } }
-hash = ArrayElements.inMemory(hash.edit(edits, new Dot(1, round, 1 + random.nextInt(50))));
-ArrayElements recounted = hash.owned();
-assertThat(totals(hash)).as("seed %s", seed).isEqualTo(totals(recounted)); } }
+  /** Times are random, because merges also put elements that are older than others. */
+  @Test
+  void editingKeepsTheTotals() {
+    long seed = System.nanoTime();
+    Random random = new Random(seed);
+    ArrayElements hash = ArrayElements.EMPTY;
+    for (int round = 1; round < 2_000; round++) {
+      ElementEdits edits = new ElementEdits();
+      for (int i = random.nextInt(3); i >= 0; i--) {
+        byte[] key = bytes(Integer.toString(random.nextInt(12)));
+        byte[] value = new byte[random.nextInt(9)];
+        switch (random.nextInt(20)) {
+          case 0 -> edits.put(key, HashFields.encode(value, round));
+          case 1, 2, 3, 4, 5, 6, 7, 8 -> edits.remove(key);
+          default -> edits.put(key, HashFields.encode(value));
+        }
+      }
+      hash = ArrayElements.inMemory(hash.edit(edits, new Dot(1, round, 1 + random.nextInt(50))));
+      ArrayElements recounted = hash.owned();
+      assertThat(totals(hash)).as("seed %s", seed).isEqualTo(totals(recounted));
+    }
+  }
 
-private static List<Object> totals(ArrayElements hash) { return List.of(hash.latestHybridTime(), hash.weightBytes(), hash.dottedValues(), hash.fieldExpiries()); }
+  private static List<Object> totals(ArrayElements hash) {
+    return List.of(
+        hash.latestHybridTime(), hash.weightBytes(), hash.dottedValues(), hash.fieldExpiries());
+  }
 }

@@ -12,16 +12,19 @@ public interface Broadcast {
   Broadcast NONE = (kind, channel, message) -> {};
 
   /**
-   * Sends a message to the other live nodes that may have a subscriber; does not wait, and reports no failures.
+   * Sends a message to the other live nodes that may have a subscriber; does not wait, and reports
+   * no failures.
    *
    * @param kind CHANNEL or SHARD_CHANNEL
    */
   void toOtherNodes(SubscriptionKind kind, byte[] channel, byte[] message);
 
   /** Runs a task, on any thread, once all nodes send the messages of some new subscriptions. */
-default void whenSubscribed(SubscriptionKind kind, List<String> names, Runnable task) { task.run(); }
+  default void whenSubscribed(SubscriptionKind kind, List<String> names, Runnable task) {
+    task.run();
+  }
 
-/** Runs a task when the other nodes have received, or missed, what this thread sent before. */
+  /** Runs a task when the other nodes have received, or missed, what this thread sent before. */
   default void whenArrived(Runnable task) {
     task.run();
   }

@@ -204,14 +204,18 @@ public final class PubSubCommands {
       subscriptions.add(session, kind, names.get(i));
       counts[i] = session.subscriptions().countLike(kind);
     }
-    Runnable confirmation = () -> { session.subscriptions().awaitsConfirmation(false); call.replyAlways(
-        out -> {
-          for (int i = 0; i < counts.length; i++) {
-            confirm(kind.subscribeName(), names.get(i), counts[i], out);
-          }
-        }); };
-session.subscriptions().awaitsConfirmation(true);
-broadcast.whenSubscribed(kind, names, () -> session.connection().execute(confirmation));
+    Runnable confirmation =
+        () -> {
+          session.subscriptions().awaitsConfirmation(false);
+          call.replyAlways(
+              out -> {
+                for (int i = 0; i < counts.length; i++) {
+                  confirm(kind.subscribeName(), names.get(i), counts[i], out);
+                }
+              });
+        };
+    session.subscriptions().awaitsConfirmation(true);
+    broadcast.whenSubscribed(kind, names, () -> session.connection().execute(confirmation));
   }
 
   private void unsubscribe(SubscriptionKind kind, Invocation call) {

@@ -1,7 +1,5 @@
 package dev.rondo.server.command.transactions;
 
-import java.util.BitSet;
-import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
@@ -17,6 +15,7 @@ import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
+import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.session.Session;
@@ -26,6 +25,7 @@ import dev.rondo.storage.StoreException;
 import dev.rondo.storage.key.Key;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -104,7 +104,8 @@ public final class QueuedTransaction {
   private final int database;
   private final List<Queued> commands;
   private final WatchedKeys watched;
-  private final Set<Key> keys; private final boolean onlyUsesKeys;
+  private final Set<Key> keys;
+  private final boolean onlyUsesKeys;
   private final Set<Key> writtenKeys = new LinkedHashSet<>();
 
   /**
@@ -115,13 +116,16 @@ public final class QueuedTransaction {
     this.commands = List.copyOf(commands);
     this.watched = watched;
     this.keys = new LinkedHashSet<>(watched.keys());
-    boolean allHaveKeys = true; for (Queued queued : commands) {
-      List<Key> named = queued.keys(database); allHaveKeys &= !named.isEmpty() && queued.spec().group() != CommandGroup.PUBSUB;
+    boolean allHaveKeys = true;
+    for (Queued queued : commands) {
+      List<Key> named = queued.keys(database);
+      allHaveKeys &= !named.isEmpty() && queued.spec().group() != CommandGroup.PUBSUB;
       keys.addAll(named);
       if (queued.spec().changesData()) {
         writtenKeys.addAll(named);
       }
-    } this.onlyUsesKeys = allHaveKeys;
+    }
+    this.onlyUsesKeys = allHaveKeys;
   }
 
   /** What a session has queued and watches. */
@@ -244,8 +248,7 @@ public final class QueuedTransaction {
         commands.stream()
             .anyMatch(queued -> queued.command().mayWrite() && !queued.spec().publishes());
     Transaction<Optional<Replies>> work =
-        Transaction.of(
-                mayWrite ? Transaction.Kind.ISOLATED : Transaction.Kind.READS_AS_WRITER, run)
+        Transaction.of(mayWrite ? Transaction.Kind.ISOLATED : Transaction.Kind.READS_AS_WRITER, run)
             .by(session.caching().origin(), session.retryGuard(), null)
             .behind(session.fence());
     if (runner != null) {
@@ -268,12 +271,11 @@ public final class QueuedTransaction {
     private final Completion<Optional<Replies>> done;
     private final int firstDatabase;
     private final List<Runnable> afterCommit = new ArrayList<>(0);
-    
 
-/** The indexes of the commands that any run has completed. */
-private final BitSet completed = new BitSet();
+    /** The indexes of the commands that any run has completed. */
+    private final BitSet completed = new BitSet();
 
-private @Nullable ReplyBuffer written;
+    private @Nullable ReplyBuffer written;
 
     Run(
         CommandContext context,
@@ -294,9 +296,13 @@ private @Nullable ReplyBuffer written;
     }
 
     /** Commands on the state of the client or the node would take effect twice. */
-@Override public boolean isRestartable() { return runner == null && onlyUsesKeys; }
+    @Override
+    public boolean isRestartable() {
+      return runner == null && onlyUsesKeys;
+    }
 
-@Override public Optional<Replies> run(Transaction.View view) {
+    @Override
+    public Optional<Replies> run(Transaction.View view) {
       release();
       afterCommit.clear();
       session.database(firstDatabase); // an earlier run may have selected another
@@ -341,7 +347,12 @@ private @Nullable ReplyBuffer written;
             new TransactionKeyspace(view, keyspace.replicas(), this::defer);
         Denial denial = queued.denial();
         if (denial == null) {
-          inside.hasReported(isRestartable() && completed.get(lengths.size())); view.runPart(() -> { context.run(queued.command(), session, inside, consistency, target); completed.set(lengths.size()); });
+          inside.hasReported(isRestartable() && completed.get(lengths.size()));
+          view.runPart(
+              () -> {
+                context.run(queued.command(), session, inside, consistency, target);
+                completed.set(lengths.size());
+              });
         } else {
           context.checks().access().refused(session, denial, Context.MULTI);
           context.refuse(queued.command(), new CommandException(denial.replyInExec()), target);

@@ -27,7 +27,8 @@ public final class TransactionKeyspace implements Keyspace, EnclosingTransaction
   private final Transaction.View view;
   private final int replicas;
   private final ObjLongConsumer<Runnable> afterCommit;
-  private @Nullable RuntimeException abortCause; private boolean hasReported;
+  private @Nullable RuntimeException abortCause;
+  private boolean hasReported;
 
   /**
    * @param replicas the number of replicas per key
@@ -54,11 +55,16 @@ public final class TransactionKeyspace implements Keyspace, EnclosingTransaction
     return abortCause != null;
   }
 
-  void hasReported(boolean reported) { hasReported = reported; }
+  void hasReported(boolean reported) {
+    hasReported = reported;
+  }
 
-@Override public boolean hasReported() { return hasReported; }
+  @Override
+  public boolean hasReported() {
+    return hasReported;
+  }
 
-/** Throws the failure that has aborted the transaction, so that the work changes nothing. */
+  /** Throws the failure that has aborted the transaction, so that the work changes nothing. */
   public void throwIfAborted() {
     if (abortCause != null) {
       throw abortCause;

@@ -438,7 +438,10 @@ final class ConnectionInput implements RequestSink {
           replies.give(reply, !always && session.replyMode() != ReplyMode.ON);
         } else {
           session.activity().active(context.clock().millis());
-          flow.answered(weight); if (always) { place.unmute(); }
+          flow.answered(weight);
+          if (always) {
+            place.unmute();
+          }
           order.end(Objects.requireNonNull(open));
           replies.give(place, reply);
         }

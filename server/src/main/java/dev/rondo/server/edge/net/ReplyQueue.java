@@ -43,8 +43,10 @@ final class ReplyQueue {
     /** Waits until its next part may follow. */
     private @Nullable Consumer<Boolean> nextPart;
 
-/** Its reply is sent regardless of CLIENT REPLY. */
-void unmute() { silent = false; }
+    /** Its reply is sent regardless of CLIENT REPLY. */
+    void unmute() {
+      silent = false;
+    }
   }
 
   private final ByteBufAllocator allocator;

@@ -76,8 +76,14 @@ final class ReplyQueueTest {
     assertThat(written()).containsExactly("+push", "+popped");
   }
 
-@Test void messageFollowsTheLateConfirmationOfItsSubscription() {
-ReplyQueue.Place place = place(); queue.reserve(place, true); session.subscriptions().awaitsConfirmation(true);
-queue.push(text("message")); place.unmute(); queue.give(place, text("subscribed"));
-assertThat(written()).containsExactly("+subscribed", "+message"); }
+  @Test
+  void messageFollowsTheLateConfirmationOfItsSubscription() {
+    ReplyQueue.Place place = place();
+    queue.reserve(place, true);
+    session.subscriptions().awaitsConfirmation(true);
+    queue.push(text("message"));
+    place.unmute();
+    queue.give(place, text("subscribed"));
+    assertThat(written()).containsExactly("+subscribed", "+message");
+  }
 }
