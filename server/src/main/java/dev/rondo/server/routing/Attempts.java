@@ -110,11 +110,8 @@ final class Attempts implements ReplyTarget {
 
   private void runHere() {
     runsOn(peers.state().self());
-    if (!call.mayHaveRun) {
-      call.runHere(this);
-    } else {
-      call.session.with(call.guard(beforeFirstAttempt()), () -> call.runHere(this));
-    }
+    // the reply to a retry may start this command while the session still has that retry's guard
+call.session.with(call.mayHaveRun ? call.guard(beforeFirstAttempt()) : null, () -> call.runHere(this));
   }
 
   private void runsOn(NodeId node) {

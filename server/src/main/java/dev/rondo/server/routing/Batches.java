@@ -33,7 +33,9 @@ public final class Batches {
   private static final long MAX_BYTES = 256 << 10;
 
   /** Each further key makes a conflict with another client more likely. */
-  private static final int MAX_KEYS = 256;
+  private static final int MAX_READ_KEYS = 256;
+
+private static final int MAX_WRITTEN_KEYS = 128;
 
   /** Fewer single writes take less time than a commit over several slots. */
   private static final int MIN_ACROSS_SLOTS = 3;
@@ -122,7 +124,8 @@ public final class Batches {
     for (CheckedCommand next : queue) {
       List<Command> commands = next.commands();
       Traits traits = Traits.of(next.consistency(), commands);
-      boolean fits = common == null || common.equals(traits);
+      // CLIENT PAUSE WRITE lets a script with the flag no-writes pass
+boolean fits = common == null || (common.equals(traits) && next.mayWrite() == queue.get(0).mayWrite());
       common = traits;
       for (Command command : commands) {
         bytes += command.sizeBytes();
@@ -131,7 +134,7 @@ public final class Batches {
           fits &= !keys.add(key) || mayUse.test(key);
         }
       }
-      if (!fits || bytes > MAX_BYTES || keys.size() > MAX_KEYS) {
+      if (!fits || bytes > MAX_BYTES || keys.size() > (traits.writes() ? MAX_WRITTEN_KEYS : MAX_READ_KEYS)) {
         break;
       }
       length++;

@@ -1,5 +1,6 @@
 package dev.rondo.server.command.scripting;
 
+import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.acl.AccessLog.Context;
@@ -120,14 +121,14 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
     return run(command, budget);
   }
 
-  /** The threads keep the order of messages, and can read any key. */
+  /** The threads keep the order of messages, and can read any key. Commands that combine values, such as LCS, are slow. */
   private boolean mayRunInline(Command command) {
     CommandSpec spec = command.spec();
     if (++calls > MAX_INLINE_CALLS
         || !command.hasArity()
         || spec.is(CommandFlag.PUBSUB)
         || spec.is(CommandFlag.WHOLE_KEYSPACE)
-        || spec.is(CommandFlag.MAY_TAKE_LONG)
+        || spec.is(CommandFlag.MAY_TAKE_LONG) || (spec.hasKeys() && command.keys(session.database()).size() > 1 && !spec.is(CommandFlag.FAST) && spec.group() != CommandGroup.GENERIC)
         || spec.readsUnnamedKeys(command.arguments()).isPresent()) {
       return false;
     }

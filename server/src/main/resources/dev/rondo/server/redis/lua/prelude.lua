@@ -436,6 +436,7 @@ do
 end
 
 ask_first(strings, {'dump', 'gfind', 'gmatch', 'gsub', 'match', 'rep'})
+ask_first(strings, {'format', 'lower', 'reverse', 'upper'}, is_short)
 ask_first(strings, {'find'}, function(text, _, _, is_plain) return is_plain and is_short(text) end)
 world.string = protect(strings)
 

@@ -50,7 +50,7 @@ final class InlineScriptsTest {
         "local s = ('a'):gsub('a', 'b')",
         "string.find('aaa', 'a*b')",
         "table.insert({}, -1000, 1)",
-        "table.sort({2, 1})",
+        "table.sort({2, 1})", "local s = 'x' for i = 1, 10 do s = s .. s end s:upper()",
         "loadstring('return 1')",
         "coroutine.wrap(function() end)()",
         "local s = 'x' for i = 1, 21 do s = s .. s end",

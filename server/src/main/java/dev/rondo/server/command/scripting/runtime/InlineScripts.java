@@ -34,7 +34,13 @@ public final class InlineScripts {
   /** A discarded run may cost a new interpreter, which takes as long as about 200 short scripts. */
   private static final int BACKOFF_CALLS = 10_000;
 
-  /** A script's run in a transaction. */
+  /** A few instructions or commands may take long on large values. */
+private static final long SLOW_NANOS = 2_000_000;
+
+/** After a slow run, one call uses the threads for each such time. A pause of the JVM costs little. */
+private static final long NANOS_PER_BACKOFF_CALL = 200_000;
+
+/** A script's run in a transaction. */
   public interface Work<T> {
     T run(Transaction.View view, LuaState lua, Execution execution);
   }
@@ -109,7 +115,7 @@ public final class InlineScripts {
     public T run(View view) {
       Execution execution = Execution.inline(consistency);
       last = execution;
-      LuaState lua = borrow();
+      LuaState lua = borrow(); long begunNanos = threads.nanoTime();
       try {
         T result = work.run(view, lua, execution);
         if (execution.needsThread()) {
@@ -117,7 +123,8 @@ public final class InlineScripts {
         }
         return result;
       } finally {
-        release(lua);
+        release(lua); long tookNanos = threads.nanoTime() - begunNanos;
+if (tookNanos > SLOW_NANOS) { backOff(name, (int) Math.min(BACKOFF_CALLS, tookNanos / NANOS_PER_BACKOFF_CALL)); }
       }
     }
 
