@@ -63,7 +63,7 @@ record AppliedWrite<T extends @Nullable Object>(
   boolean allowsFallbacks() {
     return !flushes()
         && request.mode() == WriteAdmission.Mode.SLOPPY
-        && request.level() != Level.Named.SERIAL;
+        && !request.level().isSerial();
   }
 
   boolean isPrompt() {

@@ -1,7 +1,6 @@
 package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.keyspace.LeaseEndedException;
-import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.WritePermit;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.SlotLeases;
@@ -66,7 +65,7 @@ record LeasePermit(
     }
     if (clock.size() == 0 || clock.version().isForeignTo(node.state.leasedActor())) {
       boolean isSerialRead =
-          request.mode() == WriteAdmission.Mode.READ && request.level() == Level.Named.SERIAL;
+          request.mode() == WriteAdmission.Mode.READ && request.level().isSerial();
       return node.missingRows.needTombstone(key.slot(), isSerialRead);
     }
     long term = Math.min(node.leases.term(key.slot()), lease.number());

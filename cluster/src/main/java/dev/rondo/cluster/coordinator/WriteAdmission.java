@@ -278,8 +278,9 @@ public final class WriteAdmission {
         || request.mode() == Mode.IMPORT) {
       return new Decision.Refuse(cutOff);
     }
-    return level == Level.Named.SERIAL
-        ? new Decision.Refuse(ClusterException.unavailable("write=SERIAL needs the slot's lease"))
+    return level.isSerial()
+        ? new Decision.Refuse(
+            ClusterException.unavailable("write=" + level + " needs the slot's lease"))
         : new Decision.Run(null);
   }
 

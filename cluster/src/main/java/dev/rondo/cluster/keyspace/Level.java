@@ -22,7 +22,9 @@ public sealed interface Level {
      * A majority, as QUORUM; but a write is refused instead of being kept by fallback nodes, and it
      * needs the lease of its slot.
      */
-    SERIAL;
+    SERIAL,
+    /** As SERIAL, among the replicas of one region. */
+    LOCAL_SERIAL;
 
     @Override
     public int required(int replicas) {
@@ -30,14 +32,14 @@ public sealed interface Level {
         case ONE, LOCAL_ONE -> 1;
         case TWO -> 2;
         case THREE -> 3;
-        case QUORUM, LOCAL_QUORUM, EACH_QUORUM, SERIAL -> replicas / 2 + 1;
+        case QUORUM, LOCAL_QUORUM, EACH_QUORUM, SERIAL, LOCAL_SERIAL -> replicas / 2 + 1;
         case ALL -> replicas;
       };
     }
 
     @Override
     public boolean isLocal() {
-      return this == LOCAL_ONE || this == LOCAL_QUORUM;
+      return this == LOCAL_ONE || this == LOCAL_QUORUM || this == LOCAL_SERIAL;
     }
 
     /** Orders levels that need equally many replicas in a cluster of one data centre. */
@@ -45,10 +47,11 @@ public sealed interface Level {
       return switch (this) {
         case ONE, TWO, THREE -> 0;
         case LOCAL_ONE, LOCAL_QUORUM -> 1;
-        case QUORUM -> 2;
-        case EACH_QUORUM -> 3;
-        case SERIAL -> 4;
-        case ALL -> 5;
+        case LOCAL_SERIAL -> 2;
+        case QUORUM -> 3;
+        case EACH_QUORUM -> 4;
+        case SERIAL -> 5;
+        case ALL -> 6;
       };
     }
   }
@@ -83,6 +86,11 @@ public sealed interface Level {
   /** Whether this level concerns only the replicas in the asking node's data centre. */
   default boolean isLocal() {
     return false;
+  }
+
+  /** Whether only the leaseholder may answer, so that a read is final. */
+  default boolean isSerial() {
+    return this == Named.SERIAL || this == Named.LOCAL_SERIAL;
   }
 
   /** Whether this level needs more than half of so many replicas. */

@@ -1,6 +1,7 @@
 package dev.rondo.cluster.quorum;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.ClusterState;
@@ -58,7 +59,10 @@ public final class ReplicaAvailability {
 
   /** Why a level is refused whichever nodes can be reached; null if it is not. */
   public @Nullable ClusterException refusal(Level level) {
-    return level == Level.Named.SERIAL && state.isProvisional()
+    if (level == Level.Named.LOCAL_SERIAL && !state.has(Feature.REGIONS)) {
+      return ClusterException.unavailable("LOCAL_SERIAL is refused until all nodes are upgraded");
+    }
+    return level.isSerial() && state.isProvisional()
         ? ClusterException.unavailable(
             "SERIAL is refused until a majority of the seeds has joined this cluster")
         : null;

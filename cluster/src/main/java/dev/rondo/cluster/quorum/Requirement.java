@@ -63,7 +63,7 @@ public record Requirement(List<Part> parts) {
    */
   static Requirement of(
       Level level, List<NodeId> replicas, Function<NodeId, String> dataCentreOf, String here) {
-    if (level == Level.Named.LOCAL_ONE || level == Level.Named.LOCAL_QUORUM) {
+    if (level.isLocal()) {
       int local = perDataCentre(replicas, dataCentreOf).getOrDefault(here, 0);
       return new Requirement(List.of(new Part(here, level.required(local))));
     }

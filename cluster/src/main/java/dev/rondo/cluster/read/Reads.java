@@ -107,7 +107,7 @@ public final class Reads {
 
     /** Whether no failed write may take effect after it, so that only the holder can answer. */
     boolean isFinal() {
-      return level == Level.Named.SERIAL;
+      return level.isSerial();
     }
 
     /** How contents are requested. Only a replica of the key can fetch what an offer leaves out. */

@@ -325,7 +325,7 @@ public final class ReplicatedKeyspace implements Keyspace {
 
   @Override
   public LargeValues largeValues(Consistency consistency) {
-    return consistency.write() == Level.Named.SERIAL ? LargeValues.NEVER : LargeValues.CLUSTER;
+    return consistency.write().isSerial() ? LargeValues.NEVER : LargeValues.CLUSTER;
   }
 
   @Override

@@ -111,7 +111,8 @@ final class Attempts implements ReplyTarget {
   private void runHere() {
     runsOn(peers.state().self());
     // the reply to a retry may start this command while the session still has that retry's guard
-call.session.with(call.mayHaveRun ? call.guard(beforeFirstAttempt()) : null, () -> call.runHere(this));
+    call.session.with(
+        call.mayHaveRun ? call.guard(beforeFirstAttempt()) : null, () -> call.runHere(this));
   }
 
   private void runsOn(NodeId node) {

@@ -35,7 +35,7 @@ public final class Batches {
   /** Each further key makes a conflict with another client more likely. */
   private static final int MAX_READ_KEYS = 256;
 
-private static final int MAX_WRITTEN_KEYS = 128;
+  private static final int MAX_WRITTEN_KEYS = 128;
 
   /** Fewer single writes take less time than a commit over several slots. */
   private static final int MIN_ACROSS_SLOTS = 3;
@@ -125,7 +125,8 @@ private static final int MAX_WRITTEN_KEYS = 128;
       List<Command> commands = next.commands();
       Traits traits = Traits.of(next.consistency(), commands);
       // CLIENT PAUSE WRITE lets a script with the flag no-writes pass
-boolean fits = common == null || (common.equals(traits) && next.mayWrite() == queue.get(0).mayWrite());
+      boolean fits =
+          common == null || (common.equals(traits) && next.mayWrite() == queue.get(0).mayWrite());
       common = traits;
       for (Command command : commands) {
         bytes += command.sizeBytes();
@@ -134,7 +135,9 @@ boolean fits = common == null || (common.equals(traits) && next.mayWrite() == qu
           fits &= !keys.add(key) || mayUse.test(key);
         }
       }
-      if (!fits || bytes > MAX_BYTES || keys.size() > (traits.writes() ? MAX_WRITTEN_KEYS : MAX_READ_KEYS)) {
+      if (!fits
+          || bytes > MAX_BYTES
+          || keys.size() > (traits.writes() ? MAX_WRITTEN_KEYS : MAX_READ_KEYS)) {
         break;
       }
       length++;

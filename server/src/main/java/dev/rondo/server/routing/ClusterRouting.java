@@ -56,7 +56,7 @@ public final class ClusterRouting implements CommandRouting, Batching {
     this.uses = new UseReports(peers);
     this.router = new Router(peers.state(), needsOneSlot, uses);
     this.local = local;
-    this.timedOut = new TimedOutSlots(peers::nanoTime);
+    this.timedOut = new TimedOutSlots(peers::nanoTime, () -> peers.state().has(Feature.REGIONS));
     this.batches = new Batches(peers.state(), needsOneSlot, timedOut);
   }
 

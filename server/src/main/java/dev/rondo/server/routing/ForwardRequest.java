@@ -69,7 +69,8 @@ sealed interface ForwardRequest {
             Level.Named.LOCAL_ONE,
             Level.Named.LOCAL_QUORUM,
             Level.Named.EACH_QUORUM,
-            Level.Named.SERIAL);
+            Level.Named.SERIAL,
+            Level.Named.LOCAL_SERIAL);
 
     private static final int NUMBERED_LEVEL = 0x80;
 

@@ -8,24 +8,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
  * The slots in which a write of this node's clients has ended with {@code TIMEOUT} in the last
- * minute. Their reads at QUORUM run at SERIAL, so that they are final: replicas that answer in
- * place of the leaseholder do not know its unconfirmed writes. Thread-safe.
+ * minute. Their reads at QUORUM run at SERIAL, and those at LOCAL_QUORUM at LOCAL_SERIAL, so that
+ * they are final: replicas that answer in place of the leaseholder do not know its unconfirmed
+ * writes. Thread-safe.
  */
 final class TimedOutSlots {
   private static final long REMEMBERED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final LongSupplier nanoClock;
+  private final BooleanSupplier hasLocalSerial;
 
   /** When each is forgotten. */
   private final Map<Integer, Long> slots = new ConcurrentHashMap<>();
 
   private volatile long lastEndNanos;
 
-  TimedOutSlots(LongSupplier nanoClock) {
+  TimedOutSlots(LongSupplier nanoClock, BooleanSupplier hasLocalSerial) {
+    this.hasLocalSerial = hasLocalSerial;
     this.nanoClock = nanoClock;
   }
 
@@ -37,7 +41,9 @@ final class TimedOutSlots {
 
   /** The levels at which a command runs. */
   Consistency levelsOf(Command command, int database, Consistency chosen) {
-    if (slots.isEmpty() || chosen.read() != Level.Named.QUORUM) {
+    boolean isLocal = chosen.read() == Level.Named.LOCAL_QUORUM;
+    if (slots.isEmpty()
+        || !(isLocal ? hasLocalSerial.getAsBoolean() : chosen.read() == Level.Named.QUORUM)) {
       return chosen;
     }
     long nowNanos = nanoClock.getAsLong();
@@ -45,7 +51,7 @@ final class TimedOutSlots {
       slots.values().removeIf(endNanos -> nowNanos - endNanos >= 0);
     }
     return command.keys(database).stream().anyMatch(key -> has(key.slot(), nowNanos))
-        ? chosen.withRead(Level.Named.SERIAL)
+        ? chosen.withRead(isLocal ? Level.Named.LOCAL_SERIAL : Level.Named.SERIAL)
         : chosen;
   }
 

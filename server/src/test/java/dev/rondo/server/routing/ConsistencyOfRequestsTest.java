@@ -158,7 +158,7 @@ final class ConsistencyOfRequestsTest {
     assertThat(run("consistency most"))
         .startsWith(
             "-ERR unknown consistency level 'most', use ONE, TWO, THREE, QUORUM, ALL, LOCAL_ONE,"
-                + " LOCAL_QUORUM, EACH_QUORUM, SERIAL or a number of replicas");
+                + " LOCAL_QUORUM, EACH_QUORUM, SERIAL, LOCAL_SERIAL or a number of replicas");
   }
 
   /** The words of a reply. */

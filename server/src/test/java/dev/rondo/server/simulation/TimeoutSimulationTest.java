@@ -2,14 +2,19 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.linearizability.Model;
 import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.RegionMessages;
 import dev.rondo.cluster.transport.RelayMessages;
 import dev.rondo.cluster.transport.WriteMessages;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +43,14 @@ final class TimeoutSimulationTest {
       answers.add(s.begin(at, lines(way, account, s.keyOf(s.c))));
     }
     return accounts;
+  }
+
+  private static boolean carriesWrites(Message message) {
+    return message instanceof RegionMessages.InRegion regional
+        ? carriesWrites(regional.request())
+        : message instanceof WriteMessages.Batch
+            || message instanceof WriteMessages.Write
+            || message instanceof RelayMessages.Relay;
   }
 
   private static void assertTimeout(CommitScene s, CompletableFuture<Answer> answer) {
@@ -206,11 +219,7 @@ final class TimeoutSimulationTest {
           String key = s.keyOf(s.a);
           assertThat(s.reply(s.b, "SET %s 5", key)).isEqualTo("OK");
           s.cluster.network.drop(
-              (from, to, message) ->
-                  from == s.a.machine
-                      && (message instanceof WriteMessages.Batch
-                          || message instanceof WriteMessages.Write
-                          || message instanceof RelayMessages.Relay));
+              (from, to, message) -> from == s.a.machine && carriesWrites(message));
           assertTimeout(s, s.begin(s.b, "INCR " + key));
           CompletableFuture<Answer> read =
               isOnSameNode ? s.begin(s.b, "GET " + key) : s.begin(s.c, FINAL_READ.formatted(key));
@@ -220,6 +229,40 @@ final class TimeoutSimulationTest {
           String seen = first.isDone() ? first.text() : s.reply(s.c, FINAL_READ, key);
           s.pass(3000);
           assertThat(s.reply(s.a, "GET %s", key)).isEqualTo(seen).isEqualTo("6");
+        });
+  }
+
+  /** The same within a region that is cut off from the other. */
+  @ParameterizedTest
+  @ValueSource(strings = {"GET k", "AT R=LOCAL_SERIAL W=LOCAL_SERIAL GET k"})
+  void readWithinARegionIsFinal(String read) {
+    Seeds.run(
+        Seeds.count(1),
+        simulation -> {
+          Level local = Level.Named.LOCAL_QUORUM;
+          SimCluster cluster =
+              SimCluster.of(simulation, 6).seeds(6).centres(List.of("east", "west")).formed();
+          List<SimMember> east = new ArrayList<>(cluster.in("east"));
+          cluster.awaitTime();
+          cluster.network.isolate(east.stream().map(node -> node.machine).toList());
+          assertThat(cluster.ask(east.get(0), Level.Named.LOCAL_SERIAL, List.of("SET k 5")).text())
+              .isEqualTo("OK");
+          NodeId id =
+              east.get(0).node().state().writeCoordinator(CommitScene.key("k").slot(), local);
+          SimMember holder = cluster.member((int) id.actor() - 1);
+          east.remove(holder);
+          AtomicBoolean drops = new AtomicBoolean(true);
+          cluster.network.drop(
+              (from, to, message) ->
+                  drops.get() && from == holder.machine && carriesWrites(message));
+          assertThat(cluster.ask(east.get(0), local, List.of("INCR k")).text())
+              .startsWith("TIMEOUT");
+
+          SimMember reader = east.get(read.startsWith("AT") ? 1 : 0);
+          assertThat(cluster.ask(reader, local, List.of(read)).text()).isNotEqualTo("5");
+          drops.set(false);
+          simulation.runFor(Duration.ofSeconds(3));
+          assertThat(cluster.ask(reader, local, List.of(read)).text()).isEqualTo("6");
         });
   }
 

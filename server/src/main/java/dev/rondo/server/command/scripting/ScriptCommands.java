@@ -1,6 +1,5 @@
 package dev.rondo.server.command.scripting;
 
-import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.acl.AccessLog.Context;
@@ -14,6 +13,7 @@ import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.scripting.runtime.Execution;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
+import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.transactions.TransactionKeyspace;
 import dev.rondo.server.redis.lua.CopyBudget;
@@ -121,14 +121,21 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
     return run(command, budget);
   }
 
-  /** The threads keep the order of messages, and can read any key. Commands that combine values, such as LCS, are slow. */
+  /**
+   * The threads keep the order of messages, and can read any key. Commands that combine values,
+   * such as LCS, are slow.
+   */
   private boolean mayRunInline(Command command) {
     CommandSpec spec = command.spec();
     if (++calls > MAX_INLINE_CALLS
         || !command.hasArity()
         || spec.is(CommandFlag.PUBSUB)
         || spec.is(CommandFlag.WHOLE_KEYSPACE)
-        || spec.is(CommandFlag.MAY_TAKE_LONG) || (spec.hasKeys() && command.keys(session.database()).size() > 1 && !spec.is(CommandFlag.FAST) && spec.group() != CommandGroup.GENERIC)
+        || spec.is(CommandFlag.MAY_TAKE_LONG)
+        || (spec.hasKeys()
+            && command.keys(session.database()).size() > 1
+            && !spec.is(CommandFlag.FAST)
+            && spec.group() != CommandGroup.GENERIC)
         || spec.readsUnnamedKeys(command.arguments()).isPresent()) {
       return false;
     }

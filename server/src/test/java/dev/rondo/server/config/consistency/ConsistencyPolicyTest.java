@@ -99,7 +99,9 @@ class ConsistencyPolicyTest {
   @Test
   void levelsByStrictness() {
     List<Level> levels =
-        Stream.of("ONE LOCAL_ONE 2 LOCAL_QUORUM QUORUM EACH_QUORUM SERIAL 3 ALL".split(" "))
+        Stream.of(
+                "ONE LOCAL_ONE 2 LOCAL_QUORUM LOCAL_SERIAL QUORUM EACH_QUORUM SERIAL 3 ALL"
+                    .split(" "))
             .map(Level::parse)
             .toList();
     Level[] shuffled = levels.toArray(Level[]::new);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.admin.backup.BackupRing;
 import dev.rondo.server.support.json.Json;
+import dev.rondo.storage.store.ScanChunk;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -425,5 +426,28 @@ class ClusterViewsTest {
     assertThat(run("backup", "--all-nodes")).as("%s after %s", err, requests).isEqualTo(1);
     assertThat(err.toString()).contains("the parts have 3 keys");
     assertThat(requests).contains("BACKUP STEP CANCEL").doesNotContain("BACKUP STEP WRITE");
+  }
+
+  @Test
+  void undoFailsIfItFindsTooFewOfTheFlushedKeys() {
+    answers.put(
+        "UNDOFLUSH LIST",
+        bulk(
+            """
+      {"flushes": [{"is-undone": false, "flush":
+        {"time": 7, "until": 7, "databases": 1, "keys": 1000, "bytes": 1, "expires-millis": 1}}]}"""));
+    for (int slot = 0; slot < 16384; slot += 2048) {
+      answers.put(
+          "UNDOFLUSH STEP 7 7 1 %d %d".formatted(ScanChunk.cursorAt(slot, 0), slot + 2047),
+          bulk(
+              "{\"next-cursor\": %d, \"keys\": [0, 0, 0, 10, 0, 0, 0]}"
+                  .formatted(ScanChunk.cursorAt(slot + 2048, 0))));
+    }
+
+    assertThat(run("undo-flush")).isOne();
+    assertThat(out.toString())
+        .as(err.toString())
+        .contains("80 keys restored", "920 of the estimate not found");
+    assertThat(requests).noneMatch(request -> request.startsWith("UNDOFLUSH DONE"));
   }
 }

@@ -149,7 +149,8 @@ public final class Execution {
 
   /** Sets the levels of the next attempt. The caller must let the present one fail. */
   public void raiseTo(Consistency stricter) {
-    consistency = stricter; needsThread |= isInline;
+    consistency = stricter;
+    needsThread |= isInline;
   }
 
   /** To be called when a script or a function begins. */

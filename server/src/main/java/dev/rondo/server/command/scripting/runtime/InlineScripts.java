@@ -35,12 +35,15 @@ public final class InlineScripts {
   private static final int BACKOFF_CALLS = 10_000;
 
   /** A few instructions or commands may take long on large values. */
-private static final long SLOW_NANOS = 2_000_000;
+  private static final long SLOW_NANOS = 2_000_000;
 
-/** After a slow run, one call uses the threads for each such time. A pause of the JVM costs little. */
-private static final long NANOS_PER_BACKOFF_CALL = 200_000;
+  /**
+   * After a slow run, one call uses the threads for each such time. A pause of the JVM costs
+   * little.
+   */
+  private static final long NANOS_PER_BACKOFF_CALL = 200_000;
 
-/** A script's run in a transaction. */
+  /** A script's run in a transaction. */
   public interface Work<T> {
     T run(Transaction.View view, LuaState lua, Execution execution);
   }
@@ -115,7 +118,8 @@ private static final long NANOS_PER_BACKOFF_CALL = 200_000;
     public T run(View view) {
       Execution execution = Execution.inline(consistency);
       last = execution;
-      LuaState lua = borrow(); long begunNanos = threads.nanoTime();
+      LuaState lua = borrow();
+      long begunNanos = threads.nanoTime();
       try {
         T result = work.run(view, lua, execution);
         if (execution.needsThread()) {
@@ -123,8 +127,11 @@ private static final long NANOS_PER_BACKOFF_CALL = 200_000;
         }
         return result;
       } finally {
-        release(lua); long tookNanos = threads.nanoTime() - begunNanos;
-if (tookNanos > SLOW_NANOS) { backOff(name, (int) Math.min(BACKOFF_CALLS, tookNanos / NANOS_PER_BACKOFF_CALL)); }
+        release(lua);
+        long tookNanos = threads.nanoTime() - begunNanos;
+        if (tookNanos > SLOW_NANOS) {
+          backOff(name, (int) Math.min(BACKOFF_CALLS, tookNanos / NANOS_PER_BACKOFF_CALL));
+        }
       }
     }
 
