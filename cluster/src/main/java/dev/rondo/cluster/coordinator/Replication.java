@@ -101,8 +101,9 @@ public final class Replication {
     if (delta == null) {
       return new KeyedRow(key, client.local().encoding().encode(written));
     }
-    client.local().recent().add(key, delta, written.elements().weightBytes());
-    return new KeyedRow(key, EntryDeltaCodec.encode(delta));
+    byte[] encoded = EntryDeltaCodec.encode(delta);
+    client.local().recent().add(key, encoded, written.elements().weightBytes());
+    return new KeyedRow(key, encoded);
   }
 
   /**

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The latest changes of large entries on this node. A replica that has missed some of them, because
- * it was unreachable for a moment, gets these instead of the whole entry. Thread-safe.
+ * it was unreachable for a moment, gets these instead of the whole entry. They are kept encoded:
+ * each lives long enough to be copied by the collector. Thread-safe.
  */
 public final class RecentDeltas {
   /** Smaller entries are sent whole. */
@@ -24,10 +25,8 @@ public final class RecentDeltas {
   private static final int OVERHEAD_BYTES = 200;
 
   private final long maxBytes;
-  private final Map<Key, Deque<Sized>> byKey = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<Key, Deque<byte[]>> byKey = new LinkedHashMap<>(16, 0.75f, true);
   private long bytes;
-
-  private record Sized(EntryDelta delta, int bytes) {}
 
   /**
    * @param maxBytes the memory for all deltas
@@ -42,21 +41,25 @@ public final class RecentDeltas {
    * @param entryBytes the size of the entry
    */
   public void add(Key key, EntryDelta delta, long entryBytes) {
-    if (entryBytes < MIN_ENTRY_BYTES) {
-      return;
+    if (entryBytes >= MIN_ENTRY_BYTES) {
+      add(key, EntryDeltaCodec.encode(delta), entryBytes);
     }
-    int size = OVERHEAD_BYTES + EntryDeltaCodec.sizeOf(delta);
-    if (size > maxBytes / 4) {
+  }
+
+  /** The same for an encoded delta, which must not be changed. */
+  public void add(Key key, byte[] delta, long entryBytes) {
+    int size = OVERHEAD_BYTES + delta.length;
+    if (entryBytes < MIN_ENTRY_BYTES || size > maxBytes / 4) {
       return;
     }
     synchronized (this) {
-      byKey.computeIfAbsent(key, absent -> new ArrayDeque<>()).add(new Sized(delta, size));
+      byKey.computeIfAbsent(key, absent -> new ArrayDeque<>()).add(delta);
       bytes += size;
-      Iterator<Deque<Sized>> leastUsed = byKey.values().iterator();
+      Iterator<Deque<byte[]>> leastUsed = byKey.values().iterator();
       while (bytes > maxBytes) {
-        Deque<Sized> deltas = leastUsed.next();
+        Deque<byte[]> deltas = leastUsed.next();
         while (bytes > maxBytes && !deltas.isEmpty()) {
-          bytes -= deltas.remove().bytes();
+          bytes -= OVERHEAD_BYTES + deltas.remove().length;
         }
         if (deltas.isEmpty()) {
           leastUsed.remove();
@@ -79,15 +82,18 @@ public final class RecentDeltas {
    */
   public @Nullable EntryDelta since(Key key, VectorClock seen, VectorClock upTo) {
     Map<VectorClock, EntryDelta> byClock = new HashMap<>();
+    Deque<byte[]> unread;
     synchronized (this) {
-      for (Sized each : byKey.getOrDefault(key, new ArrayDeque<>())) {
-        byClock.put(each.delta().clock(), each.delta());
-      }
+      unread = new ArrayDeque<>(byKey.getOrDefault(key, new ArrayDeque<>()));
     }
     // backwards from the present version: each delta was made from the version before
     Deque<EntryDelta> missed = new ArrayDeque<>();
     VectorClock version = upTo;
     while (!seen.covers(version)) {
+      while (!byClock.containsKey(version) && !unread.isEmpty()) {
+        EntryDelta each = EntryDeltaCodec.decode(unread.removeLast());
+        byClock.putIfAbsent(each.clock(), each);
+      }
       EntryDelta last = byClock.get(version);
       if (last == null) {
         return null;

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Elements that fit in a row, in ascending order of their keys, compared as unsigned bytes.
  *
- * <p>Immutable, except for orders that are computed when they are first needed. A change copies the
- * references to all elements, but reads only the changed ones: each other would be a cache miss.
+ * <p>Immutable, except for orders that are computed when they are first needed. A change reads only
+ * the changed elements: each other would be a cache miss.
  */
 public final class ArrayElements extends MapElements {
   private static final Comparator<byte[]> BY_BYTES = Arrays::compareUnsigned;
@@ -29,8 +29,7 @@ public final class ArrayElements extends MapElements {
   /** The memory of an element besides its key and its values. */
   static final long ELEMENT_BYTES = 48;
 
-  private final byte[][] keys;
-  private final SingleElement[] values;
+  private final ChunkedArray array;
   private final long latestHybridTime;
   private final long weightBytes;
   private final int dottedValues;
@@ -46,13 +45,12 @@ public final class ArrayElements extends MapElements {
    * @param values the values of each key: at least one
    */
   private ArrayElements(byte[][] keys, SingleElement[] values) {
-    this(keys, values, Totals.of(keys, values));
+    this(new ChunkedArray(keys, values), Totals.of(keys, values));
   }
 
-  private ArrayElements(byte[][] keys, SingleElement[] values, Totals totals) {
-    this.keys = keys;
-    this.values = values;
-    this.latestHybridTime = totals.latestOf(values);
+  private ArrayElements(ChunkedArray array, Totals totals) {
+    this.array = array;
+    this.latestHybridTime = totals.latestOf(array);
     this.weightBytes = totals.weightBytes;
     this.dottedValues = totals.dottedValues;
     this.borrowedValues = totals.borrowedValues;
@@ -104,13 +102,13 @@ public final class ArrayElements extends MapElements {
     }
 
     /** Reads the values only if the latest one may have been removed. */
-    long latestOf(SingleElement[] values) {
+    long latestOf(ChunkedArray array) {
       if (latestAdded >= latestBefore || latestRemoved < latestBefore) {
         return Math.max(latestAdded, latestBefore);
       }
       long latest = 0;
-      for (int i = 0; i < values.length && latest < latestBefore; i++) {
-        latest = Math.max(latest, values[i].latestHybridTime());
+      for (int i = 0; i < array.size() && latest < latestBefore; i++) {
+        latest = Math.max(latest, array.value(i).latestHybridTime());
       }
       return latest;
     }
@@ -138,7 +136,7 @@ public final class ArrayElements extends MapElements {
 
   @Override
   public int size() {
-    return keys.length;
+    return array.size();
   }
 
   @Override
@@ -148,17 +146,17 @@ public final class ArrayElements extends MapElements {
 
   @Override
   public byte[] key(int i) {
-    return keys[i];
+    return array.key(i);
   }
 
   @Override
   public SingleElement element(int i) {
-    return values[i];
+    return array.value(i);
   }
 
   @Override
   public int indexOf(byte[] key) {
-    return Arrays.binarySearch(keys, key, BY_BYTES);
+    return array.indexOf(key);
   }
 
   boolean isBorrowed() {
@@ -167,8 +165,10 @@ public final class ArrayElements extends MapElements {
 
   /** The same elements, each with an array of its own. */
   ArrayElements owned() {
-    SingleElement[] owned = new SingleElement[values.length];
-    Arrays.setAll(owned, i -> values[i].owned());
+    byte[][] keys = new byte[size()][];
+    Arrays.setAll(keys, this::key);
+    SingleElement[] owned = new SingleElement[size()];
+    Arrays.setAll(owned, i -> array.value(i).owned());
     return new ArrayElements(keys, owned);
   }
 
@@ -184,12 +184,12 @@ public final class ArrayElements extends MapElements {
     return new Ranked() {
       @Override
       public byte[] key(int rank) {
-        return keys[order[rank]];
+        return array.key(order[rank]);
       }
 
       @Override
       public byte[] value(int rank) {
-        return values[order[rank]].value(0);
+        return array.value(order[rank]).value(0);
       }
 
       @Override
@@ -229,7 +229,7 @@ public final class ArrayElements extends MapElements {
         int high = order.length;
         while (low < high) {
           int middle = (low + high) >>> 1;
-          if (hashOf(keys[order[middle]]) >= hash) {
+          if (hashOf(array.key(order[middle])) >= hash) {
             high = middle;
           } else {
             low = middle + 1;
@@ -262,9 +262,9 @@ public final class ArrayElements extends MapElements {
     int[] order = byHash;
     if (order == null) {
       order =
-          IntStream.range(0, keys.length)
+          IntStream.range(0, size())
               // the sign bit is flipped, because longs are sorted as signed numbers
-              .mapToLong(i -> (hashOf(keys[i]) << Integer.SIZE ^ Long.MIN_VALUE) | i)
+              .mapToLong(i -> (hashOf(array.key(i)) << Integer.SIZE ^ Long.MIN_VALUE) | i)
               .sorted()
               .mapToInt(hashAndPlace -> (int) hashAndPlace)
               .toArray();
@@ -306,25 +306,22 @@ public final class ArrayElements extends MapElements {
    */
   Elements with(Collection<Map.Entry<byte[], SingleElement>> changed) {
     Totals totals = Totals.of(this);
-    int[] places = new int[changed.size()];
-    boolean keepsKeys = true;
+    ChunkedArray.Change[] changes = new ChunkedArray.Change[changed.size()];
     int next = 0;
     for (Map.Entry<byte[], SingleElement> change : changed) {
       int place = indexOf(change.getKey());
-      places[next++] = place;
+      changes[next++] = new ChunkedArray.Change(place, change.getKey(), change.getValue());
       if (place >= 0) {
-        totals.remove(keys[place], values[place]);
+        totals.remove(change.getKey(), array.value(place));
       }
       if (!change.getValue().isEmpty()) {
         totals.add(change.getKey(), change.getValue());
       }
-      keepsKeys &= place >= 0 && !change.getValue().isEmpty();
     }
     if (totals.size == 0) {
       return NONE;
     }
-    ArrayElements after =
-        keepsKeys ? withValues(changed, places, totals) : withKeys(changed, places, totals);
+    ArrayElements after = new ArrayElements(array.with(changes), totals);
     HashFields.Expiries expiries = fieldExpiries;
     if (expiries != null
         && expiries.firstMillis() == Entry.NO_EXPIRY
@@ -345,44 +342,6 @@ public final class ArrayElements extends MapElements {
     return true;
   }
 
-  /** The usual change of a session, which can share the keys. */
-  private ArrayElements withValues(
-      Collection<Map.Entry<byte[], SingleElement>> changed, int[] places, Totals totals) {
-    SingleElement[] replaced = values.clone();
-    int next = 0;
-    for (Map.Entry<byte[], SingleElement> change : changed) {
-      replaced[places[next++]] = change.getValue();
-    }
-    return new ArrayElements(keys, replaced, totals);
-  }
-
-  /**
-   * @param places the {@link #indexOf} each changed key
-   */
-  private ArrayElements withKeys(
-      Collection<Map.Entry<byte[], SingleElement>> changed, int[] places, Totals totals) {
-    byte[][] newKeys = new byte[totals.size][];
-    SingleElement[] newValues = new SingleElement[totals.size];
-    int from = 0;
-    int size = 0;
-    int next = 0;
-    for (Map.Entry<byte[], SingleElement> change : changed) {
-      int place = places[next++];
-      int end = place >= 0 ? place : -place - 1;
-      System.arraycopy(keys, from, newKeys, size, end - from);
-      System.arraycopy(values, from, newValues, size, end - from);
-      size += end - from;
-      from = place >= 0 ? end + 1 : end;
-      if (!change.getValue().isEmpty()) {
-        newKeys[size] = place >= 0 ? keys[place] : change.getKey();
-        newValues[size++] = change.getValue();
-      }
-    }
-    System.arraycopy(keys, from, newKeys, size, keys.length - from);
-    System.arraycopy(values, from, newValues, size, keys.length - from);
-    return new ArrayElements(newKeys, newValues, totals);
-  }
-
   /** An edit copies references, so an element that is the same object was not changed. */
   @Override
   @Nullable SortedMap<byte[], SingleElement> changesSince(MapElements before) {
@@ -392,35 +351,23 @@ public final class ArrayElements extends MapElements {
     SortedMap<byte[], SingleElement> changes = new TreeMap<>(BY_BYTES);
     int i = 0;
     int j = 0;
-    while (i < keys.length || j < earlier.keys.length) {
+    while (i < size() || j < earlier.size()) {
       int order =
-          i == keys.length
+          i == size()
               ? 1
-              : j == earlier.keys.length ? -1 : compareKeys(keys[i], earlier.keys[j]);
+              : j == earlier.size() ? -1 : compareKeys(array.key(i), earlier.array.key(j));
       if (order > 0) {
-        changes.put(earlier.keys[j], SingleElement.NOTHING);
-      } else if (order < 0 || values[i] != earlier.values[j]) {
-        changes.put(keys[i], values[i]);
+        changes.put(earlier.array.key(j), SingleElement.NOTHING);
+      } else if (order < 0 || array.value(i) != earlier.array.value(j)) {
+        changes.put(array.key(i), array.value(i));
       }
       i += order <= 0 ? 1 : 0;
       j += order >= 0 ? 1 : 0;
-      int shared = sharedRun(i, earlier, j);
+      int shared = array.sharedRun(i, earlier.array, j);
       i += shared;
       j += shared;
     }
     return changes;
-  }
-
-  /** How many elements, from an index of each side on, are the same objects. */
-  private int sharedRun(int from, ArrayElements other, int otherFrom) {
-    int most = Math.min(keys.length - from, other.keys.length - otherFrom);
-    for (int i = 0; i < most; i++) {
-      if (keys[from + i] != other.keys[otherFrom + i]
-          || values[from + i] != other.values[otherFrom + i]) {
-        return i;
-      }
-    }
-    return most;
   }
 
   private static int compareKeys(byte[] one, byte[] other) {
@@ -429,7 +376,7 @@ public final class ArrayElements extends MapElements {
 
   @Override
   public boolean isEmpty() {
-    return keys.length == 0;
+    return size() == 0;
   }
 
   @Override
@@ -462,18 +409,18 @@ public final class ArrayElements extends MapElements {
   @Override
   public Elements merge(VectorClock clock, Elements other, VectorClock otherClock) {
     ArrayElements theirs = inMemory(other);
-    List<byte[]> mergedKeys = new ArrayList<>(keys.length + theirs.keys.length);
-    List<SingleElement> merged = new ArrayList<>(keys.length + theirs.keys.length);
+    List<byte[]> mergedKeys = new ArrayList<>(size() + theirs.size());
+    List<SingleElement> merged = new ArrayList<>(size() + theirs.size());
     int i = 0;
     int j = 0;
-    while (i < keys.length || j < theirs.keys.length) {
+    while (i < size() || j < theirs.size()) {
       int order =
-          i == keys.length
+          i == size()
               ? 1
-              : j == theirs.keys.length ? -1 : Arrays.compareUnsigned(keys[i], theirs.keys[j]);
-      byte[] key = order <= 0 ? keys[i] : theirs.keys[j];
-      SingleElement mine = order <= 0 ? values[i++] : SingleElement.NOTHING;
-      SingleElement their = order >= 0 ? theirs.values[j++] : SingleElement.NOTHING;
+              : j == theirs.size() ? -1 : Arrays.compareUnsigned(array.key(i), theirs.array.key(j));
+      byte[] key = order <= 0 ? array.key(i) : theirs.array.key(j);
+      SingleElement mine = order <= 0 ? array.value(i++) : SingleElement.NOTHING;
+      SingleElement their = order >= 0 ? theirs.array.value(j++) : SingleElement.NOTHING;
       SingleElement both = mine.mergeOne(clock, their, otherClock);
       if (!both.isEmpty()) {
         mergedKeys.add(key);

@@ -164,4 +164,44 @@ class MapElementsTest {
     return List.of(
         hash.latestHybridTime(), hash.weightBytes(), hash.dottedValues(), hash.fieldExpiries());
   }
+
+  /** The collection grows and shrinks, so that its chunks are split, emptied and joined. */
+  @Test
+  void versionsThatShareChunksKeepTheirElementsAndDifferences() {
+    long seed = System.nanoTime();
+    Random random = new Random(seed);
+    Map<String, String> expected = new TreeMap<>();
+    ArrayElements before = ArrayElements.EMPTY;
+    for (int round = 1; round < 1_200; round++) {
+      Map<String, String> old = new TreeMap<>(expected);
+      ElementEdits edits = new ElementEdits();
+      int first = 1000 + random.nextInt(600);
+      int span = 1 + random.nextInt(200);
+      for (int i = random.nextInt(30); i >= 0; i--) {
+        String key = Integer.toString(first + random.nextInt(span));
+        if ((random.nextInt(30) == 0) == (round % 400 < 100)) {
+          edits.remove(bytes(key));
+          expected.remove(key);
+        } else {
+          edits.put(bytes(key), bytes("v" + round));
+          expected.put(key, "v" + round);
+        }
+      }
+      ArrayElements after = ArrayElements.inMemory(before.edit(edits, new Dot(1, round, round)));
+
+      assertThat(shown(after)).as("seed %s", seed).isEqualTo(expected).hasSize(after.size());
+      assertThat(shown(before)).as("seed %s", seed).isEqualTo(old);
+      assertThat(IntStream.range(0, after.size()).allMatch(i -> after.indexOf(after.key(i)) == i))
+          .as("seed %s", seed)
+          .isTrue();
+      assertThat(after.changesSince(before).keySet().stream().map(MapElementsTest::text).toList())
+          .as("seed %s", seed)
+          .isEqualTo(
+              edits.keys().stream()
+                  .map(MapElementsTest::text)
+                  .filter(key -> old.containsKey(key) || expected.containsKey(key))
+                  .toList());
+      before = after;
+    }
+  }
 }
