@@ -251,7 +251,7 @@ compare_queues() { # name server name server
   done
 }
 
-# One cluster runs at a time, with the little inlining of scripts/cluster: the compilers of its nodes
+# One cluster runs at a time: the compilers of its nodes
 # would otherwise take the CPUs during the rounds of all servers.
 compare_queues_of_cluster() { # name nodes prefix
   local port dir=$work/cluster-of-$2

@@ -30,7 +30,7 @@ build() (
     die "the build failed, see above."
   fi
   touch -r "$begun" "$lib"/rondo-server-*.jar
-  "$root/scripts/rondo" prepare || true
+  "$root/scripts/rondo" prepare --quick || true
 )
 
 # Jars in RONDO_LIB, and those of an unpacked archive, are used as they are.

@@ -4,7 +4,13 @@
 # Sets: java          path of the java command
 #       java_version  its version, such as 17.0.15
 #       java_feature  its feature release, a number such as 17
+#       load_flags    the JVM options of a load generator
 # Expects: die        a function that prints its arguments and ends the script
+
+# A load generator must leave the CPU to the servers, and its own pauses count as their latency.
+# shellcheck disable=SC2034  # for the sourcing script
+load_flags=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmn16m -XX:MaxTenuringThreshold=0 -XX:-UsePerfData
+  -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false)
 
 find_java() {
   local install="install Java 17 or newer (Debian: apt-get install openjdk-17-jre-headless)"

@@ -2,6 +2,9 @@ package dev.rondo.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.server.redis.client.RedisConnection;
+import dev.rondo.server.redis.client.ServerAddress;
+import dev.rondo.server.tools.bench.Workload;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -58,6 +61,31 @@ class BenchCommandTest {
   }
 
   @Test
+  void webRequestsSucceedAndRestoreTheEventsSetting() throws IOException {
+    try (LocalNode node =
+        new LocalNode(directory)
+            .start("--requirepass", "secret", "--notify-keyspace-events", "lK")) {
+      for (Workload.Mix mix : Workload.Mix.values()) {
+        if (mix.isWeb()) {
+          LocalNode.Ran ran =
+              bench(node, "--json --rate 0 --connections 2 --workload " + mix.label());
+          assertThat(ran.err()).isEmpty();
+          assertThat(ran.out())
+              .contains("\"requests\":200,")
+              .doesNotContainPattern("\"(errors|missing)\":[1-9]");
+        }
+      }
+      try (RedisConnection connection =
+          RedisConnection.open(
+              new ServerAddress("127.0.0.1", node.port, "", "secret", null, 60_000))) {
+        assertThat(connection.call("GET", "rondo-bench:views")).hasToString("400");
+        assertThat(connection.call("CONFIG", "GET", "notify-keyspace-events").items().get(1))
+            .hasToString("lK");
+      }
+    }
+  }
+
+  @Test
   void countsTheCpuTimeOfEachMemberOnce() throws IOException {
     try (LocalNode asked = new LocalNode(directory);
         LocalNode other = new LocalNode(directory)) {
@@ -84,6 +112,8 @@ class BenchCommandTest {
         "--realistic --bytes 500",
         "--realistic --workload growing",
         "--workload lists",
+        "--ttl 5 --workload php",
+        "--connections 4",
         "--servers nonsense",
         "--cluster --sentinel-master m"
       })

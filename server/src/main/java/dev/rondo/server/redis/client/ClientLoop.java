@@ -23,7 +23,7 @@ public interface ClientLoop {
   interface Listener {
     void connected();
 
-    /** Receives the next reply. An array arrives as its length. */
+    /** Receives the next reply. An array arrives as its length, or as an error that it contains. */
     void replied(RedisValue reply);
 
     void closed(String reason);

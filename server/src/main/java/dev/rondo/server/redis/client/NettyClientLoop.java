@@ -83,6 +83,9 @@ public final class NettyClientLoop implements ClientLoop, AutoCloseable {
     private int unsentBytes;
     private boolean isClosed;
 
+    /** The requests that follow from the replies of one read leave in one write. */
+    private boolean isReading;
+
     SocketLink(ServerAddress address, Listener listener) {
       this.listener = listener;
       ChannelFuture connected =
@@ -156,7 +159,7 @@ public final class NettyClientLoop implements ClientLoop, AutoCloseable {
 
     @Override
     public void flush() {
-      if (unsentBytes > 0 && !isClosed) {
+      if (unsentBytes > 0 && !isClosed && !isReading) {
         ByteBuf bytes = channel.alloc().ioBuffer(unsentBytes).writeBytes(unsent, 0, unsentBytes);
         unsentBytes = 0;
         var unused = channel.writeAndFlush(bytes, channel.voidPromise());
@@ -173,11 +176,14 @@ public final class NettyClientLoop implements ClientLoop, AutoCloseable {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) throws IOException {
+      isReading = true;
       while (bytes.isReadable()) {
         int length = Math.min(received.length, bytes.readableBytes());
         bytes.readBytes(received, 0, length);
         replies.add(received, length);
       }
+      isReading = false;
+      flush();
     }
 
     private void replied(RedisValue reply) {

@@ -61,6 +61,8 @@ final class ReplyOutline {
     if (missingValues == 0) {
       missingValues = 1;
       reply = valueOf(kind, number);
+    } else if (kind == '-') {
+      reply = valueOf(kind, number);
     }
     missingValues += kind == '*' ? Math.max(0, number) : 0;
     stringBytes = kind == '$' && number >= 0 ? number + 2 : 0;

@@ -36,26 +36,42 @@ public final class Bench {
   /**
    * The shape of the load.
    *
+   * @param connections how many the clients share, to each server that they use
    * @param rate requests per second; 0 to send a client's next batch when its last is answered
    * @param requests after how many the load ends, unless its duration ends first
    */
   public record Load(
       int clients,
+      int connections,
       int pipeline,
       int rate,
       Duration warmUp,
       Duration duration,
       long requests,
       Duration interval,
-      Duration timeout) {}
+      Duration timeout) {
+    /** A load without pipelining or warm-up. */
+    public static Load of(int clients, int connections, int rate, Duration duration) {
+      return new Load(
+          clients,
+          connections,
+          1,
+          rate,
+          Duration.ZERO,
+          duration,
+          Long.MAX_VALUE,
+          Duration.ofSeconds(1),
+          Duration.ofSeconds(30));
+    }
+  }
 
   /** Is told the bounds of the measured part of a run. */
   public interface Period {
     /** The warm-up is over; must not block. */
-    void began();
+    default void began() {}
 
     /** The last request has ended, and the sessions are not read back yet. */
-    void ended();
+    default void ended() {}
   }
 
   private final ClientLoop loop;
@@ -78,9 +94,8 @@ public final class Bench {
     this.workload = workload;
     this.load = load;
     this.openOfClient = new int[load.clients()];
-    // at most a quarter of the requests carry a value
-    this.maxOpen = MAX_BACKLOG_BYTES / (256 + workload.valueBytes / 4);
-    this.clients = new Client[load.clients()];
+    this.maxOpen = MAX_BACKLOG_BYTES / workload.requestBytes();
+    this.clients = new Client[load.connections()];
     Client.Results results =
         new Client.Results() {
           @Override
@@ -115,15 +130,17 @@ public final class Bench {
 
   /** Creates the sessions. */
   public void fill() throws IOException {
+    // the data of web requests includes large writes to one key, which would time out in a queue
+    int pipeline = workload.mix.isWeb() ? 1 : BULK_PIPELINE;
     for (Iterator<Request> requests : workload.fill()) {
-      complete(new Bulk(requests, BULK_PIPELINE), "cannot create the sessions: ");
+      complete(new Bulk(requests, pipeline), "cannot create the sessions: ");
     }
   }
 
   /** Sends the load, and passes on each interval when it is complete. */
   public Report measure(Consumer<Figures> progress, Period period) throws IOException {
     complete(
-        new Bulk(IntStream.range(0, clients.length).mapToObj(workload::probe).iterator(), 1),
+        new Bulk(IntStream.range(0, load.clients()).mapToObj(workload::probe).iterator(), 1),
         "cannot connect: ");
     Measurement measurement = new Measurement(progress, period);
     run(measurement);
@@ -148,7 +165,7 @@ public final class Bench {
         () -> {
           if (stage == null) {
             stage = next;
-            IntStream.range(0, clients.length).forEach(next::idle);
+            IntStream.range(0, load.clients()).forEach(next::idle);
           }
           if (loop.nanos() - maintainedNanos >= MAINTENANCE_NANOS) {
             maintainedNanos = loop.nanos();
@@ -172,7 +189,7 @@ public final class Bench {
       request.client = client;
       open++;
       openOfClient[client]++;
-      clients[client].send(request);
+      clients[client % clients.length].send(request);
     }
 
     final void end(Request request, RedisValue reply) {
@@ -205,7 +222,7 @@ public final class Bench {
         request.dueNanos = loop.nanos();
         send(client, request);
       }
-      clients[client].flush();
+      clients[client % clients.length].flush();
     }
 
     @Override
@@ -259,7 +276,7 @@ public final class Bench {
           load.rate() > 0 && !hasEnded && i < MAX_BATCHES_PER_TICK && nextDueNanos() <= now;
           i++) {
         sendBatch(nextClient, nextDueNanos());
-        nextClient = (nextClient + 1) % clients.length;
+        nextClient = (nextClient + 1) % load.clients();
       }
       timeline.reportComplete();
       return !hasEnded;
@@ -300,14 +317,14 @@ public final class Bench {
           end(request, UNSENT);
         }
       }
-      clients[client].flush();
+      clients[client % clients.length].flush();
     }
 
     @Override
     void ended(Request request, RedisValue reply, int lostWrites) {
       long nanos = loop.nanos() - request.dueNanos;
       for (Tally tally : request.tallies) {
-        tally.add(nanos, reply, lostWrites);
+        tally.add(nanos, reply, request.isMissing, lostWrites);
       }
       if (!(reply instanceof RedisValue.Failure failure)) {
         acknowledged += request.session != Request.UNCHECKED && !request.isRead ? 1 : 0;

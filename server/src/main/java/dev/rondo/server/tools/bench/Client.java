@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One client of an application, with a pipelined connection to each server that it uses. While it
@@ -47,7 +48,7 @@ final class Client {
   /** Adds a request to those that leave with {@link #flush}. */
   void send(Request request) {
     request.isAsking = false;
-    connectionTo(routes.serverFor(number, request.key())).send(request);
+    connectionTo(routes.serverFor(number, request.step.key)).send(request);
   }
 
   void flush() {
@@ -89,6 +90,10 @@ final class Client {
     /** In flight if the connection is ready, otherwise unsent. */
     private final Deque<Request> requests = new ArrayDeque<>();
 
+    // The replies to the step of the first request, and the first error among them.
+    private int replies;
+    private RedisValue.@Nullable Failure firstError;
+
     private boolean isReady;
     private boolean isClosed;
     private long silentSinceNanos = loop.nanos();
@@ -120,7 +125,7 @@ final class Client {
       if (request.isAsking) {
         link.send(Workload.bytes("ASKING"));
       }
-      link.send(request.words);
+      request.step.commands.forEach(link::send);
     }
 
     @Override
@@ -143,10 +148,29 @@ final class Client {
         closed("unexpected reply: " + reply);
       } else if (requests.element().isAsking) {
         requests.element().isAsking = false;
-      } else if (reply instanceof RedisValue.Failure failure) {
-        refused(requests.remove(), failure);
       } else {
-        results.ended(requests.remove(), reply);
+        collect(reply);
+      }
+    }
+
+    private void collect(RedisValue reply) {
+      if (firstError == null && reply instanceof RedisValue.Failure failure) {
+        firstError = failure;
+      }
+      if (++replies < requests.element().step.commands.size()) {
+        return;
+      }
+      Request request = requests.remove();
+      RedisValue.Failure failure = firstError;
+      replies = 0;
+      firstError = null;
+      if (failure != null) {
+        refused(request, failure);
+      } else if (request.advance(reply)) {
+        Client.this.send(request);
+        flush();
+      } else {
+        results.ended(request, reply);
       }
     }
 
@@ -162,7 +186,12 @@ final class Client {
 
     private void refused(Request request, RedisValue.Failure failure) {
       Matcher to = REDIRECTION.matcher(failure.message());
-      if (!to.matches()) {
+      Step eval = failure.message().startsWith("NOSCRIPT") ? request.step.withSource() : null;
+      if (eval != null) {
+        request.step = eval;
+        send(request);
+        flush();
+      } else if (!to.matches()) {
         retryOrEnd(
             request,
             request.insists && !failure.message().matches("(NOPERM|WRONGTYPE|OOM) .*"),

@@ -28,7 +28,7 @@ final class Tally {
     this.startNanos = startNanos;
   }
 
-  void add(long nanos, RedisValue reply, int lostWrites) {
+  void add(long nanos, RedisValue reply, boolean isMissing, int lostWrites) {
     long micros = nanos / 1000;
     boolean failed = reply instanceof RedisValue.Failure;
     histogram[bucketOf((int) Math.min(Integer.MAX_VALUE, micros))]++;
@@ -36,7 +36,7 @@ final class Tally {
     maxMicros = Math.max(maxMicros, micros);
     late += failed || micros > Figures.LATE_MILLIS * 1000L ? 1 : 0;
     errors += failed ? 1 : 0;
-    missing += reply instanceof RedisValue.Nil ? 1 : 0;
+    missing += isMissing ? 1 : 0;
     lost += lostWrites;
   }
 

@@ -2,232 +2,113 @@ package dev.rondo.server.tools.bench;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.time.InstantSource;
 import java.util.Arrays;
-import java.util.BitSet;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.IntFunction;
-import java.util.function.Supplier;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
-/** The requests of an application. Every key begins with the prefix. */
-public final class Workload {
-  public static final int MIN_BYTES = Versions.STAMP_BYTES;
-
-  private static final int KEY_DIGITS = 12;
+/** The requests of an application. Every key begins with a prefix. */
+public abstract sealed class Workload permits SessionWorkload, WebWorkload {
   private static final int NOISE_BYTES = 8 << 20;
-  private static final byte[] GET = bytes("GET");
-  private static final byte[] SET = bytes("SET");
-  private static final byte[] EX = bytes("EX");
-  private static final byte[] DEL = bytes("DEL");
-  private static final byte[] EXPIRE = bytes("EXPIRE");
-  private static final byte[] HGETALL = bytes("HGETALL");
-  private static final byte[] HSET = bytes("HSET");
-  private static final byte[] USER = bytes("user");
-  private static final byte[] ACCESSED = bytes("lastAccessedTime");
-  private static final byte[] LOGIN_SECONDS = bytes("30");
-  private static final byte[] GROWING_SECONDS = bytes("60");
 
   /** The mixes, which {@code docs/operating/BENCH.md} describes. */
   public enum Mix {
     STRINGS,
     HASHES,
     GROWING,
-    CHURN
+    CHURN,
+    EXPRESS,
+    SPRING,
+    SPRING_INDEXED,
+    LOGIN,
+    PHP,
+    LIMITER,
+    TIMELINE,
+    POST,
+    LIKE,
+    PRESENCE,
+    COUNTER,
+    PAGE;
+
+    /** Whether it belongs to {@link WebWorkload}. */
+    public boolean isWeb() {
+      return compareTo(EXPRESS) >= 0;
+    }
+
+    /** The name on the command line. */
+    public String label() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    public static Optional<Mix> labelled(String label) {
+      return Arrays.stream(values()).filter(mix -> mix.label().equals(label)).findAny();
+    }
   }
 
-  final int valueBytes;
+  final Mix mix;
+  final String prefix;
+  final int sessions;
+  final RandomGenerator random;
   final Versions versions;
 
-  private final Mix mix;
-  private final byte[] prefix;
-  private final int sessions;
-  private final byte[] ttl;
-  private final RandomGenerator random;
-  private final byte[] noise;
-  private final Supplier<byte[]> newSession;
-  private final BitSet updated = new BitSet();
-  private long logins;
-  private @Nullable Request secondOfVisit;
+  private final byte[] noise = new byte[NOISE_BYTES];
 
-  /**
-   * @param isRealistic whether sessions are {@link RealisticSessions} instead of random bytes
-   */
-  public Workload(
-      Mix mix,
-      String prefix,
-      int sessions,
-      int valueBytes,
-      boolean isRealistic,
-      int ttlSeconds,
-      RandomGenerator random) {
+  Workload(Mix mix, String prefix, int sessions, RandomGenerator random) {
     this.mix = mix;
-    this.prefix = bytes(prefix);
+    this.prefix = prefix;
     this.sessions = sessions;
-    this.valueBytes = valueBytes;
-    this.ttl = bytes(Integer.toString(ttlSeconds));
     this.random = random;
-    this.versions = new Versions(mix == Mix.STRINGS ? sessions : 0, random.nextLong());
-    this.noise = new byte[NOISE_BYTES + valueBytes];
+    this.versions = new Versions(isChecked() ? sessions : 0, random.nextLong());
     random.nextBytes(noise);
-    this.newSession = isRealistic ? new RealisticSessions(random)::next : () -> value(valueBytes);
   }
 
-  /** Whether missing sessions and lost writes are detected. */
-  boolean isChecked() {
+  /** A mix with sessions of 2,000 random bytes. */
+  public static Workload of(Mix mix, String prefix, int sessions, RandomGenerator random) {
+    return mix.isWeb()
+        ? new WebWorkload(mix, prefix, sessions, random, InstantSource.system())
+        : new SessionWorkload(mix, prefix, sessions, 2000, false, 86_400, random);
+  }
+
+  /** The passes that create the data; each must end before the next begins. */
+  abstract List<Iterator<Request>> fill();
+
+  abstract Request next();
+
+  /** An estimate of the memory that an unanswered request takes. */
+  abstract int requestBytes();
+
+  /** Whether lost writes are detected. */
+  final boolean isChecked() {
     return mix == Mix.STRINGS;
-  }
-
-  /** The passes that create the sessions; each must end before the next begins. */
-  List<Iterator<Request>> fill() {
-    return switch (mix) {
-      case STRINGS -> List.of(forAll(this::set));
-      case HASHES -> List.of(forAll(this::newHash), forAll(this::touch));
-      case GROWING, CHURN -> List.of();
-    };
-  }
-
-  private Iterator<Request> forAll(IntFunction<Request> request) {
-    return IntStream.range(0, sessions).mapToObj(request).iterator();
   }
 
   /** A read of each session that was updated after the fill. */
   Iterator<Request> readBack() {
-    return updated.stream().mapToObj(this::get).iterator();
-  }
-
-  /** A read that makes a client connect before the measurement. */
-  Request probe(int client) {
-    return new Request(true, bytes("EXISTS"), key(client));
+    return Collections.emptyIterator();
   }
 
   int updatedSessions() {
-    return updated.cardinality();
-  }
-
-  Request next() {
-    return switch (mix) {
-      case STRINGS -> nextOfStrings(random.nextInt(120), random.nextInt(sessions));
-      case HASHES -> nextOfHashes(random.nextInt(100), random.nextInt(sessions));
-      case GROWING -> nextOfGrowing(random.nextInt(20));
-      case CHURN -> nextOfChurn(random.nextInt(120));
-    };
-  }
-
-  private Request nextOfStrings(int draw, int session) {
-    if (draw < 100) {
-      return get(session);
-    } else if (draw < 109 || (draw < 118 && versions.isWriting(session))) {
-      return touch(session);
-    } else if (draw < 118) {
-      updated.set(session);
-      return set(session);
-    } else if (draw < 119) {
-      return new Request(false, SET, loginKey(++logins), newSession.get(), EX, LOGIN_SECONDS);
-    }
-    return new Request(false, DEL, loginKey(Math.max(0, logins - 100) & ~1L));
-  }
-
-  private Request nextOfHashes(int draw, int session) {
-    if (draw < 45) {
-      return new Request(true, HGETALL, key(session));
-    } else if (draw < 85) {
-      return touch(session);
-    } else if (draw < 97) {
-      return new Request(false, HSET, key(session), ACCESSED, timestamp());
-    }
-    return draw < 99 ? newHash(session) : new Request(false, DEL, key(session));
-  }
-
-  private Request nextOfGrowing(int draw) {
-    Request second = secondOfVisit;
-    if (second != null) {
-      secondOfVisit = null;
-      return second;
-    }
-    boolean isNew = draw == 0 || logins == 0;
-    byte[] key = isNew ? key(++logins) : recentKey();
-    secondOfVisit = new Request(false, EXPIRE, key, GROWING_SECONDS);
-    return draw <= 5
-        ? new Request(
-            false,
-            HSET,
-            key,
-            bytes("attribute" + random.nextInt(8)),
-            value(1 + random.nextInt(1 + valueBytes * 2 / 5)))
-        : new Request(false, HSET, key, ACCESSED, timestamp());
-  }
-
-  /** A logout ends the session that has just left the recent ones, so nothing creates it again. */
-  private Request nextOfChurn(int draw) {
-    if (draw < 3 || logins == 0) {
-      return new Request(false, SET, key(++logins), newSession.get(), EX, ttl);
-    } else if (draw < 4) {
-      return new Request(false, DEL, key(Math.max(0, logins - sessions)));
-    } else if (draw < 12) {
-      return new Request(false, SET, recentKey(), newSession.get(), EX, ttl);
-    }
-    return draw < 20
-        ? new Request(false, EXPIRE, recentKey(), ttl)
-        : new Request(true, GET, recentKey());
-  }
-
-  private byte[] recentKey() {
-    return key(logins - random.nextLong(Math.min(logins, sessions)));
+    return 0;
   }
 
   /** Whether the next request must follow the previous one on its connection. */
   boolean isInVisit() {
-    return secondOfVisit != null;
+    return false;
   }
 
-  private Request get(int session) {
-    Request request = new Request(true, GET, key(session));
-    request.session = session;
-    request.version = versions.acknowledged(session);
-    return request;
+  /** A read that makes a client connect before the measurement. */
+  final Request probe(int client) {
+    return new Request(true, bytes("EXISTS"), bytes(prefix + client));
   }
 
-  private Request set(int session) {
-    byte[] value = newSession.get();
-    Request request = new Request(false, SET, key(session), value, EX, ttl);
-    request.session = session;
-    request.version = versions.beginWrite(session, value);
-    return request;
-  }
-
-  private Request touch(int session) {
-    return new Request(false, EXPIRE, key(session), ttl);
-  }
-
-  private Request newHash(int session) {
-    return new Request(false, HSET, key(session), USER, newSession.get(), ACCESSED, timestamp());
-  }
-
-  private byte[] key(long number) {
-    byte[] key = Arrays.copyOf(prefix, prefix.length + KEY_DIGITS);
-    long rest = number;
-    for (int i = key.length - 1; i >= prefix.length; i--, rest /= 10) {
-      key[i] = (byte) ('0' + rest % 10);
-    }
-    return key;
-  }
-
-  private byte[] loginKey(long number) {
-    byte[] key = key(number);
-    key[prefix.length] = 'n';
-    return key;
-  }
-
-  private byte[] value(int length) {
-    int from = random.nextInt(NOISE_BYTES);
+  /** Returns incompressible bytes. */
+  final byte[] value(int length) {
+    int from = random.nextInt(NOISE_BYTES - length);
     return Arrays.copyOfRange(noise, from, from + length);
-  }
-
-  private byte[] timestamp() {
-    return bytes(Long.toString(random.nextLong() >>> 20));
   }
 
   static byte[] bytes(String text) {

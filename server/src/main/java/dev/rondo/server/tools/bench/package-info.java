@@ -3,7 +3,7 @@
  * requests from a {@code Workload}, and each {@code Client} sends its share where the {@code
  * Routes} say. {@code Versions} finds lost writes, and the {@code Timeline} adds up the results.
  * All of that runs on one thread, whose clock and network are injected. {@code CpuMeter} asks the
- * servers for their CPU time.
+ * servers for their CPU time. {@code Training} sends the workloads for {@code rondo prepare}.
  *
  * <p>In this module it may use {@code bulk} and {@code client}.
  */

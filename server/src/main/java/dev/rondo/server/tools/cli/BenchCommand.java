@@ -15,6 +15,8 @@ import dev.rondo.server.tools.bench.Plot;
 import dev.rondo.server.tools.bench.RealisticSessions;
 import dev.rondo.server.tools.bench.Report;
 import dev.rondo.server.tools.bench.Routes;
+import dev.rondo.server.tools.bench.SessionEvents;
+import dev.rondo.server.tools.bench.SessionWorkload;
 import dev.rondo.server.tools.bench.Workload;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -84,7 +86,10 @@ final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--workload",
       paramLabel = "NAME",
-      description = "The workload: strings, hashes, growing or churn." + DEFAULT)
+      description =
+          "Single commands: strings, hashes, growing or churn. Web requests: express, spring,"
+              + " spring-indexed, login, php, limiter, timeline, post, like, presence, counter or page."
+              + DEFAULT)
   private String mix = "strings";
 
   @Option(names = "--prefix", paramLabel = "PREFIX", description = "Prefix of all keys." + DEFAULT)
@@ -125,6 +130,12 @@ final class BenchCommand implements Callable<Integer> {
 
   @Option(names = "--clients", paramLabel = "N", description = "Number of clients." + DEFAULT)
   private int clients = 48;
+
+  @Option(
+      names = "--connections",
+      paramLabel = "N",
+      description = "Number of connections that the clients share. Default: one for each client")
+  private @Nullable Integer connections;
 
   @Option(
       names = "--pipeline",
@@ -184,6 +195,7 @@ final class BenchCommand implements Callable<Integer> {
   }
 
   @Override
+  @SuppressWarnings("try") // the subscribers only need to exist
   public Integer call() throws IOException {
     Bench.Load load = load();
     Workload workload = workload();
@@ -192,7 +204,8 @@ final class BenchCommand implements Callable<Integer> {
         directory == null || Files.isWritable(directory), "--svg: cannot write to " + directory);
     Report report;
     try (Routes routes = routes();
-        NettyClientLoop loop = new NettyClientLoop()) {
+        NettyClientLoop loop = new NettyClientLoop();
+        SessionEvents events = new SessionEvents(workload, serversOf(routes), this::note)) {
       Bench bench = new Bench(loop, routes, workload, load);
       if (!skipsFill) {
         bench.fill();
@@ -218,6 +231,8 @@ final class BenchCommand implements Callable<Integer> {
 
   private Bench.Load load() {
     requireRange("--clients", clients, 1, 10_000);
+    int shared = Objects.requireNonNullElse(connections, clients);
+    requireRange("--connections", shared, 1, clients);
     requireRange("--pipeline", pipeline, 1, 10_000);
     requireRange("--rate", rate, 0, 10_000_000);
     requireRange("--warm-up", warmUp, 0, 86_400);
@@ -231,6 +246,7 @@ final class BenchCommand implements Callable<Integer> {
     requireRange("with this --interval, --seconds", duration, 1, longest);
     return new Bench.Load(
         clients,
+        shared,
         pipeline,
         rate,
         Duration.ofSeconds(warmUp),
@@ -242,9 +258,17 @@ final class BenchCommand implements Callable<Integer> {
 
   private Workload workload() {
     requireRange("--sessions", sessions, 1, 100_000_000);
-    requireRange("--bytes", bytes, mix.equals("strings") ? Workload.MIN_BYTES : 1, 1 << 20);
+    requireRange("--bytes", bytes, mix.equals("strings") ? SessionWorkload.MIN_BYTES : 1, 1 << 20);
     require(ttl > 0, "--ttl must be positive");
     require(!prefix.isEmpty(), "--prefix must not be empty");
+    if (mix().isWeb()) {
+      for (String option : List.of("--bytes", "--realistic", "--ttl")) {
+        require(
+            !spec.commandLine().getParseResult().hasMatchedOption(option),
+            option + " does not apply to the workload " + mix);
+      }
+      return Workload.of(mix(), prefix, sessions, new SplittableRandom());
+    }
     if (isRealistic) {
       require(
           !spec.commandLine().getParseResult().hasMatchedOption("--bytes"),
@@ -252,13 +276,14 @@ final class BenchCommand implements Callable<Integer> {
       require(mix() != Workload.Mix.GROWING, "--realistic does not apply to the workload growing");
       bytes = RealisticSessions.MEAN_BYTES;
     }
-    return new Workload(mix(), prefix, sessions, bytes, isRealistic, ttl, new SplittableRandom());
+    return new SessionWorkload(
+        mix(), prefix, sessions, bytes, isRealistic, ttl, new SplittableRandom());
   }
 
   private Workload.Mix mix() {
-    Optional<Workload.Mix> named =
-        Arrays.stream(Workload.Mix.values()).filter(each -> Json.name(each).equals(mix)).findAny();
-    require(named.isPresent(), "--workload must be strings, hashes, growing or churn");
+    Optional<Workload.Mix> named = Workload.Mix.labelled(mix);
+    List<String> labels = Arrays.stream(Workload.Mix.values()).map(Workload.Mix::label).toList();
+    require(named.isPresent(), "--workload must be one of " + String.join(", ", labels));
     return named.orElseThrow();
   }
 

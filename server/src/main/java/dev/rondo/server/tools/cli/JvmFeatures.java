@@ -11,10 +11,11 @@ import java.util.stream.Stream;
  * What {@link JvmOptions} must know about the Java that will run a node.
  *
  * @param release the feature release: 17, 25
+ * @param cpus how many the process may use
  * @param hasHugePages whether the system gives transparent huge pages to a process that asks
  * @param isCollectorChosen whether the operator names a collector; a JVM refuses two
  */
-record JvmFeatures(int release, boolean hasHugePages, boolean isCollectorChosen) {
+record JvmFeatures(int release, int cpus, boolean hasHugePages, boolean isCollectorChosen) {
   private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
   private static final Pattern COLLECTOR =
       Pattern.compile("-XX:\\+Use(G1|Z|Shenandoah|Parallel|Serial)GC\\b");
@@ -24,7 +25,11 @@ record JvmFeatures(int release, boolean hasHugePages, boolean isCollectorChosen)
     boolean isChosen =
         Stream.of("RONDO_JAVA_OPTS", "JDK_JAVA_OPTIONS", "JAVA_TOOL_OPTIONS")
             .anyMatch(name -> COLLECTOR.matcher(environment.getOrDefault(name, "")).find());
-    return new JvmFeatures(Runtime.version().feature(), offersHugePages(), isChosen);
+    return new JvmFeatures(
+        Runtime.version().feature(),
+        Runtime.getRuntime().availableProcessors(),
+        offersHugePages(),
+        isChosen);
   }
 
   private static boolean offersHugePages() {

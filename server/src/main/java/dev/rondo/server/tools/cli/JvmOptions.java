@@ -37,6 +37,9 @@ final class JvmOptions {
   /** From this release on, a higher G1ConfidencePercent means a smaller margin (JDK-8337269). */
   private static final int INVERTED_CONFIDENCE_RELEASE = 24;
 
+  /** With up to this many CPUs, the optimizing compiler has a single thread. */
+  private static final int FEW_CPUS = 3;
+
   private JvmOptions() {}
 
   static List<String> of(MemoryPlan plan, JvmFeatures java) {
@@ -77,6 +80,17 @@ final class JvmOptions {
       options.add("--sun-misc-unsafe-memory-access=allow");
     }
     return options;
+  }
+
+  /**
+   * The compiler's options for a member of a cluster, which has much more hot code than a single
+   * node. On few CPUs, compiling it delays requests for minutes. Less inlining saves more than half
+   * of that work, and costs a warm node about a tenth more CPU time.
+   */
+  static List<String> ofMember(JvmFeatures java) {
+    return java.cpus() > FEW_CPUS
+        ? List.of()
+        : List.of("-XX:InlineSmallCode=1000", "-XX:MaxInlineLevel=9", "-XX:FreqInlineSize=120");
   }
 
   private static List<String> collector(MemoryPlan plan, JvmFeatures java) {

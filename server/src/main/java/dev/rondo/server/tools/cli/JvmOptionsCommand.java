@@ -1,6 +1,7 @@
 package dev.rondo.server.tools.cli;
 
 import dev.rondo.server.admin.metrics.ProcessProbe;
+import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigSources;
 import dev.rondo.server.config.MemoryPlan;
@@ -44,7 +45,11 @@ final class JvmOptionsCommand implements Callable<Integer> {
     List<String> settings = arguments.stream().filter(argument -> !argument.equals(HELP)).toList();
     Config config = new ConfigSources(environment, settings).resolve();
     MemoryPlan plan = MemoryPlan.of(config, ProcessProbe.machineBytes());
-    List<String> options = new ArrayList<>(JvmOptions.of(plan, JvmFeatures.detect(environment)));
+    JvmFeatures java = JvmFeatures.detect(environment);
+    List<String> options = new ArrayList<>(JvmOptions.of(plan, java));
+    if (ClusterSettings.isCluster(config)) {
+      options.addAll(JvmOptions.ofMember(java));
+    }
     Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
     TemporaryDirectory.option(temporary, config.get(StorageSettings.DIR)).ifPresent(options::add);
     if (ServerCommand.needsBackground(config, Systemd.of(config, environment))) {

@@ -61,6 +61,7 @@ public final class RondoCli implements Runnable {
             new RebalanceCommand(),
             new PlanCommand(),
             new BenchCommand(environment),
+            new TrainCommand(),
             new ConfigCommand(),
             new VersionCommand())
         .forEach(command -> line.addSubcommand(withHelp(new CommandLine(command))));

@@ -21,6 +21,7 @@ class ReplyOutlineTest {
     byte[] bytes =
         ("+OK\r\n$-1\r\n$0\r\n\r\n$40\r\n"
                 + "\n".repeat(40)
+                + "\r\n*3\r\n$1\r\na\r\n*1\r\n+inner\r\n$-1"
                 + "\r\n*3\r\n$1\r\na\r\n*1\r\n-ERR inner\r\n$-1\r\n*0\r\n:-12\r\n-OOM full\r\n$2\r\nab")
             .getBytes(UTF_8);
     for (int at = 0; at < bytes.length; at += size) {
@@ -28,7 +29,15 @@ class ReplyOutlineTest {
     }
     assertThat(replies)
         .containsExactly(
-            "OK", "Nil[]", "", "\n".repeat(32), "3", "0", "-12", "Failure[message=OOM full]");
+            "OK",
+            "Nil[]",
+            "",
+            "\n".repeat(32),
+            "3",
+            "Failure[message=ERR inner]",
+            "0",
+            "-12",
+            "Failure[message=OOM full]");
   }
 
   @ParameterizedTest

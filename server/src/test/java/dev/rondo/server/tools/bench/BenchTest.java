@@ -27,6 +27,7 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -40,6 +41,7 @@ class BenchTest {
   private Routes routes = Routes.plain(List.of(FIRST, SECOND), 4);
   private Workload.Mix mix = Workload.Mix.STRINGS;
   private int sessions = 5000;
+  private int connections = 4;
   private int rate = 1000;
 
   private static final class Servers implements ClientLoop {
@@ -124,7 +126,7 @@ class BenchTest {
       }
 
       RedisValue execute(String command, byte[][] words) {
-        String key = new String(words[1], UTF_8);
+        String key = new String(words[command.startsWith("EVAL") ? 3 : 1], UTF_8);
         keys.add(key);
         if (command.equals("SET") && !key.startsWith("own:n")) {
           values.put(key, words[2]);
@@ -142,6 +144,7 @@ class BenchTest {
     Bench.Load load =
         new Bench.Load(
             4,
+            connections,
             1,
             rate,
             Duration.ZERO,
@@ -153,7 +156,10 @@ class BenchTest {
         new Bench(
             servers,
             routes,
-            new Workload(mix, "own:", sessions, 20, false, 60, new SplittableRandom(1)),
+            mix.isWeb()
+                ? Workload.of(mix, "own:", 20, new SplittableRandom(1))
+                : new SessionWorkload(
+                    mix, "own:", sessions, 20, false, 60, new SplittableRandom(1)),
             load);
     bench.fill();
     return bench;
@@ -183,13 +189,63 @@ class BenchTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Workload.Mix.class)
+  @EnumSource(names = {"STRINGS", "HASHES", "GROWING", "CHURN"})
   void keepsItsRateAndItsPrefix(Workload.Mix each) throws IOException {
     mix = each;
     Report report = measure(filled());
     assertThat(report.intervals()).hasSize(5).allMatch(second -> second.requests() == 1000);
     assertThat(report.total().maxMillis()).isEqualTo(1);
     assertThat(servers.keys).isNotEmpty().allMatch(key -> key.startsWith("own:"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "EXPRESS,2",
+    "SPRING,4",
+    "SPRING_INDEXED,8",
+    "LOGIN,18",
+    "PHP,4",
+    "LIMITER,1",
+    "TIMELINE,2",
+    "POST,1",
+    "LIKE,1",
+    "PRESENCE,1",
+    "COUNTER,1",
+    "PAGE,5"
+  })
+  void aWebRequestWaitsForEachStep(Workload.Mix each, int roundTrips) throws IOException {
+    mix = each;
+    rate = 20;
+    Figures total = measure(filled()).total();
+    assertThat(total.requests()).isEqualTo(100);
+    assertThat(total.maxMillis()).isEqualTo(roundTrips);
+    assertThat(total.errors() + total.missing()).isZero();
+    assertThat(servers.keys).allMatch(key -> key.startsWith("own:"));
+  }
+
+  @Test
+  void clientsShareAConnectionWithoutWaitingForEachOther() throws IOException {
+    mix = Workload.Mix.PAGE;
+    connections = 1;
+    rate = 0;
+    assertThat(measure(filled()).total().perSecond()).isEqualTo(4 * 1000 / 5);
+    assertThat(servers.wires).hasSize(1);
+  }
+
+  @Test
+  void anErrorInATransactionFailsItsWebRequestOnce() throws IOException {
+    mix = Workload.Mix.LIKE;
+    servers.interception =
+        (wire, command) -> command.equals("SADD") ? new RedisValue.Failure("OOM") : null;
+    assertThat(measure(filled()).errors()).isEqualTo(Map.of("OOM", 5000L));
+  }
+
+  @Test
+  void aSessionThatAnEarlyStepLacksIsMissing() throws IOException {
+    mix = Workload.Mix.SPRING;
+    servers.interception =
+        (wire, command) -> command.equals("HGETALL") ? new RedisValue.Whole(0) : null;
+    assertThat(measure(filled()).total().missing()).isEqualTo(5000);
   }
 
   @Test
@@ -249,7 +305,8 @@ class BenchTest {
   }
 
   private static Request checked(boolean isRead, int version) {
-    Request request = new Request(isRead);
+    Request request =
+        new Request(isRead, Workload.bytes(isRead ? "GET" : "SET"), Workload.bytes("key"));
     request.session = 0;
     request.version = version;
     return request;

@@ -84,6 +84,7 @@ class CliPageTest {
 
   private static Stream<CommandSpec> subcommands(CommandLine parent) {
     return parent.getSubcommands().values().stream()
+        .filter(each -> !each.getCommandSpec().usageMessage().hidden())
         .flatMap(each -> Stream.concat(Stream.of(each.getCommandSpec()), subcommands(each)));
   }
 

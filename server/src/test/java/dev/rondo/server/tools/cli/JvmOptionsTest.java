@@ -10,12 +10,19 @@ class JvmOptionsTest {
   private static final MemoryPlan PLAN = MemoryPlan.of(4L << 30);
 
   private static JvmFeatures plain(int release) {
-    return new JvmFeatures(release, false, false);
+    return new JvmFeatures(release, 8, false, false);
+  }
+
+  @Test
+  void membersInlineLessOnlyOnFewCpus() {
+    assertThat(JvmOptions.ofMember(new JvmFeatures(17, 3, false, false)))
+        .contains("-XX:MaxInlineLevel=9");
+    assertThat(JvmOptions.ofMember(new JvmFeatures(17, 4, false, false))).isEmpty();
   }
 
   @Test
   void usesHugePagesWhereTheSystemHasThem() {
-    assertThat(JvmOptions.of(PLAN, new JvmFeatures(17, true, false)))
+    assertThat(JvmOptions.of(PLAN, new JvmFeatures(17, 8, true, false)))
         .contains("-XX:+UseTransparentHugePages");
   }
 
