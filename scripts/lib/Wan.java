@@ -6,10 +6,12 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The WAN of scripts/cluster: a proxy before the bus of each node, which delays what nodes of other
@@ -17,12 +19,15 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Arguments: the first bus port, the number of ports, the number of regions, the round trip in
  * milliseconds, and a file whose existence cuts the links. The nodes listen behind the last port.
+ * The file "bytes" beside that one counts the traffic between regions.
  */
 public record Wan(int firstPort, int ports, int regions, long oneWayNanos, Path cut) {
   private static final int CHUNK_BYTES = 16 << 10;
 
   /** Like a TCP window, this limits what is in flight in one direction. */
   private static final int MAX_CHUNKS = 1024;
+
+  private static final AtomicLong BYTES = new AtomicLong();
 
   // HELLO, as in cluster/PROTOCOL.md.
   private static final int HEAD_BYTES = 7;
@@ -44,7 +49,16 @@ public record Wan(int firstPort, int ports, int regions, long oneWayNanos, Path 
       listeners[i] = new ServerSocket(wan.firstPort + i, 0, InetAddress.getLoopbackAddress());
     }
     Arrays.stream(listeners).forEach(listener -> start(() -> wan.accept(listener)));
+    start(wan::publishBytes);
     System.out.println("ready");
+  }
+
+  private void publishBytes() throws IOException, InterruptedException {
+    while (true) {
+      Path draft = Files.writeString(cut.resolveSibling("bytes.new"), BYTES.toString());
+      Files.move(draft, cut.resolveSibling("bytes"), StandardCopyOption.ATOMIC_MOVE);
+      TimeUnit.MILLISECONDS.sleep(200);
+    }
   }
 
   private void accept(ServerSocket listener) throws IOException {
@@ -96,6 +110,7 @@ public record Wan(int firstPort, int ports, int regions, long oneWayNanos, Path 
           return;
         }
         to.getOutputStream().write(chunk.bytes());
+        BYTES.addAndGet(chunk.bytes().length);
       }
     } finally {
       chunks.clear(); // lets the reader end

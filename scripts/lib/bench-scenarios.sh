@@ -199,19 +199,6 @@ scenario_several() {
   workload several "$rounds" "$redis_port" "$rondo_port"
 }
 
-# The version that the tests use, in a directory that stays.
-install_bullmq() {
-  local source=$here/redis-compat-tests/src/test/node
-  command -v npm >/dev/null || { echo "bench: the scenario queues needs node and npm" >&2; exit 1; }
-  bullmq=$here/target/bullmq
-  mkdir -p "$bullmq"
-  cp "$source"/{.npmrc,package.json,package-lock.json} "$here/scripts/lib/queue-load.js" "$bullmq"
-  cmp -s "$bullmq"/{package,installed}-lock.json || {
-    npm ci --prefer-offline --prefix "$bullmq" >&2
-    cp "$bullmq"/{package,installed}-lock.json
-  }
-}
-
 # Prints jobs a second, errors, the least jobs of a client in percent of the mean, and microseconds for a job.
 queue_round() { # seconds clients prefix port process...
   local rondo_pids=("${@:5}") ticks jobs figures

@@ -4,6 +4,7 @@
 # Sets: java          path of the java command
 #       java_version  its version, such as 17.0.15
 #       java_feature  its feature release, a number such as 17
+#       native_flags  the JVM options that every program with Rondo's jars needs
 #       load_flags    the JVM options of a load generator
 # Expects: die        a function that prints its arguments and ends the script
 
@@ -24,6 +25,10 @@ find_java() {
   java_feature="${java_version%%.*}"
   [[ "$java_feature" =~ ^[0-9]+$ ]] || die "Cannot determine the version of $java."
   ((java_feature >= 17)) || die "Java $java_version at $java is too old: $install."
+  # Netty and RocksDB call native code, and Netty uses sun.misc.Unsafe: allowed here, newer JVMs
+  # neither warn nor make Netty take a slower way.
+  native_flags=(--enable-native-access=ALL-UNNAMED)
+  ((java_feature < 23)) || native_flags+=(--sun-misc-unsafe-memory-access=allow)
 }
 
 # The release file answers without starting a JVM.

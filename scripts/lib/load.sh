@@ -5,7 +5,7 @@
 
 load_package=dev/rondo/server/load
 load_main=${load_package//\//.}.Load
-load_classes=$here/server/target/fast/test-classes
+load_classes=${LOAD_CLASSES:-$here/server/target/fast/test-classes}
 load_jars=${RONDO_LIB:-$here/server/target/rondo/lib}
 
 # Call this before the first server starts, so that the build disturbs no measurement.
@@ -16,11 +16,17 @@ build_load() (
   # shellcheck source=scripts/lib/build.sh
   source "$root/scripts/lib/build.sh"
   build_if_needed
-  if [[ ! -e $main || -n $(find "$root/server/src/test/java/$load_package" -newer "$main" -name '*.java') ]]; then
+  [[ -z ${LOAD_CLASSES:-} ]] || exit 0
+  if [[ ! -e $main || -n $(find "$root/server/src/test/java/$load_package"{,/../benchmark} -newer "$main" -name '*.java') ]]; then
     echo "building the load tool..." >&2
     (cd "$root" && ./mvnw -B -ntp -q -Pfast -pl server -am test-compile) >&2 || die "the build failed, see above."
   fi
 )
+
+# Gives the nodes of a benchmark the class archive that an installation has.
+train_nodes() {
+  [[ -n ${RONDO_LIB:-} ]] || "$here/scripts/rondo" prepare --if-needed
+}
 
 run_load() { # [JVM options] workload arguments...
   local options=()

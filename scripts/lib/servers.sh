@@ -74,8 +74,3 @@ start_redis() {
   redis_pids+=($!)
   await "$redis_port" $!
 }
-
-# The median of the numbers on standard input, with the lowest and the highest.
-spread() { # format
-  sort -g | awk -v f="$1" '{ v[NR] = $1 } END { printf f " (" f " - " f ")", v[int((NR + 1) / 2)], v[1], v[NR] }'
-}

@@ -62,6 +62,7 @@ measure_column() {
 print_targets() {
   local server
   build_load
+  train_nodes
   port=${port:-$(free_port)}
   for server in $servers; do
     : >"$work/$server"

@@ -20,6 +20,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -102,6 +103,40 @@ class PackageTest {
       node.destroy();
       node.onExit().orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join();
     }
+    aBadClassArchiveIsIgnored("rondo");
+  }
+
+  @Test
+  @Tag("slow")
+  void trainingArchivesTheClassesOfAClusterAndIgnoresTheOperatorsSettings() {
+    shell("mkdir trained && tar -xzf rondo-*.tar.gz -C trained --strip-components 1");
+    List<String> prepare =
+        List.of("env", "RONDO_CONFIG=absent.conf", directory + "/trained/bin/rondo", "prepare");
+
+    Program.Result result = Program.run(Duration.ofMinutes(10), "", prepare);
+
+    assertThat(result.exitCode()).as(result.output()).isZero();
+    assertThat(shell("ls -d trained/classes-*")).hasLineCount(1).doesNotContain("untrained");
+    assertThat(shell("grep -c dev/rondo/cluster/forward/CommandBatch trained/classes-*"))
+        .isNotEqualTo("0\n");
+    aBadClassArchiveIsIgnored("trained");
+  }
+
+  private static void aBadClassArchiveIsIgnored(String home) {
+    String source =
+        "JDK_JAVA_OPTIONS=-Xlog:class+load:loaded "
+            + home
+            + "/bin/rondo jvm-options && grep 'server.Main ' loaded";
+    String jar = home + "/lib/rondo-server-*.jar";
+    assertThat(shell(source)).contains("source: shared objects file");
+
+    // a package gives its files the time of its build, which may precede the previous archive
+    shell("touch -r " + jar + " time && touch -d 2020-01-01 " + jar);
+    assertThat(shell(source)).contains("source: file:");
+
+    shell("touch -r time " + jar);
+    shell("dd if=/dev/zero of=$(ls " + home + "/classes-*) bs=1M seek=1 count=4 conv=notrunc");
+    assertThat(shell(source)).contains("source: file:");
   }
 
   @Test

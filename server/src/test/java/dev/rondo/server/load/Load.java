@@ -21,7 +21,7 @@ import java.util.Locale;
  * @param arguments the name of a workload, and its arguments
  * @param divisor reduces the fixed sizes of the workloads for a test; 1 for a measurement
  */
-record Load(List<String> arguments, InputStream in, OutputStream out, int divisor) {
+public record Load(List<String> arguments, InputStream in, OutputStream out, int divisor) {
   public static void main(String[] arguments) throws Exception {
     // A Kubernetes service that is created again has another address.
     Security.setProperty("networkaddress.cache.ttl", "1");
@@ -31,7 +31,7 @@ record Load(List<String> arguments, InputStream in, OutputStream out, int diviso
     new Load(List.of(arguments), System.in, out, 1).run();
   }
 
-  void run() throws Exception {
+  public void run() throws Exception {
     switch (arguments.get(0)) {
       case "fill" -> new PipedLoad(this).fill();
       case "churn" -> new PipedLoad(this).churn();

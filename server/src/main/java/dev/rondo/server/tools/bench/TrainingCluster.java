@@ -24,7 +24,7 @@ final class TrainingCluster implements AutoCloseable {
   private static final int NODES = 3;
   private static final int POLL_MILLIS = 200;
   private static final int LIMIT_MILLIS = 180_000;
-  private static final int LOG_LINES = 10;
+  private static final int LOG_LINES = 30;
 
   final List<ServerAddress> addresses;
 

@@ -1,0 +1,151 @@
+package dev.rondo.server.benchmark;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * A real client library on Rondo and on Redis. One process runs it for all rounds, because it has a
+ * JIT compiler too. It reads a line for each round: seconds, its variant, the first port and the
+ * number of ports. It answers with all operations, those per second, and errors.
+ */
+abstract class LibraryBenchmark extends Benchmark {
+  @Option(
+      names = "--nodes",
+      converter = Positive.class,
+      description = "Rondo's nodes. With several, Redis has two replicas.")
+  int nodes = 3;
+
+  @Option(
+      names = "--rounds",
+      converter = Positive.class,
+      description = "Measurements of each side.")
+  int rounds = 3;
+
+  @Option(
+      names = "--seconds",
+      converter = Positive.class,
+      description = "The duration of a measurement.")
+  int seconds = 4;
+
+  @Option(
+      names = "--warm-up",
+      converter = Positive.class,
+      description = "Seconds of load on Rondo before the first one.")
+  int warmUp = 90;
+
+  record Variant(String title, String arguments) {}
+
+  private record Outcome(double throughput, double errors, double cpuMicros) {}
+
+  abstract Process startLibrary(Testbed testbed) throws Exception;
+
+  abstract List<Variant> variants();
+
+  @Override
+  final void run(Testbed testbed) throws Exception {
+    Process library = startLibrary(testbed);
+    Servers redis = testbed.redis(nodes == 1 ? 0 : 2);
+    Servers rondo = testbed.rondo(nodes);
+    Table table =
+        new Table(
+            "per second",
+            "Redis",
+            "Rondo",
+            "relative to Redis",
+            "CPU time without the JIT compiler, relative to Redis",
+            "errors, Redis / Rondo");
+    for (Variant variant : variants()) {
+      progress(
+          "warming up: "
+              + measure(library, variant, rondo, Math.max(1, warmUp / variants().size())));
+    }
+    for (Variant variant : variants()) {
+      Rounds<Servers, Outcome> runs =
+          Rounds.inTurns(
+              rounds, List.of(redis, rondo), side -> measure(library, variant, side, seconds));
+      table.row(
+          variant.title,
+          runs.of(redis, Outcome::throughput).text(0),
+          runs.of(rondo, Outcome::throughput).text(0),
+          runs.ratio(rondo, redis, Outcome::throughput).text(2),
+          runs.ratio(rondo, redis, Outcome::cpuMicros).text(2),
+          runs.of(redis, Outcome::errors).sum() + " / " + runs.of(rondo, Outcome::errors).sum());
+    }
+    print(table);
+  }
+
+  private static Outcome measure(Process library, Variant variant, Servers side, int seconds)
+      throws IOException {
+    side.call("FLUSHALL");
+    CpuTime before = side.cpu();
+    library
+        .outputWriter(UTF_8)
+        .append(
+            "%d %s %d %d\n"
+                .formatted(seconds, variant.arguments, side.port(), side.entries().size()))
+        .flush();
+    String answer = library.inputReader(UTF_8).readLine();
+    if (answer == null) {
+      throw new IOException("the library's process has ended");
+    }
+    CpuTime after = side.cpu();
+    double micros = after.micros() - before.micros() - after.compilerMicrosSince(before);
+    double[] figures = Stream.of(answer.split(" ", -1)).mapToDouble(Double::parseDouble).toArray();
+    return new Outcome(figures[1], figures[2], (double) Math.round(micros / figures[0]));
+  }
+
+  @Command(
+      name = "spring-session",
+      description =
+          "Spring Session with Lettuce: 32 threads log in, touch the session 17 times, and"
+              + " log out. Takes about three minutes.")
+  static final class SpringSession extends LibraryBenchmark {
+    @Override
+    Process startLibrary(Testbed testbed) throws Exception {
+      Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+      String jars =
+          testbed.run(Testbed.ROOT.resolve("scripts/lib/fetch-library"), "spring-session").strip();
+      return testbed.start(
+          java,
+          "-XX:TieredStopAtLevel=1",
+          "-XX:+UseSerialGC",
+          "-cp",
+          jars,
+          Testbed.ROOT.resolve("scripts/lib/SpringLoad.java"));
+    }
+
+    @Override
+    List<Variant> variants() {
+      return List.of(
+          new Variant("web requests, default repository", "default"),
+          new Variant("web requests, indexed repository", "indexed"));
+    }
+  }
+
+  @Command(
+      name = "bullmq",
+      description =
+          "BullMQ with 20 workers and as many producers on one queue with a hash tag. Needs"
+              + " node and npm, and takes about three minutes.")
+  static final class BullMq extends LibraryBenchmark {
+    @Override
+    Process startLibrary(Testbed testbed) throws Exception {
+      String directory =
+          testbed.run(Testbed.ROOT.resolve("scripts/lib/fetch-library"), "bullmq").strip();
+      return testbed.start("node", Path.of(directory, "queue-load.js"));
+    }
+
+    @Override
+    List<Variant> variants() {
+      return List.of(
+          new Variant("jobs, 20 clients", "20 {bull}"),
+          new Variant("jobs, one client with a concurrency of 20", "1 {bull}"));
+    }
+  }
+}

@@ -1,0 +1,103 @@
+package dev.rondo.server.benchmark;
+
+import dev.rondo.server.tools.bench.Figures;
+import dev.rondo.server.tools.bench.Workload;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "mix",
+    description =
+        "The default workload of rondo bench on three nodes, with plain and with cluster"
+            + " clients, and on Redis with two replicas. Takes about ten minutes.")
+final class MixBenchmark extends Benchmark {
+  private static final int MAX_RATE = 1_000_000;
+
+  @Option(
+      names = "--sessions",
+      converter = Positive.class,
+      description = "Sessions of 2,000 bytes.")
+  int sessions = 600_000;
+
+  @Option(
+      names = "--rate",
+      converter = Positive.class,
+      description = "Requests per second at which the CPU time is compared.")
+  int rate = 10_000;
+
+  @Option(
+      names = "--rounds",
+      converter = Positive.class,
+      description = "Measurements of each kind of client.")
+  int rounds = 5;
+
+  @Option(
+      names = "--seconds",
+      converter = Positive.class,
+      description = "The duration of a measurement.")
+  int seconds = 10;
+
+  @Option(
+      names = "--warm-up",
+      converter = Positive.class,
+      description = "Seconds of load on Rondo before the first one.")
+  int warmUp = 120;
+
+  @Option(
+      names = "--step",
+      converter = Positive.class,
+      description = "The rate rises by so much, until the p99 exceeds 10 ms twice in a row.")
+  int step = 10_000;
+
+  @Override
+  void run(Testbed testbed) throws Exception {
+    Servers redis = testbed.redis(2);
+    Servers plain = testbed.cluster(3, List.of("--direct-port", testbed.ports(3)));
+    Servers direct = plain.withClusterClients();
+    redis.fill(workload(Workload.Mix.STRINGS, sessions));
+    direct.fill(workload(Workload.Mix.STRINGS, sessions));
+    measure(direct, rate, warmUp / 2.0);
+    measure(plain, rate, warmUp / 2.0);
+    List<Servers> sides = List.of(redis, plain, direct);
+    Rounds<Servers, Result> runs =
+        Rounds.inTurns(rounds, sides, side -> measure(side, rate, seconds));
+    Table table =
+        new Table(
+            "",
+            "CPU time per request, µs",
+            "relative to Redis",
+            "p50, ms",
+            "p99, ms",
+            "failures",
+            "highest throughput with a p99 of 10 ms");
+    for (Servers side : sides) {
+      table.row(
+          side,
+          runs.of(side, Result::cpu).text(0),
+          runs.ratio(side, redis, Result::cpu).text(2),
+          runs.of(side, Result::p50).text(1),
+          runs.of(side, Result::p99).text(1),
+          runs.of(side, Result::failures).sum(),
+          Sample.number(highestRate(side), 0));
+    }
+    print(table);
+  }
+
+  private Result measure(Servers side, int perSecond, double duration) throws IOException {
+    return side.measure(workload(Workload.Mix.STRINGS, sessions), perSecond, duration);
+  }
+
+  private int highestRate(Servers side) throws IOException {
+    int best = 0;
+    for (int tried = step; tried <= best + 2 * step && tried <= MAX_RATE; tried += step) {
+      Result result = measure(side, tried, seconds);
+      progress(side + ": " + result);
+      if (result.p99() <= Figures.LATE_MILLIS && result.failures() == 0) {
+        best = tried;
+      }
+    }
+    return best;
+  }
+}

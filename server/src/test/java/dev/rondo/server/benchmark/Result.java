@@ -1,0 +1,44 @@
+package dev.rondo.server.benchmark;
+
+import dev.rondo.server.tools.bench.Report;
+
+/** One run of a workload of {@code rondo bench}, and the servers' CPU time around it. */
+record Result(Report report, CpuTime before, CpuTime after) {
+  double throughput() {
+    return (report.total().requests() - report.total().errors()) / report.total().seconds();
+  }
+
+  double p50() {
+    return report.total().p50Millis();
+  }
+
+  double p99() {
+    return report.total().p99Millis();
+  }
+
+  /** Errors, missing sessions and lost writes. */
+  double failures() {
+    return (double) (report.total().errors() + report.total().missing() + report.total().lost());
+  }
+
+  /** Microseconds per request. */
+  double cpu() {
+    return (after.micros() - before.micros()) / report.total().requests();
+  }
+
+  double cpuWithoutCompiler() {
+    return cpu() - after.compilerMicrosSince(before) / report.total().requests();
+  }
+
+  @Override
+  public String toString() {
+    return "%.0f per second, p50 %.2f ms, p99 %.1f ms, CPU %.0f us, %.0f failures %s"
+        .formatted(
+            throughput(),
+            p50(),
+            p99(),
+            cpu(),
+            failures(),
+            report.errors().isEmpty() ? "" : report.errors());
+  }
+}

@@ -1,0 +1,175 @@
+package dev.rondo.server.benchmark;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.rondo.server.redis.bulk.ServerInfo;
+import dev.rondo.server.redis.client.NettyClientLoop;
+import dev.rondo.server.redis.client.RedisConnection;
+import dev.rondo.server.redis.client.RedisValue;
+import dev.rondo.server.redis.client.ServerAddress;
+import dev.rondo.server.tools.bench.Bench;
+import dev.rondo.server.tools.bench.DiscoveredRoutes;
+import dev.rondo.server.tools.bench.Report;
+import dev.rondo.server.tools.bench.Routes;
+import dev.rondo.server.tools.bench.SessionEvents;
+import dev.rondo.server.tools.bench.Workload;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * One side of a comparison: a node, a cluster, or Redis with its replicas.
+ *
+ * @param processes the address of each
+ * @param entries where clients connect
+ * @param directory has a directory for each process, numbered from 1, as in scripts/cluster
+ */
+record Servers(
+    String name,
+    List<ServerAddress> processes,
+    List<ServerAddress> entries,
+    boolean hasClusterClients,
+    Path directory) {
+  static final String PREFIX = "rondo-bench:";
+  static final int CLIENTS = 48;
+
+  static List<ServerAddress> addresses(int firstPort, int count) {
+    return IntStream.range(firstPort, firstPort + count)
+        .mapToObj(port -> new ServerAddress("127.0.0.1", port, "", "", null, 30_000))
+        .toList();
+  }
+
+  static String list(List<ServerAddress> addresses) {
+    return addresses.stream().map(Object::toString).collect(Collectors.joining(","));
+  }
+
+  Servers through(String otherName, List<ServerAddress> otherEntries) {
+    return new Servers(otherName, processes, otherEntries, false, directory);
+  }
+
+  Servers withClusterClients() {
+    return new Servers(name + ", cluster clients", processes, entries, true, directory);
+  }
+
+  int port() {
+    return entries.get(0).port();
+  }
+
+  RedisValue call(String... words) throws IOException {
+    return call(entries.get(0), words);
+  }
+
+  static RedisValue call(ServerAddress server, String... words) throws IOException {
+    try (RedisConnection connection = RedisConnection.open(server)) {
+      return connection.call(words);
+    }
+  }
+
+  static ServerInfo info(ServerAddress server) throws IOException {
+    try (RedisConnection connection = RedisConnection.open(server)) {
+      return ServerInfo.ask(connection);
+    }
+  }
+
+  String info(String field) throws IOException {
+    return info(entries.get(0)).text(field);
+  }
+
+  CpuTime cpu() {
+    try {
+      return CpuTime.of(processes);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Adds up all series of a metric on the nodes to which clients connect. */
+  double metric(String metric) throws IOException {
+    Pattern series = Pattern.compile("(?m)^" + metric + "(?:\\{.*})? (\\S+)$");
+    double sum = 0;
+    for (ServerAddress node : entries) {
+      RedisValue port = call(node, "CONFIG", "GET", "admin-port").items().get(1);
+      URI page = URI.create("http://127.0.0.1:" + port + "/metrics");
+      try (InputStream in = page.toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
+        sum +=
+            series
+                .matcher(new String(in.readAllBytes(), UTF_8))
+                .results()
+                .mapToDouble(match -> Double.parseDouble(match.group(1)))
+                .reduce(Double::sum)
+                .orElseThrow(() -> new IOException(node + " has no metric " + metric));
+      }
+    }
+    return sum;
+  }
+
+  /** The size of a directory of the average process, without the disk reserve. */
+  double megabytes(String subdirectory) {
+    return IntStream.rangeClosed(1, processes.size())
+            .mapToLong(i -> bytesOf(directory.resolve(i + "/" + subdirectory).toFile()))
+            .average()
+            .orElseThrow()
+        / (1 << 20);
+  }
+
+  /** Unlike Files.walk, this tolerates a node that deletes files meanwhile. */
+  private static long bytesOf(File file) {
+    File[] children = file.listFiles(child -> !child.getName().equals("RESERVE"));
+    return children == null ? file.length() : Stream.of(children).mapToLong(Servers::bytesOf).sum();
+  }
+
+  void fill(Workload workload) throws IOException {
+    try (Routes routes = routes();
+        NettyClientLoop loop = new NettyClientLoop()) {
+      new Bench(loop, routes, workload, Bench.Load.of(CLIENTS, CLIENTS, 0, Duration.ZERO)).fill();
+    }
+  }
+
+  Result measure(Workload workload, int rate, double seconds) throws IOException {
+    return measure(workload, CLIENTS, rate, seconds);
+  }
+
+  /** A rate of 0 is a closed loop. */
+  @SuppressWarnings("try") // the subscribers only need to exist
+  Result measure(Workload workload, int connections, int rate, double seconds) throws IOException {
+    Bench.Load load =
+        Bench.Load.of(CLIENTS, connections, rate, Duration.ofMillis(Math.round(1000 * seconds)));
+    try (Routes routes = routes();
+        NettyClientLoop loop = new NettyClientLoop();
+        SessionEvents events = new SessionEvents(workload, entries, Benchmark::progress)) {
+      var period =
+          new Bench.Period() {
+            CpuTime after;
+
+            @Override
+            public void ended() {
+              after = cpu();
+            }
+          };
+      CpuTime before = cpu();
+      Report report = new Bench(loop, routes, workload, load).measure(interval -> {}, period);
+      return new Result(report, before, period.after);
+    }
+  }
+
+  private Routes routes() throws IOException {
+    return hasClusterClients
+        ? DiscoveredRoutes.ofCluster(entries, Benchmark::progress)
+        : Routes.plain(entries, CLIENTS);
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

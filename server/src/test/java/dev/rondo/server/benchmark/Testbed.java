@@ -1,0 +1,347 @@
+package dev.rondo.server.benchmark;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.rondo.server.redis.client.ServerAddress;
+import dev.rondo.server.tools.bench.FreePorts;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * The processes of one benchmark, which end with it. Nodes are started by the launcher, with a
+ * trained class archive and no further JVM options, as in an installation.
+ */
+final class Testbed implements AutoCloseable {
+  static final Path ROOT = Path.of(System.getProperty("rondo.root", ".."));
+  static final Path RONDO = ROOT.resolve("scripts/rondo");
+
+  /** The WAN proxy of scripts/cluster listens on this many bus ports. */
+  private static final int WAN_PORTS = 100;
+
+  private static final Duration LIMIT = Duration.ofMinutes(15);
+
+  private final Path directory = Files.createTempDirectory("rondo-benchmark");
+  private final List<String> nodeOptions;
+  private final List<Process> children = new CopyOnWriteArrayList<>();
+  private final Set<String> products = new TreeSet<>();
+  private final Thread atExit = new Thread(this::cleanUp);
+  private int nextPort;
+
+  interface Condition {
+    boolean holds() throws IOException;
+  }
+
+  /**
+   * @param firstPort 0 for free ports
+   */
+  Testbed(int firstPort, List<String> nodeOptions) throws IOException {
+    this.nextPort = firstPort;
+    this.nodeOptions = nodeOptions;
+    Runtime.getRuntime().addShutdownHook(atExit);
+  }
+
+  /** Returns the first of some consecutive ports. */
+  int ports(int count) throws IOException {
+    if (nextPort == 0) {
+      return FreePorts.range(count, new SplittableRandom());
+    }
+    nextPort += count;
+    return nextPort - count;
+  }
+
+  Servers node(String name, Object... options) throws Exception {
+    train();
+    Servers node = servers(name, ports(2), 1);
+    Path home = node.directory().resolve("1");
+    serve(
+        node,
+        0,
+        RONDO,
+        "server",
+        "--admin-port",
+        node.port() + 1,
+        "--backup-dir",
+        home.resolve("backup"),
+        "--node-memory",
+        "2gb",
+        List.of(options),
+        nodeOptions);
+    return node;
+  }
+
+  /**
+   * @param shape options of {@code scripts/cluster start}
+   */
+  Servers cluster(int nodes, List<?> shape, Object... options) throws Exception {
+    train();
+    Benchmark.progress("starting " + nodes + " nodes");
+    Servers cluster =
+        servers("Rondo", ports(shape.contains("--wan-delay") ? WAN_PORTS : nodes), nodes);
+    run(
+        ROOT.resolve("scripts/cluster"),
+        "start",
+        nodes,
+        "--dir",
+        cluster.directory(),
+        "--port",
+        cluster.port(),
+        shape,
+        "--",
+        "--node-memory",
+        "2gb",
+        List.of(options),
+        nodeOptions);
+    products.add(Servers.info(cluster.entries().get(0)).product());
+    return cluster;
+  }
+
+  /**
+   * A node or a cluster. With cluster-keep-together, clients use the coordinator, as with Sentinel.
+   */
+  Servers rondo(int nodes) throws Exception {
+    if (nodes == 1) {
+      return node("Rondo");
+    }
+    Servers cluster = cluster(nodes, List.of());
+    if (cluster
+        .call("CONFIG", "GET", "cluster-keep-together")
+        .items()
+        .get(1)
+        .toString()
+        .equals("no")) {
+      return cluster;
+    }
+    long port =
+        cluster.call("CLUSTER", "SLOTS").items().get(0).items().get(2).items().get(1).number();
+    return cluster.through("Rondo", Servers.addresses((int) port, 1));
+  }
+
+  /** Runs a command of scripts/cluster. */
+  void control(Servers cluster, Object... command) throws Exception {
+    run(ROOT.resolve("scripts/cluster"), List.of(command), "--dir", cluster.directory());
+  }
+
+  /** The jars that RONDO_LIB names are used as they are. */
+  private void train() throws Exception {
+    if (System.getenv("RONDO_LIB") == null) {
+      run(RONDO, "prepare", "--if-needed");
+    }
+  }
+
+  Servers redis(int replicas, String... settings) throws Exception {
+    Servers redis = servers("Redis", ports(1 + replicas), 1 + replicas);
+    for (int i = 0; i <= replicas; i++) {
+      configure(
+          redis,
+          i,
+          "save \"\"",
+          "appendonly yes",
+          "appendfsync everysec",
+          "repl-diskless-sync-delay 0",
+          i == 0 ? "" : "replicaof 127.0.0.1 " + redis.port(),
+          List.of(settings));
+      startRedis(redis, i);
+    }
+    await("Redis's replicas", () -> onlineReplicas(redis.entries().get(0)) == replicas);
+    return redis.through("Redis", redis.entries().subList(0, 1));
+  }
+
+  static long onlineReplicas(ServerAddress master) throws IOException {
+    return Servers.info(master).fields().values().stream()
+        .filter(value -> value.matches(".*state=online.*lag=[01]\\b.*"))
+        .count();
+  }
+
+  Servers sentinels(Servers redis, int downAfterMillis) throws Exception {
+    Servers sentinels = servers("Sentinel", ports(3), 3);
+    for (int i = 0; i < 3; i++) {
+      configure(
+          sentinels,
+          i,
+          "sentinel monitor mymaster 127.0.0.1 " + redis.port() + " 2",
+          "sentinel down-after-milliseconds mymaster " + downAfterMillis,
+          "sentinel failover-timeout mymaster 10000");
+      startRedis(sentinels, i, "--sentinel");
+    }
+    return sentinels;
+  }
+
+  private static void configure(Servers redis, int index, Object... lines) throws IOException {
+    Files.write(homeOf(redis, index).resolve("conf"), words(lines));
+  }
+
+  void startRedis(Servers redis, int index, Object... options) throws Exception {
+    serve(redis, index, "redis-server", homeOf(redis, index).resolve("conf"), List.of(options));
+  }
+
+  private Servers servers(String name, int port, int count) throws IOException {
+    List<ServerAddress> addresses = Servers.addresses(port, count);
+    return new Servers(name, addresses, addresses, false, Files.createTempDirectory(directory, ""));
+  }
+
+  private static Path homeOf(Servers servers, int index) throws IOException {
+    return Files.createDirectories(servers.directory().resolve(Integer.toString(index + 1)));
+  }
+
+  private void serve(Servers servers, int index, Object... command) throws Exception {
+    ServerAddress address = servers.processes().get(index);
+    Path home = homeOf(servers, index);
+    Path data = Files.createDirectories(home.resolve("data"));
+    Process process =
+        launch(
+            new ProcessBuilder(
+                    words(
+                        List.of(command),
+                        "--bind",
+                        address.host(),
+                        "--port",
+                        address.port(),
+                        "--dir",
+                        data))
+                .redirectErrorStream(true)
+                .redirectOutput(home.resolve("log").toFile()));
+    Files.writeString(home.resolve("pid"), Long.toString(process.pid()));
+    // The process id ensures that no other server on this port gets the load.
+    await(
+        servers.name(),
+        () ->
+            !process.isAlive()
+                || Servers.info(address).text("process_id").equals(Long.toString(process.pid())));
+    if (!process.isAlive()) {
+      throw new IOException(servers + " did not start:\n" + Files.readString(home.resolve("log")));
+    }
+    products.add(Servers.info(address).product());
+  }
+
+  /** Starts a program whose messages go to standard error. Lists among the words are flattened. */
+  Process start(Object... command) throws IOException {
+    return launch(
+        new ProcessBuilder(words(command)).redirectError(ProcessBuilder.Redirect.INHERIT));
+  }
+
+  private Process launch(ProcessBuilder builder) throws IOException {
+    // Otherwise scripts/cluster would rebuild the jars of running nodes after an edit.
+    builder
+        .environment()
+        .putIfAbsent("RONDO_LIB", ROOT.resolve("server/target/rondo/lib").toString());
+    Process process = builder.start();
+    children.add(process);
+    return process;
+  }
+
+  /** Runs a program to its end, and returns its output. */
+  String run(Object... command) throws IOException, InterruptedException {
+    Process process = start(command);
+    process.getOutputStream().close();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    if (process.waitFor() != 0) {
+      throw new IOException(String.join(" ", words(command)) + " has failed\n" + output);
+    }
+    return output;
+  }
+
+  private static List<String> words(Object... words) {
+    return Stream.of(words)
+        .flatMap(
+            word ->
+                word instanceof List<?> list
+                    ? words(list.toArray()).stream()
+                    : Stream.of(word.toString()))
+        .toList();
+  }
+
+  /** Polls a condition. A server that does not answer yet counts as false. */
+  static void await(String what, Condition condition) throws IOException, InterruptedException {
+    String lastFailure = "";
+    for (long began = System.nanoTime(); System.nanoTime() - began < LIMIT.toNanos(); ) {
+      try {
+        if (condition.holds()) {
+          return;
+        }
+      } catch (IOException e) {
+        lastFailure = ": " + e.getMessage();
+      }
+      TimeUnit.MILLISECONDS.sleep(200);
+    }
+    throw new IOException("gave up waiting for " + what + lastFailure);
+  }
+
+  /** Sends SIGKILL to one process. */
+  static void kill(Servers servers, int index) throws IOException {
+    kill(homeOf(servers, index).resolve("pid"));
+  }
+
+  private static void kill(Path pidFile) throws IOException {
+    if (Files.exists(pidFile)) {
+      ProcessHandle.of(Long.parseLong(Files.readString(pidFile).strip())).ifPresent(Testbed::kill);
+      Files.delete(pidFile);
+    }
+  }
+
+  /** An orphan may stay a zombie, which Java counts as alive, so the wait is limited. */
+  private static void kill(ProcessHandle process) {
+    List<ProcessHandle> descendants = process.descendants().toList();
+    process.destroyForcibly();
+    descendants.forEach(ProcessHandle::destroyForcibly);
+    process.onExit().completeOnTimeout(process, 2, TimeUnit.SECONDS).join();
+  }
+
+  /** Kills servers, and deletes their data. */
+  static void discard(Servers servers) throws IOException {
+    discard(servers.directory());
+  }
+
+  private static void discard(Path servers) throws IOException {
+    try (Stream<Path> homes = Files.list(servers)) {
+      for (Path home : homes.toList()) {
+        kill(home.resolve("pid"));
+      }
+    }
+    try (Stream<Path> files = Files.walk(servers)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
+  }
+
+  private synchronized void cleanUp() {
+    children.stream().filter(Process::isAlive).forEach(child -> kill(child.toHandle()));
+    if (!Files.exists(directory)) {
+      return;
+    }
+    try (Stream<Path> all = Files.list(directory)) {
+      for (Path servers : all.toList()) {
+        discard(servers);
+      }
+      Files.delete(directory);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    cleanUp();
+    Runtime.getRuntime().removeShutdownHook(atExit);
+  }
+
+  @Override
+  public String toString() {
+    return "%d CPUs, with Java %d, %s"
+        .formatted(
+            Runtime.getRuntime().availableProcessors(),
+            Runtime.version().feature(),
+            String.join(" and ", products));
+  }
+}

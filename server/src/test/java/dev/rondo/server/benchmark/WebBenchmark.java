@@ -1,0 +1,222 @@
+package dev.rondo.server.benchmark;
+
+import dev.rondo.server.tools.bench.Workload;
+import java.io.IOException;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.ToDoubleFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "web",
+    description = {
+      "The web requests of rondo bench on Rondo and on Redis, in about 12 minutes.",
+      "Redis has two replicas if Rondo has several nodes. CPU time and latency are"
+          + " measured at a fixed rate, and the highest throughput with 48 requests in flight."
+    })
+final class WebBenchmark extends Benchmark {
+  private static final Pattern CASE =
+      Pattern.compile("([a-z-]+)(?:/([1-9]\\d?))?(?:@([1-9]\\d{0,6}))?");
+
+  @Option(names = "--nodes", converter = Positive.class, description = "Rondo's nodes.")
+  int nodes = 3;
+
+  @Option(
+      names = "--sessions",
+      converter = Positive.class,
+      description = "Sessions; the large sets have ten times as many members.")
+  int sessions = 20_000;
+
+  @Option(
+      names = "--rounds",
+      converter = Positive.class,
+      description = "Measurements of each side.")
+  int rounds = 3;
+
+  @Option(
+      names = "--seconds",
+      converter = Positive.class,
+      description = "A round at the fixed rate. One at the highest throughput takes half as long.")
+  int seconds = 3;
+
+  @Option(
+      names = "--warm-up",
+      converter = Positive.class,
+      description = "Seconds of load on Rondo before the first round.")
+  int warmUp = 180;
+
+  @Parameters(paramLabel = "WORKLOAD[/CONNECTIONS][@RATE]", description = "The rows of the tables.")
+  List<String> names =
+      List.of(
+          "express",
+          "spring",
+          "spring-indexed",
+          "spring-indexed/3",
+          "login",
+          "php",
+          "limiter",
+          "timeline",
+          "post",
+          "like",
+          "presence",
+          "counter",
+          "page",
+          "page/3");
+
+  private record Case(String name, Workload.Mix mix, int connections, int rate) {}
+
+  private record Side(Case test, Servers servers, Workload workload) {
+    Result measure(boolean isClosedLoop, double seconds) throws IOException {
+      return servers.measure(workload, test.connections, isClosedLoop ? 0 : test.rate, seconds);
+    }
+
+    @Override
+    public String toString() {
+      return test.name + " on " + servers;
+    }
+  }
+
+  private record Pair(Side redis, Side rondo) {}
+
+  @Override
+  void run(Testbed testbed) throws Exception {
+    List<Case> cases = names.stream().distinct().map(this::parse).toList();
+    List<Side> redis = fill(testbed.redis(nodes == 1 ? 0 : 2), cases);
+    List<Side> rondo = fill(testbed.rondo(nodes), cases);
+    progress("warming up");
+    // A light and a full load take different branches, for which Java compiles again.
+    for (int pass = 0; pass < 4; pass++) {
+      for (Side side : rondo) {
+        side.measure(pass % 2 == 0, warmUp / 4.0 / cases.size());
+      }
+    }
+    List<Pair> pairs =
+        IntStream.range(0, cases.size())
+            .mapToObj(i -> new Pair(redis.get(i), rondo.get(i)))
+            .toList();
+    List<Side> sides = pairs.stream().flatMap(pair -> Stream.of(pair.redis, pair.rondo)).toList();
+    printCosts(pairs, Rounds.inTurns(rounds, sides, side -> side.measure(false, seconds)));
+    printThroughput(
+        pairs, Rounds.inTurns(rounds, sides, side -> side.measure(true, seconds / 2.0)));
+  }
+
+  private Case parse(String name) {
+    Matcher parts = CASE.matcher(name);
+    Optional<Workload.Mix> mix =
+        parts.matches() ? Workload.Mix.labelled(parts.group(1)) : Optional.empty();
+    require(mix.isPresent() && mix.get().isWeb(), "unknown workload " + name);
+    int connections = parts.group(2) == null ? Servers.CLIENTS : Integer.parseInt(parts.group(2));
+    require(connections <= Servers.CLIENTS, name + " has more connections than clients");
+    return new Case(
+        name,
+        mix.get(),
+        connections,
+        parts.group(3) == null ? rateOf(mix.get()) : Integer.parseInt(parts.group(3)));
+  }
+
+  /** Rates that three nodes sustain on two shared CPUs. */
+  private static int rateOf(Workload.Mix mix) {
+    return switch (mix) {
+      case LOGIN -> 100;
+      case PAGE -> 400;
+      case TIMELINE -> 500;
+      case SPRING_INDEXED, LIKE -> 600;
+      case PHP -> 1000;
+      case SPRING, POST -> 1250;
+      case LIMITER, PRESENCE -> 1500;
+      default -> 2500;
+    };
+  }
+
+  private List<Side> fill(Servers servers, List<Case> cases) throws IOException {
+    progress("filling " + servers);
+    Map<Workload.Mix, Workload> workloads = new EnumMap<>(Workload.Mix.class);
+    for (Case test : cases) {
+      workloads.computeIfAbsent(test.mix, mix -> workload(mix, sessions));
+    }
+    for (Workload workload : workloads.values()) {
+      servers.fill(workload);
+    }
+    return cases.stream().map(test -> new Side(test, servers, workloads.get(test.mix))).toList();
+  }
+
+  private void printCosts(List<Pair> pairs, Rounds<Side, Result> runs) {
+    Table table =
+        new Table(
+            "workload",
+            "requests per second",
+            "CPU time per request, µs",
+            "relative to Redis",
+            "the same with the JIT compiler",
+            "p50, ms",
+            "p99, ms",
+            "failures");
+    for (Pair pair : pairs) {
+      table.row(
+          pair.rondo.test.name,
+          Sample.number(pair.rondo.test.rate, 0),
+          medians(runs, pair, Result::cpuWithoutCompiler, 0),
+          runs.ratio(pair.rondo, pair.redis, Result::cpuWithoutCompiler).text(2),
+          runs.ratio(pair.rondo, pair.redis, Result::cpu).text(2),
+          medians(runs, pair, Result::p50, 2),
+          medians(runs, pair, Result::p99, 1),
+          failures(runs, pair));
+    }
+    table.row(
+        "geometric mean",
+        "",
+        "",
+        mean(runs, pairs, Result::cpuWithoutCompiler),
+        mean(runs, pairs, Result::cpu),
+        "",
+        "",
+        "");
+    print(table);
+  }
+
+  private void printThroughput(List<Pair> pairs, Rounds<Side, Result> runs) {
+    Table table =
+        new Table(
+            "highest throughput per second", "Redis", "Rondo", "relative to Redis", "failures");
+    for (Pair pair : pairs) {
+      table.row(
+          pair.rondo.test.name,
+          runs.of(pair.redis, Result::throughput).text(0),
+          runs.of(pair.rondo, Result::throughput).text(0),
+          runs.ratio(pair.rondo, pair.redis, Result::throughput).text(2),
+          failures(runs, pair));
+    }
+    table.row("geometric mean", "", "", mean(runs, pairs, Result::throughput), "");
+    print(table);
+    print("Cells with two figures have Redis / Rondo.");
+  }
+
+  private static String medians(
+      Rounds<Side, Result> runs, Pair pair, ToDoubleFunction<Result> figure, int decimals) {
+    return Stream.of(pair.redis, pair.rondo)
+        .map(side -> Sample.number(runs.of(side, figure).median(), decimals))
+        .collect(Collectors.joining(" / "));
+  }
+
+  private static String failures(Rounds<Side, Result> runs, Pair pair) {
+    return runs.of(pair.redis, Result::failures).sum()
+        + " / "
+        + runs.of(pair.rondo, Result::failures).sum();
+  }
+
+  private static String mean(
+      Rounds<Side, Result> runs, List<Pair> pairs, ToDoubleFunction<Result> figure) {
+    List<Double> ratios =
+        pairs.stream().map(pair -> runs.ratio(pair.rondo, pair.redis, figure).median()).toList();
+    return Sample.number(new Sample(ratios).geometricMean(), 2);
+  }
+}
