@@ -1,6 +1,5 @@
 package dev.rondo.cluster.replica;
 
-import java.util.Objects;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.EntryDeltaCodec;
@@ -9,17 +8,17 @@ import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
-
-
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The latest changes of large entries on this node. A replica that has missed some of them, because
  * it was unreachable for a moment, gets these instead of the whole entry. Thread-safe.
  *
- * <p>The changes outlive the young generation, where each object and each changed reference costs the collector time. So they are kept encoded in one ring, and linked by their numbers.
+ * <p>The changes outlive the young generation, where each object and each changed reference costs
+ * the collector time. So they are kept encoded in one ring, and linked by their numbers.
  */
 public final class RecentDeltas {
   /** Smaller entries are sent whole. */
@@ -28,28 +27,42 @@ public final class RecentDeltas {
   private static final int OVERHEAD_BYTES = 200;
 
   private final long maxBytes;
-  @GuardedBy("this") private final Map<Key, Chain> byKey = new HashMap<>();
 
-/** Has the changes with the numbers from {@link #oldest} to before {@link #next}. */
-@GuardedBy("this") private final @Nullable Link[] ring;
+  @GuardedBy("this")
+  private final Map<Key, Chain> byKey = new HashMap<>();
 
-@GuardedBy("this") private long oldest;
-@GuardedBy("this") private long next;
-@GuardedBy("this") private long bytes;
+  /** Has the changes with the numbers from {@link #oldest} to before {@link #next}. */
+  @GuardedBy("this")
+  private final @Nullable Link[] ring;
 
-/** The changes of one key. */
-private static final class Chain { final Key key; long last = -1;
+  @GuardedBy("this")
+  private long oldest;
 
-Chain(Key key) { this.key = key; } }
+  @GuardedBy("this")
+  private long next;
 
-@SuppressWarnings("ArrayRecordComponent") // never compared
-private record Link(Chain chain, long previous, byte[] delta) {}
+  @GuardedBy("this")
+  private long bytes;
+
+  /** The changes of one key. */
+  private static final class Chain {
+    final Key key;
+    long last = -1;
+
+    Chain(Key key) {
+      this.key = key;
+    }
+  }
+
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Link(Chain chain, long previous, byte[] delta) {}
 
   /**
    * @param maxBytes the memory for all deltas
    */
   public RecentDeltas(long maxBytes) {
-    this.maxBytes = maxBytes; this.ring = new Link[Math.toIntExact(maxBytes / OVERHEAD_BYTES)];
+    this.maxBytes = maxBytes;
+    this.ring = new Link[Math.toIntExact(maxBytes / OVERHEAD_BYTES)];
   }
 
   /**
@@ -70,20 +83,39 @@ private record Link(Chain chain, long previous, byte[] delta) {}
       return;
     }
     synchronized (this) {
-      bytes += size; while (bytes > maxBytes) { dropOldest(); }
-Chain chain = byKey.computeIfAbsent(key, Chain::new);
-ring[(int) (next % ring.length)] = new Link(chain, chain.last, delta); chain.last = next++; } }
+      bytes += size;
+      while (bytes > maxBytes) {
+        dropOldest();
+      }
+      Chain chain = byKey.computeIfAbsent(key, Chain::new);
+      ring[(int) (next % ring.length)] = new Link(chain, chain.last, delta);
+      chain.last = next++;
+    }
+  }
 
-@GuardedBy("this") private void dropOldest() { Link link = link(oldest);
-bytes -= OVERHEAD_BYTES + link.delta.length;
-if (link.chain.last == oldest) { byKey.remove(link.chain.key); }
-ring[(int) (oldest++ % ring.length)] = null; }
+  @GuardedBy("this")
+  private void dropOldest() {
+    Link link = link(oldest);
+    bytes -= OVERHEAD_BYTES + link.delta.length;
+    if (link.chain.last == oldest) {
+      byKey.remove(link.chain.key);
+    }
+    ring[(int) (oldest++ % ring.length)] = null;
+  }
 
-@GuardedBy("this") private Link link(long number) { return Objects.requireNonNull(ring[(int) (number % ring.length)]); }
+  @GuardedBy("this")
+  private Link link(long number) {
+    return Objects.requireNonNull(ring[(int) (number % ring.length)]);
+  }
 
-private synchronized Deque<byte[]> changesOf(Key key) { Deque<byte[]> changes = new ArrayDeque<>(); Chain chain = byKey.get(key);
-for (long i = chain == null ? -1 : chain.last; i >= oldest; i = link(i).previous) { changes.addFirst(link(i).delta); }
-return changes; }
+  private synchronized Deque<byte[]> changesOf(Key key) {
+    Deque<byte[]> changes = new ArrayDeque<>();
+    Chain chain = byKey.get(key);
+    for (long i = chain == null ? -1 : chain.last; i >= oldest; i = link(i).previous) {
+      changes.addFirst(link(i).delta);
+    }
+    return changes;
+  }
 
   /** Whether any changes of a key are known. */
   public synchronized boolean has(Key key) {
