@@ -17,6 +17,8 @@ public enum Feature {
   USER_VERSIONS(11),
   /** Data directories have on-disk format 10. */
   DISK_FORMAT_10(11),
+  /** Leaseholders report the age of the rows that they read, which can save their validation. */
+  ROW_AGES(11),
   ;
 
   private final int version;

@@ -68,8 +68,6 @@ public final class Leases implements SlotLeases {
   private final WantedSlots shouldHold;
   private final GrantedLeases granted;
   private final LeaseStates states;
-
-  @GuardedBy("this")
   private final TermLog log;
 
   /** The slots that this node gave to itself in the last round, and those with open writes. */
@@ -206,6 +204,12 @@ public final class Leases implements SlotLeases {
   @Override
   public long term(int slot) {
     return states.terms().of(slot);
+  }
+
+  @Override
+  public long ageOfTermsNanos() {
+    long now = nanoClock.getAsLong();
+    return now - log.sinceNanos(states.terms(), now);
   }
 
   @Override
@@ -367,7 +371,7 @@ public final class Leases implements SlotLeases {
             now,
             clock.machineOffsetNanos(now));
     states.roundBegan(state.self(), round, mine, own.changed(), isValid);
-    log.update(states.terms());
+    log.update(states.terms(), nanoClock.getAsLong());
     return requestsTo(mine, terms.encode(), round);
   }
 
@@ -457,7 +461,7 @@ public final class Leases implements SlotLeases {
     synchronized (this) {
       long now = nanoClock.getAsLong();
       states.answered(node, round, slots, reply.changed(), last -> isValid(last, now));
-      log.update(states.terms());
+      log.update(states.terms(), nanoClock.getAsLong());
     }
     if (reply.after() != 0) {
       local.observe(reply.after());

@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Logs the changes of this node's terms, one line for each batch of slots, and checks that no term
- * of a slot is lower than the one before. Not thread-safe.
+ * of a slot is lower than the one before. One thread at a time updates it.
  */
 final class TermLog {
   private static final Logger LOG = LoggerFactory.getLogger(TermLog.class);
@@ -18,7 +18,8 @@ final class TermLog {
 
   private final String self;
   private final long[] lastTerms = new long[Slots.COUNT];
-  private Terms logged = Terms.NONE;
+  private volatile Terms logged = Terms.NONE;
+  private volatile long loggedNanos;
 
   /**
    * @param self the node, and the scope unless that is the whole cluster
@@ -29,7 +30,7 @@ final class TermLog {
 
   /** The terms may have changed. */
   @SuppressWarnings("ReferenceEquality") // terms are replaced only when they change
-  void update(Terms terms) {
+  void update(Terms terms, long nowNanos) {
     if (terms == logged) {
       return;
     }
@@ -37,7 +38,16 @@ final class TermLog {
         terms,
         (term, slots) -> LOG.info("node {} ends term {} for {}", self, term, describe(slots)));
     terms.forEachNotIn(logged, this::begun);
+    loggedNanos = nowNanos;
     logged = terms;
+  }
+
+  /**
+   * Since when the present terms are known; {@code nowNanos} if they are not yet. On any thread.
+   */
+  @SuppressWarnings("ReferenceEquality")
+  long sinceNanos(Terms present, long nowNanos) {
+    return present == logged ? loggedNanos : nowNanos;
   }
 
   private void begun(long term, BitSet slots) {

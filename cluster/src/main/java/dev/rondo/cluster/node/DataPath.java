@@ -15,6 +15,7 @@ import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.region.RegionStreams;
 import dev.rondo.cluster.region.ScopedKeyspace;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replica.RowAges;
 import dev.rondo.cluster.replication.PeerCopies;
 import dev.rondo.cluster.replication.RangeService;
 import dev.rondo.cluster.replication.WriteService;
@@ -66,6 +67,7 @@ final class DataPath {
     this.fences = new Fences(state, requests, timers, world.clock()::machineOffsetNanos);
     this.forwarded = new ForwardReceiver(timers, world.iterations(), withTransactions(forwards));
 
+    local.ages(new RowAges(world.nanoClock(), world.clock()::machineOffsetNanos));
     this.ranges = new RangeService(local, world.nanoClock());
     Scope.Shared shared =
         new Scope.Shared(node, forwarder, ranges, new Transactions.Shared(), isMoving);

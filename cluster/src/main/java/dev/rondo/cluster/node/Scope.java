@@ -80,7 +80,7 @@ final class Scope {
             world.nanoClock(),
             () -> node.membership().view().self().incarnation(),
             this::slotsInUse);
-    this.unconfirmed = new UnconfirmedKeys(leases);
+    this.unconfirmed = new UnconfirmedKeys(leases, local.ages());
     state.leases(leases);
     this.copies = new CopyComparison(state, leases, requests, timers, world.store());
     this.clean =

@@ -25,16 +25,29 @@ public final class RetryBudget {
 
   /** Counts an ordinary request. */
   public void earn() {
+    earn(1);
+  }
+
+  /** Counts several ordinary requests. */
+  public void earn(int requests) {
     if (tokens.get() < fullTokens) {
-      tokens.accumulateAndGet(percent, (has, more) -> Math.min(fullTokens, has + more));
+      tokens.accumulateAndGet(
+          (long) requests * percent, (has, more) -> Math.min(fullTokens, has + more));
     }
   }
 
   /** Whether one more extra request is allowed; if so, it counts as made. */
   public boolean tryTake() {
+    return tryTake(1);
+  }
+
+  /**
+   * The same for several at once. They may overdraw the budget, because they may exceed its burst.
+   */
+  public boolean tryTake(int requests) {
     long has = tokens.get();
     while (has >= TOKEN) {
-      if (tokens.compareAndSet(has, has - TOKEN)) {
+      if (tokens.compareAndSet(has, has - requests * TOKEN)) {
         return true;
       }
       has = tokens.get();

@@ -132,6 +132,11 @@ public interface SlotLeases {
     return term;
   }
 
+  /** For how long at least this node has had all its present terms, by its monotonic clock. */
+  default long ageOfTermsNanos() {
+    return 0;
+  }
+
   /** Whether another replica has granted a slot's lease in its present term. */
   boolean hasGranted(NodeId replica, int slot);
 

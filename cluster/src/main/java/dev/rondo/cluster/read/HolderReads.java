@@ -13,6 +13,7 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Mark;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +71,18 @@ public final class HolderReads {
   /** As {@link #read}, but waits for a lease that is about to come. */
   void awaitAndRead(Reads.Request request, Completion<@Nullable Entry> done) {
     new Read(request, done).writeBack();
+  }
+
+  /** See {@link Reads#ageNanos}. */
+  long ageNanos(List<Key> keys) {
+    for (Key key : keys) {
+      if (leases.held(key.slot()) == null || unconfirmed.isListed(key)) {
+        return 0;
+      }
+    }
+    return local.barrier() != null
+        ? 0
+        : Math.min(leases.ageOfTermsNanos(), local.ages().youngestNanos(keys));
   }
 
   private final class Read implements Completion<@Nullable Entry> {

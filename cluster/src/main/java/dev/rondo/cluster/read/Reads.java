@@ -121,6 +121,14 @@ public final class Reads {
     new Read(request, leases != SlotLeases.NONE, unlessDisputed(done)).attempt();
   }
 
+  /**
+   * For how long no write has taken effect in any of some keys, which were just read. Only their
+   * holder knows that; any other node returns 0.
+   */
+  public long ageNanos(List<Key> keys) {
+    return holder.ageNanos(keys);
+  }
+
   /** Refuses a row that has expired by some of the nodes' clocks and not by others. */
   private Completion<@Nullable Entry> unlessDisputed(Completion<@Nullable Entry> done) {
     if (!local.expiryDoubt().exists()) {

@@ -58,6 +58,7 @@ public final class Replica {
   private final Map<Integer, Long> reportedFlushes = new ConcurrentHashMap<>();
   private volatile PutListener listener = PutListener.NONE;
   private volatile KeyEventListener events = KeyEventListener.NONE;
+  private volatile RowAges ages = RowAges.NONE;
   private volatile ExpiryDoubt expiryDoubt = ExpiryDoubt.NONE;
   private volatile @Nullable FlushBarrier flushBarrier;
   private volatile Supplier<@Nullable RequestBarrier> barrier = this::flushBarrier;
@@ -227,6 +228,15 @@ public final class Replica {
     return expiryDoubt;
   }
 
+  /** From now on, the ages of rows are kept. */
+  public void ages(RowAges kept) {
+    ages = kept;
+  }
+
+  public RowAges ages() {
+    return ages;
+  }
+
   /** What requests have to pass first; usually null. */
   public @Nullable RequestBarrier barrier() {
     return barrier.get();
@@ -243,6 +253,7 @@ public final class Replica {
   }
 
   public void flushBarrier(@Nullable FlushBarrier barrier) {
+    ages.resetAll();
     flushBarrier = barrier;
   }
 
@@ -254,8 +265,12 @@ public final class Replica {
     }
   }
 
-  /** To be called with the key's lock, for each version that is about to be stored. */
-  void stores(@Nullable Entry version) {
+  /** To be called with the key's lock, for each write that is about to be stored. */
+  void stores(Key key, RowWrite<?> write) {
+    if (write.changes()) {
+      ages.reset(key);
+    }
+    Entry version = write.written();
     FlushBarrier barrier = flushBarrier;
     if (barrier != null && version != null) {
       barrier.stores(version);

@@ -144,7 +144,7 @@ final class RowTransaction<T extends @Nullable Object>
       if (key.isHidden()) {
         return result;
       }
-      replica.stores(write.written());
+      replica.stores(key, write);
       expiredFields += write.expiredFields();
       if (notifies && write.isVisible()) {
         written.put(key, Optional.ofNullable(write.written()));
@@ -169,11 +169,13 @@ final class RowTransaction<T extends @Nullable Object>
     void flush(int database, long upTo, long time) {
       written.replaceAll((key, entry) -> key.database() == database ? Optional.empty() : entry);
       flushed = notifies;
+      replica.ages().resetAll();
       replica.undoWindow().flush(rows, database, upTo, time);
     }
 
     void noteFlush(int database, long upTo) {
       flushed = notifies;
+      replica.ages().resetAll();
       rows.noteFlush(database, upTo);
     }
 

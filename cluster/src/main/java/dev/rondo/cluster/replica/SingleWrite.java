@@ -110,7 +110,7 @@ class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion
         replica.requireNoFlush();
       }
     }
-    replica.stores(write.written());
+    replica.stores(key, write);
 
     if (kind == Kind.REPLICATED || kind == Kind.WRITE_BACK) {
       write.computeDelta();

@@ -2,6 +2,7 @@ package dev.rondo.cluster.replication;
 
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.peer.SlotLeases.Lease;
+import dev.rondo.cluster.replica.RowAges;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.version.VectorClock;
@@ -77,8 +78,10 @@ public final class UnconfirmedKeys {
 
   private final AtomicInteger doubts = new AtomicInteger();
   private final SlotLeases leases;
+  private final RowAges ages;
 
-  public UnconfirmedKeys(SlotLeases leases) {
+  public UnconfirmedKeys(SlotLeases leases, RowAges ages) {
+    this.ages = ages;
     this.leases = leases;
   }
 
@@ -123,6 +126,9 @@ public final class UnconfirmedKeys {
 
     @Override
     public void end(boolean hasMajority) {
+      if (time != 0) {
+        ages.reset(key); // until now, other replicas could answer with the version before
+      }
       change(
           key,
           progress -> {

@@ -8,7 +8,6 @@ import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.UsedKey;
-import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.cluster.scratch.ScratchView;
@@ -27,7 +26,6 @@ final class ClusterTransaction implements OpenTransaction {
 
   private final Replica local;
   private final Timers timers;
-  private final SlotLeases leases;
   private final OpenAttempts attempts;
   private final Committer committer;
   private final Retries retries;
@@ -60,7 +58,6 @@ final class ClusterTransaction implements OpenTransaction {
   ClusterTransaction(
       Replica local,
       Timers timers,
-      SlotLeases leases,
       OpenAttempts attempts,
       Committer committer,
       Retries retries,
@@ -69,7 +66,6 @@ final class ClusterTransaction implements OpenTransaction {
       Host host) {
     this.local = local;
     this.timers = timers;
-    this.leases = leases;
     this.attempts = attempts;
     this.committer = committer;
     this.retries = retries;
@@ -139,17 +135,11 @@ final class ClusterTransaction implements OpenTransaction {
             host,
             Objects.requireNonNull(attempt.time).millis());
     attempt.view = view;
-    RetryGuard other = local.writes().toCheck(plan.work().retryGuard(), heldSince());
+    RetryGuard other = attempts.otherAttempt(plan.work(), plan.keys());
     if (other != null) {
       view.repeats(other);
     }
     return view;
-  }
-
-  /** Every attempt of a forwarded command goes to the holder of its first key. */
-  private long heldSince() {
-    int slot = plan.keys().isEmpty() ? 0 : plan.keys().get(0).slot();
-    return leases.held(slot) == null ? Long.MAX_VALUE : leases.term(slot);
   }
 
   @Override

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Steps 3 to 7 of one attempt: it marks, validates, enters the ledger, and applies. */
 final class Commit {
@@ -39,6 +38,7 @@ final class Commit {
       ClusterState state,
       Replica local,
       Holders holders,
+      LedgerChoice ledgers,
       Resolver resolver,
       Committer.Result result,
       Level level,
@@ -55,8 +55,9 @@ final class Commit {
     this.entry =
         new LedgerEntry(result.view().nowMillis(), used.stream().filter(getsMark).toList());
     this.onlyRead = used.stream().filter(getsMark.negate()).toList();
+    int ledgerSlot = ledgers.slotFor(entry.keys(), onlyRead, level);
     this.mark =
-        Mark.of(local.nextHybridTime(), state.self().actor(), ledgerSlot()).in(state.region());
+        Mark.of(local.nextHybridTime(), state.self().actor(), ledgerSlot).in(state.region());
   }
 
   /**
@@ -74,15 +75,6 @@ final class Commit {
             .filter(slot -> !isOwn(slot))
             .collect(Collectors.toSet());
     return key -> key.isChanged() || slots.contains(key.key().slot());
-  }
-
-  /** That of a used key, so that no other slot needs a majority; if possible one of this node. */
-  private int ledgerSlot() {
-    return Stream.concat(entry.keys().stream(), onlyRead.stream())
-        .mapToInt(used -> used.key().slot())
-        .filter(this::isOwn)
-        .findFirst()
-        .orElse(entry.keys().get(0).key().slot());
   }
 
   private boolean isOwn(int slot) {

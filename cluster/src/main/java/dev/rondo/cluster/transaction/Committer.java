@@ -47,6 +47,7 @@ final class Committer {
   private final Replica local;
   private final Deadlines deadlines;
   private final Holders holders;
+  private final LedgerChoice ledgers;
   private final Resolver resolver;
   private final CloneDelivery clones;
   private final TransactionCounts counts;
@@ -58,6 +59,7 @@ final class Committer {
       Replica local,
       Deadlines deadlines,
       Holders holders,
+      LedgerChoice ledgers,
       Resolver resolver,
       CloneDelivery clones,
       TransactionCounts counts,
@@ -68,6 +70,7 @@ final class Committer {
     this.local = local;
     this.deadlines = deadlines;
     this.holders = holders;
+    this.ledgers = ledgers;
     this.resolver = resolver;
     this.clones = clones;
     this.counts = counts;
@@ -80,15 +83,18 @@ final class Committer {
 
   /** Checks that the keys are as they were read, and changes nothing. */
   void validate(Result result, Completion<Done> done) {
+    if (result.inputs().isSnapshotAt(result.view().nowMillis())
+        || !result.plan().validatesReads()) {
+      result.time().whenDue(() -> done.success(Done.DONE));
+      return;
+    }
     List<UsedKey> read = result.view().usedKeys().stream().map(UsedKey::asRead).toList();
     result.time().whenDue(read, used -> validate(result, used, done));
   }
 
   private void validate(Result result, List<UsedKey> used, Completion<Done> done) {
     Plan plan = result.plan();
-    if (used.isEmpty()
-        || result.inputs().isSnapshotAt(result.view().nowMillis())
-        || !plan.validatesReads()) {
+    if (used.isEmpty()) {
       done.success(Done.DONE);
     } else if (!plan.asWriter()
         || leasesOf(result, used, levelOf(result, used)) == CommitMode.Leases.HELD) {
@@ -157,7 +163,7 @@ final class Committer {
     Completion<Done> ended = Completions.after(open::end, done);
     open.begin(
         () -> {
-          Commit commit = new Commit(state, local, holders, resolver, result, level, used);
+          Commit commit = new Commit(state, local, holders, ledgers, resolver, result, level, used);
           commit.decide(
               fence,
               Completions.then(

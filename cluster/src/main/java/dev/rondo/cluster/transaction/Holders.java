@@ -10,6 +10,7 @@ import dev.rondo.cluster.forward.MovedException;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.RetryBudget;
 import dev.rondo.cluster.transaction.HolderRequest.Claiming;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
@@ -29,6 +30,9 @@ final class Holders {
   /** A longer request may take more than the usual time. */
   private static final int LONG_BYTES = 16 << 10;
 
+  /** So many keys may be hedged at once after a quiet time. */
+  private static final int HEDGE_BURST = 2000;
+
   /** A request about some items for one node. */
   interface Step<I> {
     void send(NodeId holder, List<I> items, Completion<Done> done);
@@ -37,8 +41,10 @@ final class Holders {
   private final ClusterState state;
   private final Forwarder forwarder;
   private final Supplier<HolderService> own;
+  private final RetryBudget hedges;
 
-  Holders(ClusterState state, Forwarder forwarder, Supplier<HolderService> own) {
+  Holders(ClusterState state, Forwarder forwarder, int hedgePercent, Supplier<HolderService> own) {
+    this.hedges = new RetryBudget(hedgePercent, HEDGE_BURST);
     this.state = state;
     this.forwarder = forwarder;
     this.own = own;
@@ -155,13 +161,20 @@ final class Holders {
   /**
    * Asks another node for something that any replica can answer.
    *
-   * @param slow runs once at most, before the end, if the reply takes longer than most
+   * @param keys how many it reads. A hedge costs a quorum read for each, so the budget counts them
+   * @param hedge runs once at most, before the end, if the reply takes longer than most
    */
-  void askToRead(NodeId other, HolderRequest request, Runnable slow, Completion<HolderReply> done) {
+  void askToRead(
+      NodeId other, HolderRequest request, int keys, Runnable hedge, Completion<HolderReply> done) {
+    hedges.earn(keys);
     forwarder.forwardRead(
         other,
         HolderCodec.encode(request, state.region() != 0),
-        slow,
+        () -> {
+          if (hedges.tryTake(keys)) {
+            hedge.run();
+          }
+        },
         Completions.attempt(done, HolderCodec::decodeReply));
   }
 

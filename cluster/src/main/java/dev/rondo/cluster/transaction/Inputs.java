@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   private final Attempt attempt;
   private final Way way;
   private final OpenTransaction.Host host;
+  private final LongPredicate isOlderThanAttempt;
 
   @GuardedBy("this")
   private final Map<Key, Held> rows = new LinkedHashMap<>();
@@ -64,6 +66,10 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   /** At how many moments keys were read; any number above 1 stands for more. */
   @GuardedBy("this")
   private int moments;
+
+  /** Whether all rows were the latest already when the attempt began. */
+  @GuardedBy("this")
+  private boolean areOld = true;
 
   @GuardedBy("this")
   private long firstEndMillis = Entry.NO_EXPIRY;
@@ -96,6 +102,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
     this.attempt = attempt;
     this.way = way;
     this.host = host;
+    this.isOlderThanAttempt = local.ages().beginRead();
   }
 
   /** Reads those of some keys that were not read yet. */
@@ -139,7 +146,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
                 synchronized (this) {
                   isConfirmed = false;
                 }
-                found.success(new Rows(List.of(Held.pinning(stored)), true, true));
+                found.success(new Rows(List.of(Held.pinning(stored)), true, true, 0));
               }
             }));
   }
@@ -177,7 +184,8 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
       readAt(holder, read, done);
     } else {
       Hedge<Rows> first = new Hedge<>(done, Rows::close, here -> holders.own().read(read, here));
-      holders.askToRead(holder, read, first::askOther, decoding(holder, read, first));
+      holders.askToRead(
+          holder, read, read.keys().size(), first::askOther, decoding(holder, read, first));
     }
   }
 
@@ -238,6 +246,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   private synchronized Done add(List<Key> keys, Rows found) {
     boolean isSame = true;
     moments += found.isSnapshot() ? 1 : 2;
+    areOld = areOld && isOlderThanAttempt.test(found.ageNanos());
     for (int i = 0; i < keys.size(); i++) {
       Key key = keys.get(i);
       Held row = found.rows().get(i);
@@ -344,7 +353,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
             attempt.finish(holder, released, request, ended);
           } else {
             Hedge<HolderReply> first = new Hedge<>(HolderReply.required(ended), late -> {}, here);
-            holders.askToRead(holder, request, first::askOther, first);
+            holders.askToRead(holder, request, some.size(), first::askOther, first);
           }
         },
         done);
@@ -370,7 +379,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
    * nothing is right.
    */
   synchronized boolean isSnapshotAt(long nowMillis) {
-    return isConfirmed && moments <= 1 && nowMillis <= firstEndMillis;
+    return isConfirmed && (moments <= 1 || areOld) && nowMillis <= firstEndMillis;
   }
 
   synchronized boolean areLeased() {

@@ -3,6 +3,7 @@ package dev.rondo.cluster.transaction;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.coordinator.CoordinatedWrites;
 import dev.rondo.cluster.coordinator.WriteAdmission;
@@ -18,6 +19,7 @@ import dev.rondo.cluster.transaction.HolderRequest.Claiming;
 import dev.rondo.cluster.transaction.Holdings.Holding;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
+import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.StoreTransaction.Held;
@@ -26,6 +28,8 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -113,7 +117,7 @@ final class KeyService {
     private final long deadlineNanos;
 
     @GuardedBy("this")
-    private final Map<Key, Held> rows = new HashMap<>();
+    private final Map<Key, Held> rows;
 
     @GuardedBy("this")
     private boolean isLeased = true;
@@ -123,18 +127,28 @@ final class KeyService {
 
     Reading(HolderRequest.Read read) {
       this.read = read;
+      this.rows = new HashMap<>(2 * read.keys().size());
       this.deadlineNanos = deadlines.of(read.keys().size(), 0);
     }
 
     void start(Completion<Rows> done) {
-      Collection<List<Key>> groups =
-          read.asWriter()
-              ? KeyGroups.byCoordinator(state, read.keys(), key -> key)
-              : read.keys().stream().map(List::of).toList();
+      List<Key> keys = read.keys();
+      if (read.asWriter()) {
+        readEach(KeyGroups.byCoordinator(state, keys, key -> key), this::asWriter, done);
+      } else {
+        local
+            .store()
+            .prefetch(keys.subList(0, Math.min(keys.size(), KeyGroups.KEYS_AT_ONCE)), true);
+        readEach(keys, this::asReader, done);
+      }
+    }
+
+    private <G> void readEach(
+        Collection<G> groups, BiConsumer<G, Completion<Done>> step, Completion<Rows> done) {
       Loop.forEach(
           groups,
           KeyGroups.KEYS_AT_ONCE,
-          read.asWriter() ? this::asWriter : (one, ended) -> asReader(one.get(0), ended),
+          step,
           Completions.of(
               all -> done.success(result(groups.size() == 1)),
               cause -> {
@@ -199,8 +213,30 @@ final class KeyService {
 
     @SuppressWarnings("GuardedBy") // the stream ends inside the lock
     private synchronized Rows result(boolean isSnapshot) {
-      return new Rows(read.keys().stream().map(rows::get).toList(), isLeased, isSnapshot);
+      List<Held> found = read.keys().stream().map(rows::get).toList();
+      boolean reportsAge = !read.asWriter() && state.has(Feature.ROW_AGES);
+      return new Rows(found, isLeased, isSnapshot, reportsAge ? ageNanos(read.keys(), found) : 0);
     }
+  }
+
+  private long ageNanos(List<Key> keys, List<Held> rows) {
+    long ageNanos = reads.ageNanos(keys);
+    for (Held row : rows) {
+      Entry entry = row.entry();
+      if (entry != null && mayHaveExpired(entry)) {
+        ageNanos =
+            Math.min(
+                ageNanos,
+                TimeUnit.MILLISECONDS.toNanos(local.nowMillis() - 1 - entry.expireAtMillis()));
+      }
+    }
+    return Math.max(0, ageNanos);
+  }
+
+  /** The sweeper makes such a tombstone without a write. A hash also ends with its last field. */
+  private static boolean mayHaveExpired(Entry entry) {
+    return entry.isTombstone()
+        && (entry.expireAtMillis() != Entry.NO_EXPIRY || entry.type() == DataType.HASH);
   }
 
   /** Encodes what was read for another node, and keeps the trees for it. */

@@ -8,15 +8,19 @@ import dev.rondo.cluster.coordinator.WriteAdmission;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Mark;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +38,14 @@ final class LedgerService {
   /** So many ledgers fill their batches, so they need not wait for more. */
   private static final int ENOUGH_LEDGERS = 32;
 
+  private static final int MAX_BATCHED_BYTES = 8 << 10;
+
+  private record Target(Key ledger, Level level) {}
+
+  private record Entering(HolderRequest.Enter asked, Completion<HolderReply> done) {}
+
   private final Timers timers;
+  private final Iterations iterations;
   private final Deadlines deadlines;
   private final CoordinatedWrites coordinated;
 
@@ -44,30 +55,69 @@ final class LedgerService {
   @GuardedBy("this")
   private long dueNanos;
 
-  LedgerService(Timers timers, Deadlines deadlines, CoordinatedWrites coordinated) {
+  @GuardedBy("this")
+  private final Map<Target, List<Entering>> batches = new HashMap<>();
+
+  LedgerService(
+      Timers timers, Iterations iterations, Deadlines deadlines, CoordinatedWrites coordinated) {
     this.timers = timers;
+    this.iterations = iterations;
     this.deadlines = deadlines;
     this.coordinated = coordinated;
   }
 
+  /** The small commits that an event loop gets in one iteration share a write of their ledger. */
   void enter(HolderRequest.Enter asked, Completion<HolderReply> done) {
-    Mark mark = asked.mark();
-    List<Mark> leaving = takeFinished(Ledger.keyOf(mark));
-    update(
-        Ledger.keyOf(mark),
-        asked.claimant().level(),
-        asked.changes().length,
+    Target target = new Target(Ledger.keyOf(asked.mark()), asked.claimant().level());
+    Entering commit = new Entering(asked, done);
+    if (asked.changes().length > MAX_BATCHED_BYTES
+        || iterations.currentLoop() == Iterations.NO_LOOP) {
+      enterAll(target, List.of(commit));
+    } else if (beginsBatch(target, commit)) {
+      iterations.later(Duration.ZERO, () -> enterAll(target, takeBatch(target)));
+    }
+  }
+
+  private synchronized boolean beginsBatch(Target target, Entering commit) {
+    List<Entering> batch = batches.computeIfAbsent(target, first -> new ArrayList<>());
+    batch.add(commit);
+    return batch.size() == 1;
+  }
+
+  private synchronized List<Entering> takeBatch(Target target) {
+    return Objects.requireNonNull(batches.remove(target));
+  }
+
+  private void enterAll(Target target, List<Entering> batch) {
+    List<Mark> leaving = takeFinished(target.ledger());
+    this.<List<HolderReply>>update(
+        target.ledger(),
+        target.level(),
+        batch.stream().mapToLong(commit -> commit.asked().changes().length).sum(),
         (ledger, edits) -> {
           leaving.forEach(earlier -> ledger.remove(earlier, edits));
-          long closed = ledger.closedUpTo(mark);
-          if (mark.time() <= closed) {
-            return new HolderReply(
-                HolderReply.Status.CONFLICT, new FieldWriter().i64(closed).done());
-          }
-          Ledger.enter(mark, asked.changes(), edits);
-          return HolderReply.DONE;
+          List<HolderReply> replies = new ArrayList<>(batch.size());
+          batch.forEach(commit -> replies.add(enterUnlessClosed(commit.asked(), ledger, edits)));
+          return replies;
         },
-        done);
+        Completions.of(
+            replies -> {
+              for (int i = 0; i < batch.size(); i++) {
+                batch.get(i).done().success(replies.get(i));
+              }
+            },
+            cause -> batch.forEach(commit -> commit.done().failure(cause))));
+  }
+
+  private static HolderReply enterUnlessClosed(
+      HolderRequest.Enter asked, Ledger ledger, ElementEdits edits) {
+    Mark mark = asked.mark();
+    long closed = ledger.closedUpTo(mark);
+    if (mark.time() <= closed) {
+      return new HolderReply(HolderReply.Status.CONFLICT, new FieldWriter().i64(closed).done());
+    }
+    Ledger.enter(mark, asked.changes(), edits);
+    return HolderReply.DONE;
   }
 
   void decide(HolderRequest.Decide asked, Completion<HolderReply> done) {
@@ -123,12 +173,12 @@ final class LedgerService {
     }
   }
 
-  private void update(
+  private <T> void update(
       Key key,
       Level level,
       long bytes,
-      BiFunction<Ledger, ElementEdits, HolderReply> work,
-      Completion<HolderReply> done) {
+      BiFunction<Ledger, ElementEdits, T> work,
+      Completion<T> done) {
 
     coordinated.update(
         new WriteAdmission.Request(

@@ -2,13 +2,18 @@ package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.keyspace.Claims;
+import dev.rondo.cluster.keyspace.RetryGuard;
+import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.scratch.OpenTransaction;
+import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.HybridClock;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** The attempts that this node executes. Thread-safe. */
 final class OpenAttempts {
@@ -55,6 +60,16 @@ final class OpenAttempts {
 
   Inputs inputsOf(Attempt attempt, Inputs.Way way, OpenTransaction.Host host) {
     return new Inputs(local, leases, holders, attempt, way, host);
+  }
+
+  /**
+   * The other attempt of a forwarded command; null if that cannot have run. Each goes to the holder
+   * of its first key.
+   */
+  @Nullable RetryGuard otherAttempt(Transaction<?> work, List<Key> keys) {
+    int slot = keys.isEmpty() ? 0 : keys.get(0).slot();
+    long heldSince = leases.held(slot) == null ? Long.MAX_VALUE : leases.term(slot);
+    return local.writes().toCheck(work.retryGuard(), heldSince);
   }
 
   /** Renews their claims. */

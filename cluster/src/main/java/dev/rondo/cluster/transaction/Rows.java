@@ -25,8 +25,9 @@ import java.util.function.LongFunction;
  * @param rows in the order of the keys, with tombstones
  * @param isLeased whether a writer's keys were all read under their leases
  * @param isSnapshot whether they were read at one moment
+ * @param ageNanos for how long none of them had changed when the last was read; 0 if unknown
  */
-record Rows(List<Held> rows, boolean isLeased, boolean isSnapshot) {
+record Rows(List<Held> rows, boolean isLeased, boolean isSnapshot, long ageNanos) {
   /** A larger value is sent only when it is needed. */
   private static final long SMALL_BYTES = 64 << 10;
 
@@ -73,7 +74,7 @@ record Rows(List<Held> rows, boolean isLeased, boolean isSnapshot) {
       bytes += row.length;
       held.close();
     }
-    return out.done();
+    return (ageNanos > 0 ? out.varint(ageNanos) : out).done();
   }
 
   private static byte[] encode(
@@ -105,8 +106,9 @@ record Rows(List<Held> rows, boolean isLeased, boolean isSnapshot) {
           };
       rows.add(Held.of(row.length == 0 ? null : decode(row, source)));
     }
+    long ageNanos = in.remaining() > 0 ? in.varint() : 0;
     in.end();
-    return new Rows(rows, isLeased, isSnapshot);
+    return new Rows(rows, isLeased, isSnapshot, ageNanos);
   }
 
   private static Entry decode(byte[] row, LongFunction<PageSource> pages) {

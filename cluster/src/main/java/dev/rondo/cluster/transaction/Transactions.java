@@ -20,17 +20,18 @@ import dev.rondo.cluster.keyspace.WriteOrder;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.quorum.ReplicaAvailability;
+import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.quorum.WaitPolicy;
 import dev.rondo.cluster.read.Reads;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.scratch.OpenTransaction;
+import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,13 +68,16 @@ public final class Transactions implements OpenTransaction.Factory {
   private final Holdings holdings;
   private final LedgerService ledgers;
   private final HolderService service;
+  private final GroupCommit groups;
   private final Admission admission = new Admission(MAX_CLAIMED_KEYS);
 
   public Transactions(
       ClusterState state,
       Replica local,
       Timers timers,
+      Iterations iterations,
       Forwarder forwarder,
+      RequestSettings settings,
       WaitPolicy waitPolicy,
       ReplicaAvailability availability,
       SlotLeases leases,
@@ -91,16 +95,26 @@ public final class Transactions implements OpenTransaction.Factory {
     this.leases = leases;
     this.reads = reads;
     this.deadlines = new Deadlines(timers, waitPolicy);
-    this.holders = new Holders(state, forwarder, this::service);
+    this.holders = new Holders(state, forwarder, settings.retryPercent(), this::service);
     PendingEffects effects = new PendingEffects();
     this.resolver = new Resolver(state, local, timers, deadlines, leases, holders, counts);
     this.attempts = new OpenAttempts(state, local, timers, leases, holders);
     this.committer =
         new Committer(
-            state, local, deadlines, holders, resolver, clones, counts, effects, shared.commits());
+            state,
+            local,
+            deadlines,
+            holders,
+            new LedgerChoice(state, timers, holders),
+            resolver,
+            clones,
+            counts,
+            effects,
+            shared.commits());
+    this.groups = new GroupCommit(timers);
     this.marks = new OpenMarks(timers, deadlines, resolver::resolve);
     this.holdings = new Holdings(state, local, timers, marks::abandoned);
-    this.ledgers = new LedgerService(timers, deadlines, coordinated);
+    this.ledgers = new LedgerService(timers, iterations, deadlines, coordinated);
     this.service =
         new HolderService(
             local,
@@ -143,14 +157,25 @@ public final class Transactions implements OpenTransaction.Factory {
     if (turn != null && isSpread) {
       turn.end(); // it has no order with later writes, which need not wait for other nodes
     }
-    Plan plan = planOf(keys, consistency, kind, work, keyspace.replicas());
-    Consumer<Completion<T>> start =
-        ended ->
-            new TransactionRun<>(local, host -> open(keyspace, plan, host), work, ended).start();
+    GroupCommit.Runner runner =
+        new GroupCommit.Runner() {
+          @Override
+          public <R extends @Nullable Object> void run(Transaction<R> some, Completion<R> ended) {
+            Plan plan = planOf(keys, consistency, kind, some, keyspace.replicas());
+            new TransactionRun<>(local, host -> open(keyspace, plan, host), some, ended).start();
+          }
+
+          @Override
+          public boolean mayHaveRun(Transaction<?> some) {
+            return attempts.otherAttempt(some, keys) != null;
+          }
+        };
     if (isSpread && work.kind() == Transaction.Kind.WRITES && kind == Claims.Kind.COMMAND) {
-      admission.run(keys.size(), done, start);
+      admission.run(keys.size(), done, ended -> runner.run(work, ended));
+    } else if (!isSpread && work.kind() == Transaction.Kind.ISOLATED && work.origin() == 0) {
+      groups.run(keys, consistency.write(), runner, work, done);
     } else {
-      start.accept(done); // the workers of one busy queue would fill the admission
+      runner.run(work, done); // the workers of one busy queue would fill the admission
     }
   }
 
@@ -191,7 +216,7 @@ public final class Transactions implements OpenTransaction.Factory {
   private ClusterTransaction open(Keyspace keyspace, Plan plan, OpenTransaction.Host host) {
     Retries retries = new Retries(deadlines, this::maySucceed, counts, plan);
     return new ClusterTransaction(
-        local, timers, leases, attempts, committer, retries, keyspace, plan, host);
+        local, timers, attempts, committer, retries, keyspace, plan, host);
   }
 
   private boolean maySucceed(Plan plan, int slot, long deadlineNanos) {
@@ -265,6 +290,7 @@ public final class Transactions implements OpenTransaction.Factory {
     holdings.tick(nowNanos);
     marks.tick(nowNanos);
     ledgers.tick(nowNanos);
+    groups.tick(nowNanos);
   }
 
   /** Looks for transactions that stay open; to be called four times a second, by one thread. */

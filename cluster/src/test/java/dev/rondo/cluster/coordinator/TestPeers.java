@@ -8,6 +8,7 @@ import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replica.RowAges;
 import dev.rondo.cluster.replication.BatchCodec;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.cluster.replication.WriteService;
@@ -291,7 +292,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
             2000, !fallbacks.isEmpty(), hedgePercent, 0, limits, RequestSettings.BUSY_WRITES),
         replicaCount,
         leases,
-        new UnconfirmedKeys(leases),
+        new UnconfirmedKeys(leases, RowAges.NONE),
         new Transactions.Shared());
   }
 }

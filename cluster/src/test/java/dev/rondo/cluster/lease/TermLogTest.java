@@ -16,7 +16,7 @@ final class TermLogTest {
   private void hold(long term, int first, int end) {
     BitSet slots = new BitSet();
     slots.set(first, end);
-    simulation.after(0, "a new term", () -> log.update(Terms.NONE.with(term, slots)));
+    simulation.after(0, "a new term", () -> log.update(Terms.NONE.with(term, slots), 0));
     simulation.runFor(Duration.ofMillis(1));
   }
 
@@ -41,5 +41,14 @@ final class TermLogTest {
       slots.set(slot);
     }
     assertThat(TermLog.describe(slots)).startsWith("13 slots: 3-5 10-10").endsWith("22-22 ...");
+  }
+
+  @Test
+  void termsAreNewUntilTheyAreLogged() {
+    Terms terms = Terms.NONE.with(7, BitSet.valueOf(new long[] {1}));
+    assertThat(log.sinceNanos(terms, 10)).isEqualTo(10);
+    log.update(terms, 20);
+    log.update(terms, 30);
+    assertThat(log.sinceNanos(terms, 40)).isEqualTo(20);
   }
 }

@@ -24,6 +24,16 @@ class RetryBudgetTest {
   }
 
   @Test
+  void requestForManyKeysIsChargedInFull() {
+    RetryBudget budget = new RetryBudget(20, 10);
+    assertThat(budget.tryTake(50)).isTrue();
+    budget.earn(200);
+    assertThat(budget.tryTake(50)).isFalse();
+    budget.earn(5);
+    assertThat(budget.tryTake(50)).isTrue();
+  }
+
+  @Test
   void zeroPercentAllowsNothing() {
     RetryBudget budget = new RetryBudget(0, 10);
     budget.earn();

@@ -17,6 +17,7 @@ import dev.rondo.storage.version.VectorClock;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -127,5 +128,17 @@ class HolderCodecTest {
 
     assertThat(HolderCodec.encode(request, true)).isEqualTo(bytes);
     assertThat(HolderCodec.encode(HolderCodec.decode(bytes), true)).isEqualTo(bytes);
+  }
+
+  @Test
+  void rowsEndWithTheirAgeIfItIsKnown() {
+    Map.of(0L, "0100", 300L, "0100ac02")
+        .forEach(
+            (age, hex) -> {
+              Rows rows = new Rows(List.of(), true, false, age);
+              byte[] bytes = HexFormat.of().parseHex(hex);
+              assertThat(rows.encode(null, null, null)).isEqualTo(bytes);
+              assertThat(Rows.decode(bytes, List.of(), null)).isEqualTo(rows);
+            });
   }
 }

@@ -11,6 +11,7 @@ import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replica.RowAges;
 import dev.rondo.cluster.replication.ReadService;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.cluster.replication.WriteService;
@@ -111,7 +112,7 @@ final class FrontEnd implements AutoCloseable {
             RequestSettings.DEFAULT,
             replicas,
             SlotLeases.NONE,
-            new UnconfirmedKeys(SlotLeases.NONE),
+            new UnconfirmedKeys(SlotLeases.NONE, RowAges.NONE),
             new Transactions.Shared());
     reads =
         new ReadService(

@@ -59,6 +59,7 @@ final class CommitCostSimulationTest {
           new Row("BC", "SET <x 1", "DEL <x <y", 5, 20),
           new Row("BC", "SET <y 1", "DEL <x <y", 5, 22),
           new Row("BC", "GET <x", "DEL <x <y", 3, 7),
+          new Row("BC", BOTH, "MGET <x <y <1 <2", 1, 4),
           new Row("BC", "SET <x 1", "RENAME <x <y", 5, 30),
           // the login of Spring Session's indexed repository
           new Row(

@@ -10,7 +10,9 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -26,6 +28,9 @@ import java.util.stream.Stream;
 final class CommitScene {
   static final int HOP_MILLIS = 5;
 
+  /** How long clients should run beside {@link #failOverTwice}. */
+  static final Duration FAILOVERS = Duration.ofSeconds(7);
+
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
   /** The sweep of all ledgers, and the age at which it finishes an entry. */
@@ -39,6 +44,10 @@ final class CommitScene {
 
   private final Set<Key> ledgers = new LinkedHashSet<>();
   private final Set<Key> marked = new LinkedHashSet<>();
+
+  /** Each copy of an entry that was stored, as its node and its name. */
+  private final Set<List<?>> entries = new HashSet<>();
+
   private int ledgerRows;
   private int names;
 
@@ -60,6 +69,7 @@ final class CommitScene {
           if (key.isHidden()) {
             ledgers.add(key);
             ledgerRows += hasEntry(row) ? 1 : 0;
+            entriesOf(row).forEach(name -> entries.add(List.of(node, name)));
           } else if (row.isMarked()) {
             marked.add(key);
           }
@@ -154,10 +164,10 @@ final class CommitScene {
    */
   List<CompletableFuture<Answer>> untilCommitted(SimMember at, String... lines) {
     pass(200); // earlier transactions end
-    int rows = ledgerRows + lines.length * cluster.replicas;
+    int copies = entries.size() + lines.length * cluster.replicas;
     List<CompletableFuture<Answer>> answers =
         Stream.of(lines).map(line -> begin(at, line)).toList();
-    until("the commit", () -> ledgerRows >= rows);
+    until("the commit", () -> entries.size() >= copies);
     pass(HOP_MILLIS - 2);
     return answers;
   }
@@ -178,6 +188,19 @@ final class CommitScene {
 
   void cutOff(SimMember member) {
     cluster.network.isolate(List.of(member.machine));
+  }
+
+  /** A is unreachable and returns; then it crashes and restarts. Returns when all is quiet. */
+  void failOverTwice() {
+    pass(1000);
+    cutOff(a);
+    pass(1500);
+    endFaults();
+    pass(2000);
+    a.crash();
+    pass(1500);
+    endFaults();
+    pass(FAILOVERS.toMillis());
   }
 
   /** Afterwards only the disks know of open transactions. */
@@ -219,9 +242,16 @@ final class CommitScene {
   }
 
   private static boolean hasEntry(Entry ledger) {
-    return ledger != null
-        && ledger.elements() instanceof MapElements fields
-        && IntStream.range(0, fields.size()).anyMatch(i -> fields.key(i)[0] == 't');
+    return entriesOf(ledger).findAny().isPresent();
+  }
+
+  private static Stream<ByteBuffer> entriesOf(Entry ledger) {
+    return ledger != null && ledger.elements() instanceof MapElements fields
+        ? IntStream.range(0, fields.size())
+            .mapToObj(fields::key)
+            .filter(name -> name[0] == 't')
+            .map(ByteBuffer::wrap)
+        : Stream.empty();
   }
 
   /** After a repair, the replicas of all keys that had marks are equal, and have none. */

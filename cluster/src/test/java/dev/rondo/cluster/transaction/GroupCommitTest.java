@@ -1,0 +1,135 @@
+package dev.rondo.cluster.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.keyspace.Fence;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.keyspace.RetryGuard;
+import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
+import dev.rondo.storage.key.Key;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import org.junit.jupiter.api.Test;
+
+final class GroupCommitTest implements GroupCommit.Runner {
+  private static final List<Key> KEYS = List.of(new Key(0, new byte[] {'x'}));
+
+  private static final Fence CLOSED =
+      new Fence() {
+        @Override
+        public void check() {
+          throw new ClosedException();
+        }
+
+        @Override
+        public void await(Completion<Done> done) {
+          done.failure(new ClosedException());
+        }
+      };
+
+  private final GroupCommit groups = new GroupCommit(new Timers(() -> 0, () -> {}));
+
+  /** The transactions in flight. A success runs and commits one. */
+  private final Queue<Completion<Done>> open = new ArrayDeque<>();
+
+  private final List<String> replies = new ArrayList<>();
+
+  @Override
+  public <T> void run(Transaction<T> work, Completion<T> done) {
+    open.add(
+        Completions.attempt(
+            done,
+            now -> {
+              work.fence().check();
+              return work.run(null);
+            }));
+  }
+
+  @Override
+  public boolean mayHaveRun(Transaction<?> work) {
+    return work.retryGuard() != null;
+  }
+
+  private void begin(Transaction<String> work) {
+    groups.run(
+        KEYS,
+        Level.Named.QUORUM,
+        this,
+        work,
+        Completions.of(replies::add, cause -> replies.add("failed")));
+  }
+
+  /** Leaves a group of b and some other work in flight. */
+  private void beginGroupWith(Transaction<String> work) {
+    begin(view -> "a");
+    begin(view -> "b");
+    begin(work);
+    open.remove().success(Done.DONE);
+  }
+
+  private int commitAll() {
+    int count = 0;
+    for (; !open.isEmpty(); count++) {
+      open.remove().success(Done.DONE);
+    }
+    return count;
+  }
+
+  @Test
+  void waitingTransactionsRunAsOne() {
+    beginGroupWith(view -> "c");
+    assertThat(commitAll()).isEqualTo(1);
+    assertThat(replies).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void failureOfOneMemberSparesTheOthers() {
+    beginGroupWith(
+        view -> {
+          throw new IllegalStateException();
+        });
+    commitAll();
+    assertThat(replies).containsExactly("a", "b", "failed");
+  }
+
+  @Test
+  void eachMemberKeepsItsFence() {
+    beginGroupWith(Transaction.of(Transaction.Kind.ISOLATED, view -> "c").behind(CLOSED));
+    commitAll();
+    assertThat(replies).containsExactly("a", "b", "failed");
+  }
+
+  @Test
+  void retryRunsAlone() {
+    beginGroupWith(
+        Transaction.of(Transaction.Kind.ISOLATED, view -> "c")
+            .by(0, new RetryGuard(1, false), null));
+    assertThat(commitAll()).isEqualTo(3);
+    assertThat(replies).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void groupThatMayHaveCommittedDoesNotRunAgain() {
+    beginGroupWith(view -> "c");
+    open.remove().failure(new UnknownOutcomeException("no answer", new IllegalStateException()));
+    assertThat(open).isEmpty();
+    assertThat(replies).containsExactly("a", "failed", "failed");
+  }
+
+  @Test
+  void groupStartsWhenItIsFullOrHasWaited() {
+    for (int i = 0; i < 66; i++) {
+      begin(view -> "a");
+    }
+    groups.tick(49_000_000);
+    assertThat(open).hasSize(2);
+    groups.tick(50_000_000);
+    assertThat(open).hasSize(3);
+  }
+}

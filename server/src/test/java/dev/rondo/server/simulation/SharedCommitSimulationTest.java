@@ -1,0 +1,122 @@
+package dev.rondo.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.simulation.Seeds;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Concurrent transactions share commits and the writes of ledgers, and each stays whole. */
+final class SharedCommitSimulationTest {
+  private static final int CLIENTS = 48;
+
+  private static String increment(String tag) {
+    return "MULTI; INCR %sx; INCR %<sy; EXEC".formatted(tag);
+  }
+
+  @Test
+  void transactionsOnTheSameKeysFormNoConvoy() {
+    Seeds.run(
+        1,
+        simulation -> {
+          CommitScene s = new CommitScene(simulation, 3, 3);
+          String tag = s.keyOf(s.a);
+          Traffic traffic = new Traffic(s.cluster);
+          for (int i = 0; i < CLIENTS; i++) {
+            traffic.begin(s.cluster.member(i % 3), increment(tag));
+          }
+          s.until("all replies", traffic::hasEnded);
+          assertThat(traffic.exchanges())
+              .allMatch(each -> each.millis() < 20 * CommitScene.HOP_MILLIS)
+              .extracting(each -> each.answer().text())
+              .containsExactlyInAnyOrderElementsOf(
+                  IntStream.rangeClosed(1, CLIENTS).mapToObj(i -> i + ", " + i).toList());
+        });
+  }
+
+  @Test
+  void watchSeesTheEarlierMembersOfItsGroup() {
+    Seeds.run(
+        1,
+        simulation -> {
+          CommitScene s = new CommitScene(simulation, 3, 3);
+          String tag = s.keyOf(s.a);
+          s.reply(s.a, "SET %sx 0", tag);
+          List<SimConnection> clients =
+              Stream.generate(() -> s.a.connect(Witness.NONE, Level.Named.QUORUM))
+                  .limit(4)
+                  .toList();
+          clients.forEach(client -> s.await(s.begin(client, "WATCH " + tag + "x")));
+          var unused = s.begin(s.a, "MULTI; GET %sx; INCR %<sy; EXEC".formatted(tag));
+          s.untilMarked(tag + "y");
+          var answers = clients.stream().map(client -> s.begin(client, increment(tag))).toList();
+          assertThat(answers)
+              .extracting(each -> s.await(each).text())
+              .containsExactlyInAnyOrder("1, 2", Answer.NIL, Answer.NIL, Answer.NIL);
+        });
+  }
+
+  @Test
+  void transactionsOfDifferentSlotsShareLedgerWrites() {
+    Seeds.run(
+        1,
+        simulation -> {
+          CommitScene s = new CommitScene(simulation, 3, 3);
+          Traffic traffic = new Traffic(s.cluster);
+          for (int i = 0; i < CLIENTS; i++) {
+            traffic.begin(s.a, increment(s.keyOf(s.a)));
+          }
+          s.until("all replies", traffic::hasEnded);
+          traffic.checkNoneFailed();
+          assertThat(s.ledgers()).hasSizeLessThanOrEqualTo(2);
+          assertThat(s.ledgerRows() / 3).isBetween(1, CLIENTS / 4);
+          s.awaitEmptyLedgers();
+        });
+  }
+
+  @Test
+  void sharedCommitsStayWholeThroughFailovers() {
+    Seeds.run(
+        Seeds.count(1),
+        simulation -> {
+          CommitScene s = new CommitScene(simulation, 3, 3);
+          List<String> tags = List.of(s.keyOf(s.a), s.keyOf(s.a), s.keyOf(s.a));
+          List<Traffic> all =
+              tags.stream()
+                  .map(
+                      tag ->
+                          new Traffic(s.cluster)
+                              .start(
+                                  6,
+                                  List.of(increment(tag)),
+                                  Duration.ofMillis(40),
+                                  CommitScene.FAILOVERS))
+                  .toList();
+          s.failOverTwice();
+          for (int i = 0; i < tags.size(); i++) {
+            Traffic traffic = all.get(i);
+            int last = Integer.parseInt(traffic.ask(increment(tags.get(i))).split(", ", 2)[0]);
+            List<String> replies =
+                traffic.exchanges().stream()
+                    .map(Exchange::answer)
+                    .filter(Answer::isDone)
+                    .map(Answer::text)
+                    .toList();
+            assertThat(replies)
+                .hasSizeGreaterThan(100)
+                .doesNotHaveDuplicates()
+                .allMatch(reply -> reply.matches("(\\d+), \\1"));
+            assertThat(last)
+                .isBetween(
+                    replies.size(),
+                    (int) traffic.exchanges().stream().filter(each -> !each.isRefused()).count());
+          }
+          s.awaitEmptyLedgers();
+          s.checkNoMarkStays();
+        });
+  }
+}

@@ -1,0 +1,62 @@
+package dev.rondo.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.simulation.Seeds;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A reader of several nodes skips its validation only if its rows show one moment. */
+final class SnapshotReadSimulationTest {
+  @Test
+  void readerValidatesRowsThatAreYoungerThanTheRead() {
+    Seeds.run(
+        1,
+        simulation -> {
+          CommitScene s = new CommitScene(simulation, 3, 3);
+          String x = s.keyOf(s.c);
+          String y = s.keyOf(s.b);
+          s.evenLinks(1);
+          s.delay(s.c, s.b, 15);
+          s.reply(s.c, "MSET %s 0 %s 0", x, y);
+          for (int i = 0; i < 200; i++) { // C learns the latency of B, and stops hedging
+            assertThat(s.reply(s.c, "MGET %s %s", x, y)).isEqualTo("0, 0");
+          }
+          Traffic traffic = new Traffic(s.cluster);
+          Exchange read = traffic.begin(s.c, "MGET " + x + " " + y);
+          s.pass(2);
+          s.until("the write of x", traffic.begin(s.c, "SET " + x + " 1")::hasEnded);
+          traffic.begin(s.b, "SET " + y + " 1");
+          s.until("all replies", traffic::hasEnded);
+          assertThat(read.answer().text()).isEqualTo("1, 1");
+        });
+  }
+
+  @Test
+  void readsAreSnapshotsThroughFailovers() {
+    Seeds.run(
+        Seeds.count(1),
+        simulation -> {
+          CommitScene s = new CommitScene(simulation, 3, 3);
+          String x = s.keyOf(s.a);
+          String y = s.keyOf(s.b);
+          s.evenLinks(1);
+          s.delay(s.c, s.b, 15);
+          Traffic traffic =
+              new Traffic(s.cluster)
+                  .start(
+                      1,
+                      List.of("SET " + x + " $", "SET " + y + " $", "MSET " + x + " $ " + y + " $"),
+                      Duration.ofMillis(60),
+                      CommitScene.FAILOVERS)
+                  .start(
+                      3,
+                      List.of("MGET " + x + " " + y),
+                      Duration.ofMillis(30),
+                      CommitScene.FAILOVERS);
+          s.failOverTwice();
+          traffic.checkIsAsOnOneServerThatFails();
+        });
+  }
+}
