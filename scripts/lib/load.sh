@@ -11,12 +11,12 @@ load_jars=${RONDO_LIB:-$here/server/target/rondo/lib}
 # Call this before the first server starts, so that the build disturbs no measurement.
 # A subshell, so that the names of build.sh do not replace the caller's.
 build_load() (
+  [[ -z ${LOAD_CLASSES:-} ]] || exit 0
   root=$here main=$load_classes/$load_package/Load.class
   die() { echo "$(basename "$0"): $*" >&2; exit 1; }
   # shellcheck source=scripts/lib/build.sh
   source "$root/scripts/lib/build.sh"
   build_if_needed
-  [[ -z ${LOAD_CLASSES:-} ]] || exit 0
   if [[ ! -e $main || -n $(find "$root/server/src/test/java/$load_package"{,/../benchmark} -newer "$main" -name '*.java') ]]; then
     echo "building the load tool..." >&2
     (cd "$root" && ./mvnw -B -ntp -q -Pfast -pl server -am test-compile) >&2 || die "the build failed, see above."
