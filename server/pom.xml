@@ -205,6 +205,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- scripts/remove-rules runs scenarios without Maven -->
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>dev.rondo</groupId>
       <artifactId>rondo-cluster</artifactId>
       <version>${project.version}</version>

@@ -38,7 +38,7 @@ final class AccidentalFlush {
 
   /** Sends one command for each of a few more keys. */
   void use() {
-    List<SimMember> nodes = cluster.running().stream().filter(SimMember::takesClients).toList();
+    List<SimMember> nodes = cluster.serving();
     for (int i = 0; i < USES_AT_ONCE && !nodes.isEmpty(); i++) {
       String key = keys.get(used.size());
       String line = USES.get(random.nextInt(USES.size())).replace("#", key);

@@ -14,9 +14,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * What can happen to machines and the network. Three schedules draw from this list: {@link
- * FaultSchedule} enumerates, {@link Faults} makes random storms, and {@link RandomFaults} adds an
- * operator's steps.
+ * What can happen to machines and the network, and what operators do. Three schedules draw from this list: {@link
+ * FaultSchedule} enumerates, {@link Faults} makes random storms, and {@link RandomFaults} mixes all kinds.
  */
 enum Fault {
   CRASH("%s crashes"),
@@ -42,10 +41,22 @@ enum Fault {
   FULL_DISK("the disk of %s is full"),
   SCARCE_MEMORY("%s has little memory for transactions"),
 
-  // A schedule carries these out itself.
+  // These depend on earlier or later steps, so a schedule carries them out itself.
+RESTART_ALL("all nodes restart, and %s is among the first"),
+WIPE("%s starts with an empty disk"),
+FORGET("%s is lost and forgotten"),
+WRONG_CLOCK("the clock of %s is wrong"),
+CHANGE_RING("the ring changes at %s"),
+UNDO("a node joins, before any undo of a flush"),
+EVICT("%s evicts keys"),
+STORM("many short faults begin"),
+FOREIGN_DIRECTORY("a node that was tried out alone joins"),
+FORMER_DIRECTORY("a node of a former cluster starts"),
+CHANGE_USER("two nodes change a user"),
+BACKUP("a backup is made"),
   RESTORE("%s starts again from a copy of its disk, made before the first step"),
   PURGE("anti-entropy runs, and purges tombstones"),
-  FLUSH("a client sends FLUSHDB"),
+  FLUSH("a client flushes the database"),
   CALM("all is well");
 
   /** How long {@link #SLOW_CPU} lasts. */
@@ -147,7 +158,7 @@ enum Fault {
           lasting.accept(() -> node.disk.isFull = true, () -> node.disk.isFull = false);
       case SCARCE_MEMORY ->
           lasting.accept(() -> node.isMemoryScarce = true, () -> node.isMemoryScarce = false);
-      case RESTORE, PURGE, FLUSH, CALM ->
+      default ->
           throw new IllegalArgumentException(this + " needs a schedule");
     }
   }

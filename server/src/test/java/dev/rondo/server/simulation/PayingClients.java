@@ -1,5 +1,6 @@
 package dev.rondo.server.simulation;
 
+import dev.rondo.cluster.linearizability.Model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.keyspace.Level;
@@ -67,12 +68,14 @@ final class PayingClients {
   }
 
   private final SimCluster cluster;
-  private final Level level;
+  private final SimClient client;
+private final Level level;
   private final RandomGenerator random;
   private final String finalRead = finalRead();
   private final List<Account> accounts = new ArrayList<>();
   private boolean isEnding;
-  private int active;
+  private long restNanos = Long.MAX_VALUE;
+private int active;
   private int ids;
   private int retried;
 
@@ -84,7 +87,8 @@ final class PayingClients {
   PayingClients(SimCluster cluster, int clients, Level level) {
     this.cluster = cluster;
     this.level = level;
-    this.random = cluster.simulation.newRandom();
+    this.client = new SimClient(cluster, cluster::isHome);
+this.random = client.random();
     for (active = 0; active < clients; active++) {
       later(new Client()::payNext);
     }
@@ -101,7 +105,10 @@ final class PayingClients {
     }
   }
 
-  /** How many payments were sent again because a read showed that they were not made. */
+  /** After some time the clients begin no more payments, until this is called again. */
+void payFor(Duration duration) { restNanos = cluster.simulation.nowNanos() + duration.toNanos(); }
+
+/** How many payments were sent again because a read showed that they were not made. */
   int retried() {
     return retried;
   }
@@ -125,12 +132,11 @@ final class PayingClients {
   }
 
   private void later(Runnable step) {
-    long nanos = TimeUnit.MILLISECONDS.toNanos(1 + random.nextInt(MAX_PAUSE_MILLIS));
-    var unused = cluster.simulation.after(nanos, "a paying client", step);
+    client.after(Duration.ofMillis(1 + random.nextInt(MAX_PAUSE_MILLIS)), step);
   }
 
   private @Nullable SimMember anyNode() {
-    List<SimMember> running = cluster.running().stream().filter(SimMember::takesClients).toList();
+    List<SimMember> running = cluster.serving();
     return running.isEmpty() ? null : running.get(random.nextInt(running.size()));
   }
 
@@ -145,7 +151,8 @@ final class PayingClients {
         active--;
         return;
       }
-      if (account == null || account.isInDoubt || random.nextInt(4) == 0) {
+      if (cluster.simulation.nowNanos() >= restNanos) { later(this::payNext); return; }
+if (account == null || account.isInDoubt || random.nextInt(4) == 0) {
         account = new Account("pay:" + accounts.size());
         accounts.add(account);
       }
@@ -205,13 +212,7 @@ final class PayingClients {
       if (node == null) {
         later(withoutNode);
       } else {
-        node.connect(Witness.NONE, level)
-            .send(
-                lines,
-                answer -> {
-                  var unused =
-                      cluster.simulation.after(0, "a paying client", () -> answered.accept(answer));
-                });
+        SimClient.send(cluster, node, level, String.join(Model.THEN, lines), ended -> client.after(Duration.ZERO, () -> answered.accept(ended.answer())));
       }
     }
   }

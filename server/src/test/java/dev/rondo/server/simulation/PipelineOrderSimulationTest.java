@@ -1,5 +1,6 @@
 package dev.rondo.server.simulation;
 
+import dev.rondo.cluster.simulation.Simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.simulation.Seeds;
@@ -46,8 +47,9 @@ final class PipelineOrderSimulationTest {
   @Test
   void pipelinesKeepTheirOrderUnderRetriesAndFailovers() {
     Seeds.run(
-        Seeds.count(2, 16),
-        simulation -> {
+        Seeds.count(2, 16), PipelineOrderSimulationTest::play); }
+
+private static void play(Simulation simulation) {
           SimCluster cluster = FormedRings.formed(Deployment.any(simulation).build(simulation));
           Pipelines pipelines = new Pipelines(cluster, true);
           RandomGenerator random = simulation.randomFor("faults");
@@ -57,8 +59,7 @@ final class PipelineOrderSimulationTest {
           cluster.heal();
           pipelines.check();
           assertThat(pipelines.exchanges()).anyMatch(Exchange::isDone);
-        });
-  }
+        }
 
   /** One fault begins and ends while commands are in flight. */
   private static void interrupt(SimCluster cluster, Pipelines pipelines, RandomGenerator random) {

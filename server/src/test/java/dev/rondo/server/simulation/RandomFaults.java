@@ -1,5 +1,7 @@
 package dev.rondo.server.simulation;
 
+import java.util.Random;
+import java.util.Collections;
 import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ringchange.PlanRefusedException;
@@ -17,47 +19,21 @@ import org.jspecify.annotations.Nullable;
  * What operators and machines do to a cluster, in any order. A round is a few steps whose effects
  * overlap, most of them on one node, and ends with {@link #repair}. A round loses at most one disk
  * and has at most one wrong clock, so that no acknowledged write may be lost.
+ *
+ * <p>Steps often hide each other's effects, so a seed has only a few kinds (swarm testing). One of them is its focus, which every round has. Each step has its own random stream, so a seed keeps its schedule when the nodes' behaviour changes.
  */
 final class RandomFaults {
-  /** The steps besides single faults: those of operators, and those that need one afterwards. */
-  enum Event {
-    RESTART_ALL,
-    WIPE,
-    FORGET,
-    WRONG_CLOCK,
-    CHANGE_RING,
-    FLUSH,
-    UNDO,
-    EVICT,
-    STORM,
-    FOREIGN_DIRECTORY,
-    FORMER_DIRECTORY,
-    CHANGE_USER,
-    BACKUP
-  }
 
-  /** The kinds of steps. */
-  static final List<Enum<?>> KINDS =
-      Stream.<Enum<?>>concat(
-              Stream.of(
-                  Fault.CRASH,
-                  Fault.VANISH,
-                  Fault.RESTART,
-                  Fault.PAUSE,
-                  Fault.SLOW_CPU,
-                  Fault.SLOW_DISK,
-                  Fault.FULL_DISK,
-                  Fault.PARTITION,
-                  Fault.LOSE_POWER,
-                  Fault.SCARCE_MEMORY),
-              Stream.of(Event.values()))
-          .toList();
+/** The kinds of steps. A new one goes to the end, so that the first seeds keep their focus. */
+private static final List<Fault> KINDS = List.of(Fault.WIPE, Fault.FLUSH, Fault.UNDO, Fault.WRONG_CLOCK, Fault.FOREIGN_DIRECTORY, Fault.FORMER_DIRECTORY, Fault.FORGET, Fault.PAUSE, Fault.CHANGE_RING, Fault.RESTART_ALL, Fault.EVICT, Fault.STORM, Fault.CHANGE_USER, Fault.BACKUP, Fault.CRASH, Fault.VANISH, Fault.RESTART, Fault.SLOW_CPU, Fault.SLOW_DISK, Fault.FULL_DISK, Fault.PARTITION, Fault.LOSE_POWER, Fault.SCARCE_MEMORY);
+
+/** How many kinds a seed has on average, besides its focus. */
+private static final int OTHER_KINDS = 4;
 
   /** With these, a flush could not be undone without {@code --force}. */
-  private static final List<Enum<?>> NOT_BEFORE_AN_UNDO =
-      List.of(Fault.FULL_DISK, Event.FLUSH, Event.EVICT);
+  private static final List<Fault> NOT_BEFORE_AN_UNDO =
+      List.of(Fault.FULL_DISK, Fault.FLUSH, Fault.EVICT);
 
-  private static final int MAX_NODES = 5;
   private static final List<Duration> CLOCK_ERRORS =
       List.of(Duration.ofDays(1), Duration.ofHours(2), Duration.ofSeconds(20), Duration.ofDays(-1));
 
@@ -72,11 +48,15 @@ final class RandomFaults {
   private final Visitors visitors;
   private final Outsiders outsiders;
   private final Revocations revocations;
-  private final List<Enum<?>> kinds;
-  private final RandomGenerator random;
+  private final List<Fault> kinds;
+  private final Fault focus;
+private final int maxNodes;
+private final PayingClients payments;
+private final Pipelines pipelines;
   private final List<String> done = new ArrayList<>();
 
   // Of the round.
+private RandomGenerator random;
   private SimMember victim;
   private boolean isVictimIsolated;
   private boolean hasLostDisk;
@@ -87,54 +67,65 @@ final class RandomFaults {
   private @Nullable AccidentalFlush flushed;
   private final List<Runnable> faultEnds = new ArrayList<>();
 
-  RandomFaults(SimCluster cluster, Visitors visitors, Outsiders outsiders, List<Enum<?>> kinds) {
+  RandomFaults(SimCluster cluster, Visitors visitors, Outsiders outsiders) {
     this.outsiders = outsiders;
     this.revocations = new Revocations(cluster);
     this.cluster = cluster;
     this.simulation = cluster.simulation;
     this.visitors = visitors;
-    this.kinds = kinds;
-    this.random = simulation.newRandom();
+    this.focus = KINDS.get(Math.floorMod(simulation.seed() - 1, KINDS.size()));
+this.kinds = KINDS.stream().filter(kind -> kind == focus || simulation.randomFor(kind.name()).nextInt(KINDS.size()) < OTHER_KINDS).toList();
+this.maxNodes = Math.max(5, cluster.present().size() + 1);
+this.payments = new PayingClients(cluster, 4, cluster.level);
+this.pipelines = new Pipelines(cluster, true);
+payments.payFor(Duration.ZERO);
   }
 
   /** Runs the steps of a round, with clients. */
-  void round() {
+  void round(int number) {
+random = simulation.randomFor("round " + number);
     victim = any(cluster.present());
     List<Duration> pauses = new ArrayList<>();
     for (int steps = 2 + random.nextInt(4); steps > 0; steps--) {
       pauses.add(pause());
     }
-    if (kinds.contains(Event.UNDO) && random.nextInt(3) > 0) {
+    int focused = random.nextInt(number + 1) % pauses.size();
+boolean mayUndo = kinds.contains(Fault.UNDO) && !NOT_BEFORE_AN_UNDO.contains(focus);
+if (mayUndo && random.nextInt(4) < (focus == Fault.UNDO ? 3 : 1)) {
       note("an accidental flush");
       simulation.runFor(Duration.ofSeconds(5)); // until all requests have ended
       visitors.allowMissingRows();
       flushed = new AccidentalFlush(cluster);
     } else {
-      visitors.start(pauses.stream().reduce(Duration.ofSeconds(4), Duration::plus));
+      visitors.start(pauses.stream().reduce(Duration.ZERO, Duration::plus));
     }
-    List<Enum<?>> possible =
+    List<Fault> possible =
         kinds.stream()
             .filter(kind -> flushed == null || !NOT_BEFORE_AN_UNDO.contains(kind))
             .toList();
-    for (Duration pause : pauses) {
-      if (flushed == null) {
-        visitors.burst();
-      } else {
-        flushed.use();
-      }
-      simulation.runFor(Duration.ofMillis(1));
-      Enum<?> kind = any(possible);
-      SimMember node =
-          random.nextInt(4) > 0 && !cluster.left.contains(victim) ? victim : any(cluster.present());
-      note(kind + " " + node);
-      if (kind instanceof Fault fault) {
-        inject(fault, node);
-      } else {
-        step((Event) kind, node);
-      }
-      simulation.runFor(pause);
-    }
+    for (int i = 0; i < pauses.size(); i++) {
+random = simulation.randomFor("round " + number + ", step " + i);
+Fault kind = i == focused ? focus : any(possible);
+SimMember node = random.nextInt(4) > 0 && !cluster.left.contains(victim) ? victim : any(cluster.present());
+sendRequests();
+note(kind.describe(node));
+step(kind, node);
+simulation.runFor(pauses.get(i));
+}
+random = simulation.randomFor("after round " + number);
+}
+
+/** Some are in flight at the next step. */
+private void sendRequests() {
+ if (flushed != null) { flushed.use(); } else {
+  visitors.burst();
+  if (!kinds.contains(Fault.FLUSH)) { // it would delete their keys
+   payments.payFor(Duration.ofSeconds(2));
+   pipelines.burst();
   }
+ }
+ simulation.runFor(Duration.ofMillis(1));
+}
 
   /**
    * Within a lease, beyond a failover, or beyond the time for which a seed waits for the others.
@@ -156,9 +147,8 @@ final class RandomFaults {
     }
   }
 
-  private void step(Event event, SimMember node) {
-    switch (event) {
-      case RESTART_ALL -> restartAll();
+  private void step(Fault kind, SimMember node) { switch (kind) {
+      case RESTART_ALL -> restartAll(node);
       case WIPE -> loseDisk(node, this::wipe);
       case FORGET -> loseDisk(node, this::forget);
       case WRONG_CLOCK -> setClock(node);
@@ -179,6 +169,7 @@ final class RandomFaults {
         Faults.start(cluster, OF_A_STORM, STORM);
         lastFor(STORM.plus(Faults.MAX_LENGTH));
       }
+default -> inject(kind, node);
     }
   }
 
@@ -195,17 +186,23 @@ final class RandomFaults {
     }
   }
 
-  private void restartAll() {
-    cluster.present().forEach(this::stop);
-    lastFor(Duration.ofSeconds(4));
-    for (SimMember node : cluster.present()) {
-      later(random.nextInt(4000), () -> cluster.startIfDown(node));
-    }
-  }
+/** Often only a bare majority is back for some time, so that each of its nodes is needed. */
+private void restartAll(SimMember early) {
+ List<SimMember> nodes = new ArrayList<>(cluster.present());
+ Collections.shuffle(nodes, new Random(random.nextLong()));
+ Collections.swap(nodes, 0, nodes.indexOf(early));
+ int spreadMillis = any(List.of(500, 4000));
+ int lateMillis = any(List.of(0, 6000, 6000));
+ for (SimMember node : nodes) {
+  int millis = random.nextInt(spreadMillis) + (2 * nodes.indexOf(node) > nodes.size() ? lateMillis : 0);
+  later(millis, () -> cluster.startIfDown(node));
+  lastFor(Duration.ofMillis(millis));
+ }
+ nodes.forEach(this::stop);
+}
 
   private void startTriedOut(SimMember node) {
-
-    outsiders.startTriedOut(node, !kinds.contains(Event.FLUSH) && random.nextBoolean());
+    outsiders.startTriedOut(node, !kinds.contains(Fault.FLUSH) && random.nextBoolean());
   }
 
   private void loseDisk(SimMember node, Consumer<SimMember> loss) {
@@ -224,7 +221,7 @@ final class RandomFaults {
     }
     if ((isVictimIsolated && successor == victim) || random.nextInt(4) > 0) {
       cluster.network.isolate(List.of(successor.machine));
-      lastFor(Duration.ofSeconds(any(List.of(2, 12, 12))));
+      lastFor(Duration.ofSeconds(any(List.of(2, 12, 12, 12))));
     }
     successor.start();
   }
@@ -260,9 +257,8 @@ final class RandomFaults {
       node.machine.jumpWallClock(error);
       correctClock = () -> node.machine.jumpWallClock(error.negated());
       // clocks often go wrong in an outage, and then the first nodes have no majority for a time
-      if (random.nextBoolean()) {
-        note("during an outage");
-        restartAll();
+      if (random.nextInt(3) > 0) { note("during an outage");
+        restartAll(node);
       } else if (random.nextBoolean()) {
         note("and its hybrid time spreads, as from a weak write");
         node.ifRunning(() -> node.observe(node.machine.wallClock().millis()));
@@ -287,9 +283,9 @@ final class RandomFaults {
   }
 
   private void join(Consumer<SimMember> start) {
-    if (cluster.present().size() < MAX_NODES) {
+    if (cluster.present().size() < maxNodes) {
       note("a node joins");
-      start.accept(cluster.addInPlaceOfAFormerNode(""));
+      start.accept(cluster.addInPlaceOfAFormerNode(victim.dataCentre()));
     }
   }
 
@@ -313,8 +309,11 @@ final class RandomFaults {
 
   /** Ends the faults, does what an operator has to, and waits until all nodes serve. */
   void repair() {
-    simulation.runFor(Duration.ofNanos(Math.max(0, endNanos - simulation.nowNanos())));
-    note("the faults end");
+    Duration rest = Duration.ofNanos(Math.max(0, endNanos - simulation.nowNanos()));
+if (flushed == null) { visitors.start(rest.plusSeconds(4)); }
+simulation.runFor(rest);
+    if (flushed == null) { sendRequests(); }
+note("the faults end");
     if (correctClock != null) {
       correctClock.run();
     }
@@ -324,9 +323,7 @@ final class RandomFaults {
     for (SimMember node : cluster.present()) {
       node.eviction().limit(0, EvictionPolicy.VOLATILE_LRU);
     }
-    if (flushed == null) {
-      visitors.start(Duration.ofSeconds(4));
-    }
+    
     simulation.runUntil(
         "the lost node is removed",
         Duration.ofSeconds(60),
@@ -336,10 +333,9 @@ final class RandomFaults {
           return cluster.present().stream().noneMatch(this::waitsForLost);
         });
     cluster.healAndFinishPlans();
-    while (cluster.present().size() < cluster.replicas) {
-      join(SimMember::start);
-      cluster.healAndFinishPlans();
-    }
+    for (String centre : cluster.centres()) { while (cluster.presentIn(centre).size() < cluster.replicas) {
+note("a node fills the ring");
+cluster.addInPlaceOfAFormerNode(centre).start(); cluster.healAndFinishPlans(); } }
     if (flushed != null) {
       flushed.undoAndCheck();
       flushed = null;
@@ -361,7 +357,10 @@ final class RandomFaults {
         && (topology == null || topology.contains(lost.id()));
   }
 
-  /** One node fails, which no request may notice for long. */
+  /** After the last round. */
+void checkPaymentsAndPipelines() { payments.finishAndCheck(); pipelines.check(); }
+
+/** One node fails, which no request may notice for long. */
   void failOver() {
     SimMember node = any(cluster.present());
     note("at last, " + node + " fails");

@@ -4,7 +4,6 @@ import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.share.ShareSettings;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.server.simulation.RandomFaults.Event;
 import dev.rondo.storage.Effort;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,50 +13,35 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Random sequences of everything that operators and machines do, with no scenario for any case.
- * Each seed uses only a few kinds of steps, which makes their combinations likely.
+ * The seed also chooses the {@link Deployment}.
  */
 final class RandomFaultsSimulationTest {
-  private static final int KINDS_OF_A_SEED = 5;
 
   @Test
   void guaranteesHoldWhateverOperatorsAndMachinesDo() {
-    Seeds.run(Seeds.count(3, 40), RandomFaultsSimulationTest::play);
+    Seeds.run(Seeds.count(3, 46), RandomFaultsSimulationTest::play);
   }
 
   private static void play(Simulation simulation) {
-    RandomGenerator random = simulation.newRandom();
-    List<Enum<?>> kinds = someKinds(random);
-    boolean grows = random.nextInt(5) == 0;
-    // fallback nodes would take writes that are merged, and not linearizable
-    SimCluster cluster =
-        SimCluster.of(simulation, 3 + random.nextInt(3))
-            .seeds(3)
-            .slowPercent(random.nextInt(20))
-            .build();
-    cluster.needsSeedMajority = random.nextInt(4) == 0;
-    cluster.shares = ShareSettings.DEFAULT;
+    Deployment deployment = Deployment.any(simulation);
+SimCluster cluster = deployment.build(simulation);
     cluster.shareMetadata();
     Outsiders outsiders = new Outsiders(cluster);
-    if (grows) {
+    if (deployment.regions().size() == 1 && simulation.randomFor("growth").nextInt(5) == 0) {
       outsiders.growFromOneNode();
     } else {
       FormedRings.formed(cluster);
     }
 
     Visitors visitors = new Visitors(cluster);
-    RandomFaults faults = new RandomFaults(cluster, visitors, outsiders, kinds);
-    PayingClients payments =
-        new PayingClients(
-            cluster,
-            kinds.contains(Event.FLUSH) || kinds.contains(Event.UNDO) ? 0 : 4,
-            Level.Named.QUORUM);
+    RandomFaults faults = new RandomFaults(cluster, visitors, outsiders);
     simulation.runFor(Duration.ofSeconds(1));
-    try {
-      for (int round = 0; round < Effort.of(2, 3); round++) {
-        faults.round();
+    int rounds = Effort.of(3, 4) - deployment.regions().size(); // regions need more CPU time
+try { for (int round = 0; round < rounds; round++) {
+        faults.round(round);
         faults.repair();
       }
-      payments.finishAndCheck();
+      faults.checkPaymentsAndPipelines();
       visitors.checkAllAreServed();
       cluster.repair(); // brings back what only one replica has kept
       faults.failOver();
@@ -65,16 +49,8 @@ final class RandomFaultsSimulationTest {
       visitors.checkHistories();
     } catch (AssertionError | RuntimeException failure) {
       throw new AssertionError(
-          "%s\nthe steps:\n%s%s".formatted(failure, faults, cluster.describe()), failure);
+          "%s\nin %s, after:\n%s%s".formatted(failure, deployment, faults, cluster.describe()), failure);
     }
   }
 
-  private static List<Enum<?>> someKinds(RandomGenerator random) {
-    List<Enum<?>> rest = new ArrayList<>(RandomFaults.KINDS);
-    List<Enum<?>> kinds = new ArrayList<>();
-    while (kinds.size() < KINDS_OF_A_SEED) {
-      kinds.add(rest.remove(random.nextInt(rest.size())));
-    }
-    return kinds;
-  }
 }

@@ -42,28 +42,19 @@ final class RegionSimulationTest {
     final SimCluster cluster;
     final Map<CommandMix, Traffic> traffics = new LinkedHashMap<>();
     final Map<CommandMix, Traffic> onlookers = new LinkedHashMap<>();
-    final RoamingUsers users;
+    final SimClient client;
+final RoamingUsers users;
 
     /** The keys that were written at a level of the whole cluster. */
     final Map<String, Level> global = new LinkedHashMap<>();
 
     World(Simulation simulation) {
       this.simulation = simulation;
-      random = simulation.newRandom();
-      regions = List.of("east", "west", "north").subList(0, random.nextInt(5) == 0 ? 3 : 2);
-      oneWay = Duration.ofMillis(random.nextInt(5, 60));
-      int nodes = 3 * regions.size() + random.nextInt(2);
-      cluster =
-          SimCluster.of(simulation, nodes)
-              .seeds(nodes)
-              .slowPercent(random.nextInt(20))
-              .centres(regions)
-              .build();
-      if (random.nextBoolean()) {
-        cluster.shares = ShareSettings.DEFAULT;
-      }
-      delayWan();
-      FormedRings.formed(cluster);
+      random = simulation.randomFor("disasters");
+Deployment deployment = Deployment.withRegions(simulation);
+regions = deployment.regions(); oneWay = deployment.wanDelay();
+cluster = FormedRings.formed(deployment.build(simulation));
+client = new SimClient(cluster, node -> true);
       for (CommandMix kind : CommandMix.ALL) {
         CommandMix mix = kind.named(random);
         String home = anyOf(regions);
@@ -77,23 +68,12 @@ final class RegionSimulationTest {
       return some.get(random.nextInt(some.size()));
     }
 
-    List<SimMember> in(String region) {
-      return cluster.in(region).stream().filter(node -> !cluster.left.contains(node)).toList();
-    }
 
-    void delayWan() {
-      LinkQuality far = new LinkQuality(oneWay, oneWay.plusMillis(1), 0, 0);
-      for (SimMember from : cluster.present()) {
-        cluster.present().stream()
-            .filter(to -> !to.dataCentre().equals(from.dataCentre()))
-            .forEach(to -> cluster.network.setQuality(from.machine, to.machine, far));
-      }
-    }
 
     void cutOff(String region) {
       cluster.network.heal(); // a new node begins outside of an earlier partition
 
-      cluster.network.isolate(in(region).stream().map(node -> node.machine).toList());
+      cluster.network.isolate(cluster.presentIn(region).stream().map(node -> node.machine).toList());
     }
 
     void play(Disaster disaster) {
@@ -124,7 +104,7 @@ final class RegionSimulationTest {
           simulation.runFor(ROUND);
         }
         case LOSS -> {
-          in(away).forEach(SimMember::vanish);
+          cluster.presentIn(away).forEach(SimMember::vanish);
 
           operate(survivor, away);
           users.restarts(away);
@@ -134,11 +114,10 @@ final class RegionSimulationTest {
             assertThat(simulation.nowNanos()).as("%s serves", away).isLessThan(endNanos);
             simulation.runFor(Duration.ofMillis(100));
             users.readAll(away);
-          } while (!in(away).stream().allMatch(this::serves));
+          } while (!cluster.presentIn(away).stream().allMatch(this::serves));
         }
         case NEW_NODE -> {
           SimMember fresh = cluster.addIn(away);
-          delayWan();
           fresh.start();
         }
       }
@@ -154,7 +133,7 @@ final class RegionSimulationTest {
     /** A LOCAL_QUORUM read sees each acknowledged EACH_QUORUM write. */
     void writeGlobally() {
       String key = "global:" + simulation.nowNanos();
-      Level level = random.nextInt(4) == 0 ? Level.Named.QUORUM : Level.Named.EACH_QUORUM;
+      Level level = client.random().nextInt(4) == 0 ? Level.Named.QUORUM : Level.Named.EACH_QUORUM;
       if (askAny(level, "SET " + key + " v").isDone()) {
         global.put(key, level);
         Answer read = askAny(level == Level.Named.QUORUM ? level : LOCAL, "GET " + key);
@@ -164,7 +143,7 @@ final class RegionSimulationTest {
 
     Answer askAny(Level level, String line) {
       return cluster.ask(
-          anyOf(cluster.running().stream().filter(SimMember::takesClients).toList()),
+          client.any(cluster.running().stream().filter(SimMember::takesClients).toList()),
           level,
           List.of(line));
     }
@@ -173,17 +152,16 @@ final class RegionSimulationTest {
     void operate(String region, String away) {
       simulation.runFor(Duration.ofMillis(random.nextInt(3000)));
       for (int i = 0; i < 2; i++) {
-        SimMember node = anyOf(in(region));
+        SimMember node = anyOf(cluster.presentIn(region));
         switch (random.nextInt(4)) {
           case 0 -> restart(node, SimMember::crash);
           case 1 -> {
             cluster.lose(node);
             SimMember fresh = cluster.addIn(region);
-            delayWan();
             cutOff(away);
             fresh.start();
             simulation.runFor(Duration.ofSeconds(3));
-            cluster.replace(in(region).get(0), node, fresh);
+            cluster.replace(cluster.presentIn(region).get(0), node, fresh);
           }
           default -> restart(node, SimMember::losePower);
         }
@@ -192,13 +170,13 @@ final class RegionSimulationTest {
             LIMIT,
             Duration.ofMillis(50),
             () ->
-                in(region).stream()
+                cluster.presentIn(region).stream()
                     .allMatch(
                         each ->
                             serves(each)
                                 && each.node().members().self().state() == MemberState.UP));
         simulation.runFor(Duration.ofSeconds(1));
-        for (SimMember each : in(region)) {
+        for (SimMember each : cluster.presentIn(region)) {
           assertThat(
                   cluster
                       .ask(
@@ -253,8 +231,9 @@ final class RegionSimulationTest {
   @Test
   void regionsKeepTheirPromisesThroughDisasters() {
     Seeds.run(
-        Seeds.count(4, 12),
-        simulation -> {
+        Seeds.count(4, 12), RegionSimulationTest::play); }
+
+private static void play(Simulation simulation) {
           World world = new World(simulation);
           List<Disaster> all = List.of(Disaster.values());
           simulation.runFor(Duration.ofSeconds(3));
@@ -263,6 +242,5 @@ final class RegionSimulationTest {
             world.play(world.anyOf(all));
           }
           world.check();
-        });
-  }
+        }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.server.simulation;
 
+import dev.rondo.cluster.linearizability.Model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.keyspace.Level;
@@ -199,7 +200,7 @@ final class RoamingUsers {
 
   private void send(SimMember at, List<String> lines, Consumer<Answer> next) {
     if (at.takesClients()) {
-      at.connect(Witness.NONE, Level.Named.LOCAL_QUORUM).send(lines, next);
+      SimClient.send(cluster, at, Level.Named.LOCAL_QUORUM, String.join(Model.THEN, lines), ended -> next.accept(ended.answer()));
     } else {
       next.accept(Answer.BROKEN_OFF);
     }

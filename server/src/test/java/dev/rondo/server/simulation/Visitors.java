@@ -119,8 +119,13 @@ final class Visitors {
   /** A flush outlasts a {@link #burst}, so some sessions are renewed until it is answered. */
   void flush() {
     allowMissingRows();
-    flushes.sendAny(List.of("FLUSHALL"));
-    sessions.subList(0, BURST).forEach(session -> renewDuringFlush(session, MAX_RENEWALS));
+    List<Group> renewed = sessions.subList(0, BURST);
+// an earlier flush may have left nothing to renew
+renewed.forEach(each -> each.traffic.sendAny(List.of("SET " + each.keys.get(0) + " $ NX")));
+cluster.simulation.runFor(Duration.ofMillis(20));
+burst();
+flushes.sendAny(List.of("FLUSHALL"));
+renewed.forEach(session -> renewDuringFlush(session, MAX_RENEWALS));
   }
 
   /**
@@ -139,6 +144,8 @@ final class Visitors {
   /** A renewal creates nothing, so it cannot hide a session that returns after the flush. */
   private void renewDuringFlush(Group session, int renewals) {
     if (renewals == 0 || flushes.hasEnded()) {
+session.traffic.sendAny(session.reads); // before the next flush hides it
+
       return;
     }
     Runnable next = () -> renewDuringFlush(session, renewals - 1);
@@ -170,7 +177,7 @@ final class Visitors {
                       !node.node().state().isRecovering()
                           && node.node().state().replicas(key.slot()).contains(node.id()))
               .toList();
-      if (!wasFlushed && 2 * parts.size() > cluster.replicas) {
+      if (!wasFlushed && 2 * parts.size() > cluster.replicas * cluster.centres().size()) {
         assertThat(parts.stream().map(node -> node.applied(key)))
             .as("the rows of %s in a backup", key)
             .anyMatch(row -> row != null && !row.version().isFlushedBy(flushTime));
@@ -200,8 +207,7 @@ final class Visitors {
       assertThat(cluster.simulation.nowNanos())
           .as("not served in time: %s", failed)
           .isLessThan(endNanos);
-      List<SimMember> nodes = cluster.running().stream().filter(SimMember::takesClients).toList();
-      assertThat(nodes).as("the nodes that take clients").isNotEmpty();
+      List<SimMember> nodes = cluster.serving(); assertThat(nodes).as("the nodes that take clients").isNotEmpty();
       List<Exchange> sent =
           open.stream()
               .map(each -> each.traffic.begin(nodes.get(random.nextInt(nodes.size())), each.line))

@@ -9,15 +9,16 @@
  *     |     |-- SimFrontEnd     dispatcher, handlers and routing; SimConnection leads to it
  *     |     |-- WatchedStore    the real DiskStore on SimThreads; shows changes to the History
  *     |     '-- SimDisk         its SimLog and SimTable: what survives the process, the machine
- *     |-- Faults         harms nodes, clocks and network with a random Fault
- *     |-- RandomFaults        mixes faults with the steps of operators, under the requests of Visitors
- *     |-- SimClient      sends commands on one key; History records and checks them
- *     |-- Traffic        sends, records and checks commands on several keys, against the Model
- *     |-- CommitScene    stops a transaction between two of its steps
- *     '-- ScenarioRunner    plays many scripts at once, and judges them by their replies alone
- *           |-- FaultInjector          harms the nodes, in each Step of a FaultSchedule
- *           |-- ClientScript          a few commands of a Subject, chosen by their place in an enumeration
- *           '-- Transcript     what a script's clients saw; MergedValue checks it for weak writes
+ *     |-- Fault          what can go wrong; these schedules choose from it:
+ *     |     |-- Faults          a random storm
+ *     |     |-- RandomFaults    rounds with the steps of operators, in a random Deployment
+ *     |     '-- FaultSchedule   enumerated Steps, which a FaultInjector carries out
+ *     |-- SimClient      sends commands, and records each as an Exchange, for these workloads:
+ *     |     |-- Workload        commands on one key; the History checks replies and versions
+ *     |     |-- Traffic         a CommandMix on several keys, checked against the Model
+ *     |     |-- Pipelines       commands on shared connections, for the OrderCheck
+ *     |     '-- ScenarioRunner  enumerated ClientScripts, for a Transcript or MergedValue
+ *     '-- CommitScene    stops a transaction between two of its steps
  * </pre>
  *
  * <p>Each task of a store's threads is one event, so races within the store, and crashes while it
