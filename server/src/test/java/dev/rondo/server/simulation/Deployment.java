@@ -3,6 +3,7 @@ package dev.rondo.server.simulation;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.share.ShareSettings;
 import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.server.edge.net.PipelineOrder;
 import java.time.Duration;
 import java.util.List;
 
@@ -23,7 +24,8 @@ record Deployment(
     int slowPercent,
     ShareSettings shares,
     boolean needsSeedMajority,
-    boolean sharesConnections) {
+    boolean sharesConnections,
+    PipelineOrder.Mode pipelineOrder) {
   private static final List<String> REGIONS = List.of("east", "west", "north");
 
   /** One cluster in five has two regions. */
@@ -62,7 +64,12 @@ record Deployment(
         simulation.randomFor("stores").nextInt(20),
         oneIn(4, simulation, "shares") ? new ShareSettings(0, 0) : ShareSettings.DEFAULT,
         oneIn(4, simulation, "bootstrap"),
-        oneIn(3, simulation, "connections"));
+        oneIn(3, simulation, "connections"),
+        pipelineOrder(simulation));
+  }
+
+  static PipelineOrder.Mode pipelineOrder(Simulation simulation) {
+    return oneIn(3, simulation, "order") ? PipelineOrder.Mode.SLOT : PipelineOrder.Mode.CONNECTION;
   }
 
   private static <T> T choose(Simulation simulation, String name, List<T> choices) {
@@ -81,6 +88,7 @@ record Deployment(
             .seeds(seeds)
             .centres(regions)
             .racks(racks)
+            .pipelineOrder(pipelineOrder)
             .wanDelay(wanDelay)
             .sloppy(level == Level.Named.SERIAL)
             .slowPercent(slowPercent)

@@ -14,8 +14,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * What can happen to machines and the network, and what operators do. Three schedules draw from this list: {@link
- * FaultSchedule} enumerates, {@link Faults} makes random storms, and {@link RandomFaults} mixes all kinds.
+ * What can happen to machines and the network, and what operators do. Three schedules draw from
+ * this list: {@link FaultSchedule} enumerates, {@link Faults} makes random storms, and {@link
+ * RandomFaults} mixes all kinds.
  */
 enum Fault {
   CRASH("%s crashes"),
@@ -42,18 +43,18 @@ enum Fault {
   SCARCE_MEMORY("%s has little memory for transactions"),
 
   // These depend on earlier or later steps, so a schedule carries them out itself.
-RESTART_ALL("all nodes restart, and %s is among the first"),
-WIPE("%s starts with an empty disk"),
-FORGET("%s is lost and forgotten"),
-WRONG_CLOCK("the clock of %s is wrong"),
-CHANGE_RING("the ring changes at %s"),
-UNDO("a node joins, before any undo of a flush"),
-EVICT("%s evicts keys"),
-STORM("many short faults begin"),
-FOREIGN_DIRECTORY("a node that was tried out alone joins"),
-FORMER_DIRECTORY("a node of a former cluster starts"),
-CHANGE_USER("two nodes change a user"),
-BACKUP("a backup is made"),
+  RESTART_ALL("all nodes restart, and %s is among the first"),
+  WIPE("%s starts with an empty disk"),
+  FORGET("%s is lost and forgotten"),
+  WRONG_CLOCK("the clock of %s is wrong"),
+  CHANGE_RING("the ring changes at %s"),
+  UNDO("a node may join between a flush and its undo"),
+  EVICT("%s evicts keys"),
+  STORM("many short faults begin"),
+  FOREIGN_DIRECTORY("a node that was tried out alone joins"),
+  FORMER_DIRECTORY("a node of a former cluster starts"),
+  CHANGE_USER("two nodes change a user"),
+  BACKUP("a backup is made"),
   RESTORE("%s starts again from a copy of its disk, made before the first step"),
   PURGE("anti-entropy runs, and purges tombstones"),
   FLUSH("a client flushes the database"),
@@ -158,8 +159,7 @@ BACKUP("a backup is made"),
           lasting.accept(() -> node.disk.isFull = true, () -> node.disk.isFull = false);
       case SCARCE_MEMORY ->
           lasting.accept(() -> node.isMemoryScarce = true, () -> node.isMemoryScarce = false);
-      default ->
-          throw new IllegalArgumentException(this + " needs a schedule");
+      default -> throw new IllegalArgumentException(this + " needs a schedule");
     }
   }
 

@@ -1,9 +1,9 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.linearizability.Model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.linearizability.Model;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
@@ -69,13 +68,13 @@ final class PayingClients {
 
   private final SimCluster cluster;
   private final SimClient client;
-private final Level level;
+  private final Level level;
   private final RandomGenerator random;
-  private final String finalRead = finalRead();
+  private final String finalRead;
   private final List<Account> accounts = new ArrayList<>();
   private boolean isEnding;
   private long restNanos = Long.MAX_VALUE;
-private int active;
+  private int active;
   private int ids;
   private int retried;
 
@@ -87,8 +86,11 @@ private int active;
   PayingClients(SimCluster cluster, int clients, Level level) {
     this.cluster = cluster;
     this.level = level;
+    this.finalRead =
+        finalRead()
+            .replace("SERIAL", level == Level.Named.LOCAL_QUORUM ? "LOCAL_SERIAL" : "SERIAL");
     this.client = new SimClient(cluster, cluster::isHome);
-this.random = client.random();
+    this.random = client.random();
     for (active = 0; active < clients; active++) {
       later(new Client()::payNext);
     }
@@ -106,9 +108,11 @@ this.random = client.random();
   }
 
   /** After some time the clients begin no more payments, until this is called again. */
-void payFor(Duration duration) { restNanos = cluster.simulation.nowNanos() + duration.toNanos(); }
+  void payFor(Duration duration) {
+    restNanos = cluster.simulation.nowNanos() + duration.toNanos();
+  }
 
-/** How many payments were sent again because a read showed that they were not made. */
+  /** How many payments were sent again because a read showed that they were not made. */
   int retried() {
     return retried;
   }
@@ -151,8 +155,11 @@ void payFor(Duration duration) { restNanos = cluster.simulation.nowNanos() + dur
         active--;
         return;
       }
-      if (cluster.simulation.nowNanos() >= restNanos) { later(this::payNext); return; }
-if (account == null || account.isInDoubt || random.nextInt(4) == 0) {
+      if (cluster.simulation.nowNanos() >= restNanos) {
+        later(this::payNext);
+        return;
+      }
+      if (account == null || account.isInDoubt || random.nextInt(4) == 0) {
         account = new Account("pay:" + accounts.size());
         accounts.add(account);
       }
@@ -212,7 +219,12 @@ if (account == null || account.isInDoubt || random.nextInt(4) == 0) {
       if (node == null) {
         later(withoutNode);
       } else {
-        SimClient.send(cluster, node, level, String.join(Model.THEN, lines), ended -> client.after(Duration.ZERO, () -> answered.accept(ended.answer())));
+        SimClient.send(
+            cluster,
+            node,
+            level,
+            String.join(Model.THEN, lines),
+            ended -> client.after(Duration.ZERO, () -> answered.accept(ended.answer())));
       }
     }
   }

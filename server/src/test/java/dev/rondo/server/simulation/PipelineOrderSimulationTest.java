@@ -1,9 +1,9 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.simulation.Simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.cluster.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -34,6 +34,7 @@ final class PipelineOrderSimulationTest {
           SimCluster cluster =
               SimCluster.of(simulation, 3 + simulation.newRandom().nextInt(3))
                   .slowPercent(30)
+                  .pipelineOrder(Deployment.pipelineOrder(simulation))
                   .formed();
           simulation.runFor(Duration.ofSeconds(2)); // until the leases are granted
           Pipelines pipelines = new Pipelines(cluster, false);
@@ -46,20 +47,20 @@ final class PipelineOrderSimulationTest {
 
   @Test
   void pipelinesKeepTheirOrderUnderRetriesAndFailovers() {
-    Seeds.run(
-        Seeds.count(2, 16), PipelineOrderSimulationTest::play); }
+    Seeds.run(Seeds.count(2, 16), PipelineOrderSimulationTest::play);
+  }
 
-private static void play(Simulation simulation) {
-          SimCluster cluster = FormedRings.formed(Deployment.any(simulation).build(simulation));
-          Pipelines pipelines = new Pipelines(cluster, true);
-          RandomGenerator random = simulation.randomFor("faults");
-          for (int i = 0; i < 8; i++) {
-            interrupt(cluster, pipelines, random);
-          }
-          cluster.heal();
-          pipelines.check();
-          assertThat(pipelines.exchanges()).anyMatch(Exchange::isDone);
-        }
+  private static void play(Simulation simulation) {
+    SimCluster cluster = FormedRings.formed(Deployment.any(simulation).build(simulation));
+    Pipelines pipelines = new Pipelines(cluster, true);
+    RandomGenerator random = simulation.randomFor("faults");
+    for (int i = 0; i < 8; i++) {
+      interrupt(cluster, pipelines, random);
+    }
+    cluster.heal();
+    pipelines.check();
+    assertThat(pipelines.exchanges()).anyMatch(Exchange::isDone);
+  }
 
   /** One fault begins and ends while commands are in flight. */
   private static void interrupt(SimCluster cluster, Pipelines pipelines, RandomGenerator random) {

@@ -1,6 +1,7 @@
 package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.node.Node;
+import dev.rondo.server.edge.net.PipelineOrder;
 import dev.rondo.server.simulation.OrderCheck.Kind;
 import dev.rondo.server.simulation.OrderCheck.Use;
 import java.time.Duration;
@@ -137,7 +138,7 @@ final class Pipelines {
 
   private final class Connection {
     final String name = "pipe" + client.random().nextInt(1000) + "-" + connections.size();
-    final OrderCheck order = new OrderCheck(true, mayRetry);
+    final OrderCheck order;
 
     /** Only a few, so that some connections have long runs without a barrier, or of scripts. */
     final List<Template> commands =
@@ -150,6 +151,7 @@ final class Pipelines {
 
     Connection(SimMember at) {
       this.at = at;
+      this.order = new OrderCheck(at.pipelineOrder != PipelineOrder.Mode.SLOT, mayRetry);
       this.process = at.node();
       this.connection = at.connect(Witness.NONE, cluster.level);
     }

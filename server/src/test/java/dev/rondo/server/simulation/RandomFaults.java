@@ -1,7 +1,5 @@
 package dev.rondo.server.simulation;
 
-import java.util.Random;
-import java.util.Collections;
 import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ringchange.PlanRefusedException;
@@ -9,10 +7,11 @@ import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.server.config.EvictionPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,15 +19,41 @@ import org.jspecify.annotations.Nullable;
  * overlap, most of them on one node, and ends with {@link #repair}. A round loses at most one disk
  * and has at most one wrong clock, so that no acknowledged write may be lost.
  *
- * <p>Steps often hide each other's effects, so a seed has only a few kinds (swarm testing). One of them is its focus, which every round has. Each step has its own random stream, so a seed keeps its schedule when the nodes' behaviour changes.
+ * <p>Steps often hide each other's effects, so a seed has only a few kinds (swarm testing). One of
+ * them is its focus, which every round has. Each step has its own random stream, so a seed keeps
+ * its schedule when the nodes' behaviour changes.
  */
 final class RandomFaults {
 
-/** The kinds of steps. A new one goes to the end, so that the first seeds keep their focus. */
-private static final List<Fault> KINDS = List.of(Fault.WIPE, Fault.FLUSH, Fault.UNDO, Fault.WRONG_CLOCK, Fault.FOREIGN_DIRECTORY, Fault.FORMER_DIRECTORY, Fault.FORGET, Fault.PAUSE, Fault.CHANGE_RING, Fault.RESTART_ALL, Fault.EVICT, Fault.STORM, Fault.CHANGE_USER, Fault.BACKUP, Fault.CRASH, Fault.VANISH, Fault.RESTART, Fault.SLOW_CPU, Fault.SLOW_DISK, Fault.FULL_DISK, Fault.PARTITION, Fault.LOSE_POWER, Fault.SCARCE_MEMORY);
+  /** The kinds of steps. A new one goes to the end, so that the first seeds keep their focus. */
+  private static final List<Fault> KINDS =
+      List.of(
+          Fault.WIPE,
+          Fault.FLUSH,
+          Fault.UNDO,
+          Fault.WRONG_CLOCK,
+          Fault.FOREIGN_DIRECTORY,
+          Fault.FORMER_DIRECTORY,
+          Fault.FORGET,
+          Fault.PAUSE,
+          Fault.CHANGE_RING,
+          Fault.RESTART_ALL,
+          Fault.EVICT,
+          Fault.STORM,
+          Fault.CHANGE_USER,
+          Fault.BACKUP,
+          Fault.CRASH,
+          Fault.VANISH,
+          Fault.RESTART,
+          Fault.SLOW_CPU,
+          Fault.SLOW_DISK,
+          Fault.FULL_DISK,
+          Fault.PARTITION,
+          Fault.LOSE_POWER,
+          Fault.SCARCE_MEMORY);
 
-/** How many kinds a seed has on average, besides its focus. */
-private static final int OTHER_KINDS = 4;
+  /** How many kinds a seed has on average, besides its focus. */
+  private static final int OTHER_KINDS = 4;
 
   /** With these, a flush could not be undone without {@code --force}. */
   private static final List<Fault> NOT_BEFORE_AN_UNDO =
@@ -50,13 +75,13 @@ private static final int OTHER_KINDS = 4;
   private final Revocations revocations;
   private final List<Fault> kinds;
   private final Fault focus;
-private final int maxNodes;
-private final PayingClients payments;
-private final Pipelines pipelines;
+  private final int maxNodes;
+  private final PayingClients payments;
+  private final Pipelines pipelines;
   private final List<String> done = new ArrayList<>();
 
   // Of the round.
-private RandomGenerator random;
+  private RandomGenerator random;
   private SimMember victim;
   private boolean isVictimIsolated;
   private boolean hasLostDisk;
@@ -74,24 +99,30 @@ private RandomGenerator random;
     this.simulation = cluster.simulation;
     this.visitors = visitors;
     this.focus = KINDS.get(Math.floorMod(simulation.seed() - 1, KINDS.size()));
-this.kinds = KINDS.stream().filter(kind -> kind == focus || simulation.randomFor(kind.name()).nextInt(KINDS.size()) < OTHER_KINDS).toList();
-this.maxNodes = Math.max(5, cluster.present().size() + 1);
-this.payments = new PayingClients(cluster, 4, cluster.level);
-this.pipelines = new Pipelines(cluster, true);
-payments.payFor(Duration.ZERO);
+    this.kinds =
+        KINDS.stream()
+            .filter(
+                kind ->
+                    kind == focus
+                        || simulation.randomFor(kind.name()).nextInt(KINDS.size()) < OTHER_KINDS)
+            .toList();
+    this.maxNodes = Math.max(5, cluster.present().size() + 1);
+    this.payments = new PayingClients(cluster, 4, cluster.level);
+    this.pipelines = new Pipelines(cluster, true);
+    payments.payFor(Duration.ZERO);
   }
 
   /** Runs the steps of a round, with clients. */
   void round(int number) {
-random = simulation.randomFor("round " + number);
+    random = simulation.randomFor("round " + number);
     victim = any(cluster.present());
     List<Duration> pauses = new ArrayList<>();
     for (int steps = 2 + random.nextInt(4); steps > 0; steps--) {
       pauses.add(pause());
     }
     int focused = random.nextInt(number + 1) % pauses.size();
-boolean mayUndo = kinds.contains(Fault.UNDO) && !NOT_BEFORE_AN_UNDO.contains(focus);
-if (mayUndo && random.nextInt(4) < (focus == Fault.UNDO ? 3 : 1)) {
+    boolean mayUndo = kinds.contains(Fault.UNDO) && !NOT_BEFORE_AN_UNDO.contains(focus);
+    if (mayUndo && random.nextInt(4) < (focus == Fault.UNDO ? 3 : 1)) {
       note("an accidental flush");
       simulation.runFor(Duration.ofSeconds(5)); // until all requests have ended
       visitors.allowMissingRows();
@@ -104,28 +135,31 @@ if (mayUndo && random.nextInt(4) < (focus == Fault.UNDO ? 3 : 1)) {
             .filter(kind -> flushed == null || !NOT_BEFORE_AN_UNDO.contains(kind))
             .toList();
     for (int i = 0; i < pauses.size(); i++) {
-random = simulation.randomFor("round " + number + ", step " + i);
-Fault kind = i == focused ? focus : any(possible);
-SimMember node = random.nextInt(4) > 0 && !cluster.left.contains(victim) ? victim : any(cluster.present());
-sendRequests();
-note(kind.describe(node));
-step(kind, node);
-simulation.runFor(pauses.get(i));
-}
-random = simulation.randomFor("after round " + number);
-}
-
-/** Some are in flight at the next step. */
-private void sendRequests() {
- if (flushed != null) { flushed.use(); } else {
-  visitors.burst();
-  if (!kinds.contains(Fault.FLUSH)) { // it would delete their keys
-   payments.payFor(Duration.ofSeconds(2));
-   pipelines.burst();
+      random = simulation.randomFor("round " + number + ", step " + i);
+      Fault kind = i == focused ? focus : any(possible);
+      SimMember node =
+          random.nextInt(4) > 0 && !cluster.left.contains(victim) ? victim : any(cluster.present());
+      sendRequests();
+      note(kind.describe(node));
+      step(kind, node);
+      simulation.runFor(pauses.get(i));
+    }
+    random = simulation.randomFor("after round " + number);
   }
- }
- simulation.runFor(Duration.ofMillis(1));
-}
+
+  /** Some are in flight at the next step. */
+  private void sendRequests() {
+    if (flushed != null) {
+      flushed.use();
+    } else {
+      visitors.burst();
+      if (!kinds.contains(Fault.FLUSH)) { // it would delete their keys
+        payments.payFor(Duration.ofSeconds(2));
+        pipelines.burst();
+      }
+    }
+    simulation.runFor(Duration.ofMillis(1));
+  }
 
   /**
    * Within a lease, beyond a failover, or beyond the time for which a seed waits for the others.
@@ -147,7 +181,8 @@ private void sendRequests() {
     }
   }
 
-  private void step(Fault kind, SimMember node) { switch (kind) {
+  private void step(Fault kind, SimMember node) {
+    switch (kind) {
       case RESTART_ALL -> restartAll(node);
       case WIPE -> loseDisk(node, this::wipe);
       case FORGET -> loseDisk(node, this::forget);
@@ -155,7 +190,11 @@ private void sendRequests() {
       case CHANGE_RING -> changeRing(node);
       case FLUSH -> visitors.flush();
       case EVICT -> evict(node);
-      case UNDO -> join(SimMember::start); // the round has the flush, and its repair the undo
+      case UNDO -> {
+        if (flushed != null) { // the round has the flush, and its repair the undo
+          join(SimMember::start);
+        }
+      }
       // Until its handover, the directory has the only copies of its keys.
       case FOREIGN_DIRECTORY -> loseDisk(node, same -> join(this::startTriedOut));
       // An empty seed that meets no other node would take its ring.
@@ -169,7 +208,7 @@ private void sendRequests() {
         Faults.start(cluster, OF_A_STORM, STORM);
         lastFor(STORM.plus(Faults.MAX_LENGTH));
       }
-default -> inject(kind, node);
+      default -> inject(kind, node);
     }
   }
 
@@ -186,20 +225,21 @@ default -> inject(kind, node);
     }
   }
 
-/** Often only a bare majority is back for some time, so that each of its nodes is needed. */
-private void restartAll(SimMember early) {
- List<SimMember> nodes = new ArrayList<>(cluster.present());
- Collections.shuffle(nodes, new Random(random.nextLong()));
- Collections.swap(nodes, 0, nodes.indexOf(early));
- int spreadMillis = any(List.of(500, 4000));
- int lateMillis = any(List.of(0, 6000, 6000));
- for (SimMember node : nodes) {
-  int millis = random.nextInt(spreadMillis) + (2 * nodes.indexOf(node) > nodes.size() ? lateMillis : 0);
-  later(millis, () -> cluster.startIfDown(node));
-  lastFor(Duration.ofMillis(millis));
- }
- nodes.forEach(this::stop);
-}
+  /** Often only a bare majority is back for some time, so that each of its nodes is needed. */
+  private void restartAll(SimMember early) {
+    List<SimMember> nodes = new ArrayList<>(cluster.present());
+    Collections.shuffle(nodes, new Random(random.nextLong()));
+    Collections.swap(nodes, 0, nodes.indexOf(early));
+    int spreadMillis = any(List.of(500, 4000));
+    int lateMillis = any(List.of(0, 6000, 6000));
+    for (SimMember node : nodes) {
+      int millis =
+          random.nextInt(spreadMillis) + (2 * nodes.indexOf(node) > nodes.size() ? lateMillis : 0);
+      later(millis, () -> cluster.startIfDown(node));
+      lastFor(Duration.ofMillis(millis));
+    }
+    nodes.forEach(this::stop);
+  }
 
   private void startTriedOut(SimMember node) {
     outsiders.startTriedOut(node, !kinds.contains(Fault.FLUSH) && random.nextBoolean());
@@ -257,7 +297,8 @@ private void restartAll(SimMember early) {
       node.machine.jumpWallClock(error);
       correctClock = () -> node.machine.jumpWallClock(error.negated());
       // clocks often go wrong in an outage, and then the first nodes have no majority for a time
-      if (random.nextInt(3) > 0) { note("during an outage");
+      if (random.nextInt(3) > 0) {
+        note("during an outage");
         restartAll(node);
       } else if (random.nextBoolean()) {
         note("and its hybrid time spreads, as from a weak write");
@@ -310,10 +351,14 @@ private void restartAll(SimMember early) {
   /** Ends the faults, does what an operator has to, and waits until all nodes serve. */
   void repair() {
     Duration rest = Duration.ofNanos(Math.max(0, endNanos - simulation.nowNanos()));
-if (flushed == null) { visitors.start(rest.plusSeconds(4)); }
-simulation.runFor(rest);
-    if (flushed == null) { sendRequests(); }
-note("the faults end");
+    if (flushed == null) {
+      visitors.start(rest.plusSeconds(4));
+    }
+    simulation.runFor(rest);
+    if (flushed == null) {
+      sendRequests();
+    }
+    note("the faults end");
     if (correctClock != null) {
       correctClock.run();
     }
@@ -323,7 +368,7 @@ note("the faults end");
     for (SimMember node : cluster.present()) {
       node.eviction().limit(0, EvictionPolicy.VOLATILE_LRU);
     }
-    
+
     simulation.runUntil(
         "the lost node is removed",
         Duration.ofSeconds(60),
@@ -333,9 +378,13 @@ note("the faults end");
           return cluster.present().stream().noneMatch(this::waitsForLost);
         });
     cluster.healAndFinishPlans();
-    for (String centre : cluster.centres()) { while (cluster.presentIn(centre).size() < cluster.replicas) {
-note("a node fills the ring");
-cluster.addInPlaceOfAFormerNode(centre).start(); cluster.healAndFinishPlans(); } }
+    for (String centre : cluster.centres()) {
+      while (cluster.presentIn(centre).size() < cluster.replicas) {
+        note("a node fills the ring");
+        cluster.addInPlaceOfAFormerNode(centre).start();
+        cluster.healAndFinishPlans();
+      }
+    }
     if (flushed != null) {
       flushed.undoAndCheck();
       flushed = null;
@@ -358,9 +407,12 @@ cluster.addInPlaceOfAFormerNode(centre).start(); cluster.healAndFinishPlans(); }
   }
 
   /** After the last round. */
-void checkPaymentsAndPipelines() { payments.finishAndCheck(); pipelines.check(); }
+  void checkPaymentsAndPipelines() {
+    payments.finishAndCheck();
+    pipelines.check();
+  }
 
-/** One node fails, which no request may notice for long. */
+  /** One node fails, which no request may notice for long. */
   void failOver() {
     SimMember node = any(cluster.present());
     note("at last, " + node + " fails");

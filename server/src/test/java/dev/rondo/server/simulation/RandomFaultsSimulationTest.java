@@ -1,19 +1,14 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.share.ShareSettings;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.storage.Effort;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random sequences of everything that operators and machines do, with no scenario for any case.
- * The seed also chooses the {@link Deployment}.
+ * Random sequences of everything that operators and machines do, with no scenario for any case. The
+ * seed also chooses the {@link Deployment}.
  */
 final class RandomFaultsSimulationTest {
 
@@ -24,7 +19,7 @@ final class RandomFaultsSimulationTest {
 
   private static void play(Simulation simulation) {
     Deployment deployment = Deployment.any(simulation);
-SimCluster cluster = deployment.build(simulation);
+    SimCluster cluster = deployment.build(simulation);
     cluster.shareMetadata();
     Outsiders outsiders = new Outsiders(cluster);
     if (deployment.regions().size() == 1 && simulation.randomFor("growth").nextInt(5) == 0) {
@@ -37,7 +32,8 @@ SimCluster cluster = deployment.build(simulation);
     RandomFaults faults = new RandomFaults(cluster, visitors, outsiders);
     simulation.runFor(Duration.ofSeconds(1));
     int rounds = Effort.of(3, 4) - deployment.regions().size(); // regions need more CPU time
-try { for (int round = 0; round < rounds; round++) {
+    try {
+      for (int round = 0; round < rounds; round++) {
         faults.round(round);
         faults.repair();
       }
@@ -49,8 +45,8 @@ try { for (int round = 0; round < rounds; round++) {
       visitors.checkHistories();
     } catch (AssertionError | RuntimeException failure) {
       throw new AssertionError(
-          "%s\nin %s, after:\n%s%s".formatted(failure, deployment, faults, cluster.describe()), failure);
+          "%s\nin %s, after:\n%s%s".formatted(failure, deployment, faults, cluster.describe()),
+          failure);
     }
   }
-
 }

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.share.ShareSettings;
-import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.storage.Effort;
@@ -43,7 +41,7 @@ final class RegionSimulationTest {
     final Map<CommandMix, Traffic> traffics = new LinkedHashMap<>();
     final Map<CommandMix, Traffic> onlookers = new LinkedHashMap<>();
     final SimClient client;
-final RoamingUsers users;
+    final RoamingUsers users;
 
     /** The keys that were written at a level of the whole cluster. */
     final Map<String, Level> global = new LinkedHashMap<>();
@@ -51,10 +49,11 @@ final RoamingUsers users;
     World(Simulation simulation) {
       this.simulation = simulation;
       random = simulation.randomFor("disasters");
-Deployment deployment = Deployment.withRegions(simulation);
-regions = deployment.regions(); oneWay = deployment.wanDelay();
-cluster = FormedRings.formed(deployment.build(simulation));
-client = new SimClient(cluster, node -> true);
+      Deployment deployment = Deployment.withRegions(simulation);
+      regions = deployment.regions();
+      oneWay = deployment.wanDelay();
+      cluster = FormedRings.formed(deployment.build(simulation));
+      client = new SimClient(cluster, node -> true);
       for (CommandMix kind : CommandMix.ALL) {
         CommandMix mix = kind.named(random);
         String home = anyOf(regions);
@@ -68,12 +67,11 @@ client = new SimClient(cluster, node -> true);
       return some.get(random.nextInt(some.size()));
     }
 
-
-
     void cutOff(String region) {
       cluster.network.heal(); // a new node begins outside of an earlier partition
 
-      cluster.network.isolate(cluster.presentIn(region).stream().map(node -> node.machine).toList());
+      cluster.network.isolate(
+          cluster.presentIn(region).stream().map(node -> node.machine).toList());
     }
 
     void play(Disaster disaster) {
@@ -230,17 +228,17 @@ client = new SimClient(cluster, node -> true);
 
   @Test
   void regionsKeepTheirPromisesThroughDisasters() {
-    Seeds.run(
-        Seeds.count(4, 12), RegionSimulationTest::play); }
+    Seeds.run(Seeds.count(4, 12), RegionSimulationTest::play);
+  }
 
-private static void play(Simulation simulation) {
-          World world = new World(simulation);
-          List<Disaster> all = List.of(Disaster.values());
-          simulation.runFor(Duration.ofSeconds(3));
-          world.play(all.get(Math.floorMod(simulation.seed(), all.size())));
-          if (Effort.IS_FULL) {
-            world.play(world.anyOf(all));
-          }
-          world.check();
-        }
+  private static void play(Simulation simulation) {
+    World world = new World(simulation);
+    List<Disaster> all = List.of(Disaster.values());
+    simulation.runFor(Duration.ofSeconds(3));
+    world.play(all.get(Math.floorMod(simulation.seed(), all.size())));
+    if (Effort.IS_FULL) {
+      world.play(world.anyOf(all));
+    }
+    world.check();
+  }
 }

@@ -1,9 +1,9 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.linearizability.Model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.linearizability.Model;
 import dev.rondo.cluster.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -200,7 +200,12 @@ final class RoamingUsers {
 
   private void send(SimMember at, List<String> lines, Consumer<Answer> next) {
     if (at.takesClients()) {
-      SimClient.send(cluster, at, Level.Named.LOCAL_QUORUM, String.join(Model.THEN, lines), ended -> next.accept(ended.answer()));
+      SimClient.send(
+          cluster,
+          at,
+          Level.Named.LOCAL_QUORUM,
+          String.join(Model.THEN, lines),
+          ended -> next.accept(ended.answer()));
     } else {
       next.accept(Answer.BROKEN_OFF);
     }

@@ -18,6 +18,7 @@ import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.SimNetwork;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.server.edge.net.PipelineOrder;
 import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
@@ -86,6 +87,7 @@ final class SimCluster {
     private List<String> centres = List.of("");
     private List<String> racks = List.of("");
     private Duration wanDelay = Duration.ZERO;
+    private PipelineOrder.Mode pipelineOrder = PipelineOrder.Mode.CONNECTION;
     private boolean sloppy;
     private int slowPercent;
     private RepairSettings repair = RepairSettings.DEFAULT;
@@ -132,6 +134,11 @@ final class SimCluster {
     /** How many of a hundred operations of a store complete later. */
     Builder slowPercent(int slowPercent) {
       this.slowPercent = slowPercent;
+      return this;
+    }
+
+    Builder pipelineOrder(PipelineOrder.Mode pipelineOrder) {
+      this.pipelineOrder = pipelineOrder;
       return this;
     }
 
@@ -235,6 +242,7 @@ final class SimCluster {
             options.slowPercent,
             centre);
     member.rack = rack;
+    member.pipelineOrder = options.pipelineOrder;
     member.sharesMetadata = sharesMetadata;
     LinkQuality wan = new LinkQuality(options.wanDelay, options.wanDelay.plusMillis(1), 0, 0);
     for (SimMember other : present()) {
@@ -476,7 +484,8 @@ final class SimCluster {
   /** As {@link #heal}, when it is unknown which plans were carried out. */
   void healAndFinishPlans() {
     endFaults();
-    simulation.runUntil("no plan is under way", Duration.ofMinutes(2), this::isStable);
+    Duration limit = Duration.ofMinutes(2L * centres().size()); // a plan makes many round trips
+    simulation.runUntil("no plan is under way", limit, this::isStable);
     for (SimMember member : present()) {
       if (member.node().members().self().hasLeft()) {
         left.add(member);

@@ -83,8 +83,7 @@ final class SimConnection implements ClientConnection {
     this.dispatcher = frontEnd.dispatcher();
     this.session = frontEnd.newSession(number, this);
     this.order =
-        new PipelineOrder(
-            session, dispatcher, () -> PipelineOrder.Mode.CONNECTION, this::startNext);
+        new PipelineOrder(session, dispatcher, () -> member.pipelineOrder, this::startNext);
     this.levels = new ConsistencyChoice(level, level);
   }
 

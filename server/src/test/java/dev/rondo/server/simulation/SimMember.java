@@ -28,6 +28,7 @@ import dev.rondo.cluster.transport.OpenParts;
 import dev.rondo.cluster.transport.RelayMessages;
 import dev.rondo.cluster.transport.Transport;
 import dev.rondo.cluster.vectorclock.Deletions;
+import dev.rondo.server.edge.net.PipelineOrder;
 import dev.rondo.server.support.metadata.Metadata;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.Entry;
@@ -72,6 +73,7 @@ final class SimMember implements Inbox {
   final SimNode machine;
   final SimDisk disk;
   String rack = "";
+  PipelineOrder.Mode pipelineOrder = PipelineOrder.Mode.CONNECTION;
 
   /** What the node reports from its next start on. */
   int protocolVersion = ClusterVersion.CURRENT;

@@ -2,11 +2,14 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.antientropy.RepairSettings;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.storage.key.Key;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -44,6 +47,10 @@ final class Visitors {
   private final List<Group> sessions = new ArrayList<>();
   private final List<Group> all = new ArrayList<>();
   private final Traffic flushes;
+
+  /** When a node first stored a tombstone of each key. */
+  private final Map<Key, Long> deletedNanos = new HashMap<>();
+
   private boolean mayBeEvicted;
   private long checkedEpoch;
   private boolean wasFlushed;
@@ -63,12 +70,19 @@ final class Visitors {
       sessions.add(session);
     }
     all.addAll(sessions);
+    cluster.history.observe(
+        (node, key, row) -> {
+          if (row.isTombstone()) {
+            deletedNanos.putIfAbsent(key, cluster.simulation.nowNanos());
+          }
+        });
     cluster.simulation.always("no replica is read before it is filled", this::areNewRingsFilled);
   }
 
   /**
    * Two empty replicas are a majority, but only in a few slots and for a moment, so clients seldom
-   * notice. Without a flush, each replica must have a row or a tombstone of each session.
+   * notice. Without a flush, each replica must have a row or a tombstone of each session, until
+   * that is old enough to be purged.
    */
   private boolean areNewRingsFilled() {
     for (SimMember member : cluster.members) {
@@ -82,11 +96,18 @@ final class Visitors {
     return true;
   }
 
+  private boolean mayBePurged(Key key) {
+    long nowNanos = cluster.simulation.nowNanos();
+    return Duration.ofNanos(nowNanos - deletedNanos.getOrDefault(key, nowNanos)).toMillis()
+        >= RepairSettings.DEFAULT.settleAgeMillis();
+  }
+
   private boolean isOnAllReplicas(String name, Ring ring) {
     Key key = new Key(0, SimCommand.bytes(name));
-    return cluster.running().stream()
-        .filter(node -> ring.preferenceList(key.slot()).contains(node.id()))
-        .allMatch(node -> node.node().state().isRecovering() || node.applied(key) != null);
+    return mayBePurged(key)
+        || cluster.running().stream()
+            .filter(node -> ring.preferenceList(key.slot()).contains(node.id()))
+            .allMatch(node -> node.node().state().isRecovering() || node.applied(key) != null);
   }
 
   /**
@@ -120,12 +141,12 @@ final class Visitors {
   void flush() {
     allowMissingRows();
     List<Group> renewed = sessions.subList(0, BURST);
-// an earlier flush may have left nothing to renew
-renewed.forEach(each -> each.traffic.sendAny(List.of("SET " + each.keys.get(0) + " $ NX")));
-cluster.simulation.runFor(Duration.ofMillis(20));
-burst();
-flushes.sendAny(List.of("FLUSHALL"));
-renewed.forEach(session -> renewDuringFlush(session, MAX_RENEWALS));
+    // an earlier flush may have left nothing to renew
+    renewed.forEach(each -> each.traffic.sendAny(List.of("SET " + each.keys.get(0) + " $ NX")));
+    cluster.simulation.runFor(Duration.ofMillis(20));
+    burst();
+    flushes.sendAny(List.of("FLUSHALL"));
+    renewed.forEach(session -> renewDuringFlush(session, MAX_RENEWALS));
   }
 
   /**
@@ -144,7 +165,7 @@ renewed.forEach(session -> renewDuringFlush(session, MAX_RENEWALS));
   /** A renewal creates nothing, so it cannot hide a session that returns after the flush. */
   private void renewDuringFlush(Group session, int renewals) {
     if (renewals == 0 || flushes.hasEnded()) {
-session.traffic.sendAny(session.reads); // before the next flush hides it
+      session.traffic.sendAny(session.reads); // before the next flush hides it
 
       return;
     }
@@ -177,7 +198,9 @@ session.traffic.sendAny(session.reads); // before the next flush hides it
                       !node.node().state().isRecovering()
                           && node.node().state().replicas(key.slot()).contains(node.id()))
               .toList();
-      if (!wasFlushed && 2 * parts.size() > cluster.replicas * cluster.centres().size()) {
+      if (!wasFlushed
+          && !mayBePurged(key)
+          && 2 * parts.size() > cluster.replicas * cluster.centres().size()) {
         assertThat(parts.stream().map(node -> node.applied(key)))
             .as("the rows of %s in a backup", key)
             .anyMatch(row -> row != null && !row.version().isFlushedBy(flushTime));
@@ -207,7 +230,8 @@ session.traffic.sendAny(session.reads); // before the next flush hides it
       assertThat(cluster.simulation.nowNanos())
           .as("not served in time: %s", failed)
           .isLessThan(endNanos);
-      List<SimMember> nodes = cluster.serving(); assertThat(nodes).as("the nodes that take clients").isNotEmpty();
+      List<SimMember> nodes = cluster.serving();
+      assertThat(nodes).as("the nodes that take clients").isNotEmpty();
       List<Exchange> sent =
           open.stream()
               .map(each -> each.traffic.begin(nodes.get(random.nextInt(nodes.size())), each.line))
