@@ -37,8 +37,11 @@ record SimClient(SimCluster cluster, RandomGenerator random, Predicate<SimMember
   /** Sends a command to a node that runs, and runs {@code next} after the answer. */
   static Exchange send(
       SimCluster cluster, SimMember at, Level level, String line, Consumer<Exchange> next) {
+    // a flush comes from an operator; on a shared connection it would stop the requests that race
+    // with it
+    boolean isShared = cluster.sharesConnections && !line.startsWith("FLUSH");
     SimConnection connection =
-        cluster.sharesConnections ? at.sharedConnection(level) : at.connect(Witness.NONE, level);
+        isShared ? at.sharedConnection(level) : at.connect(Witness.NONE, level);
     return send(
         cluster,
         connection,
