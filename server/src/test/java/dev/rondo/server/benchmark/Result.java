@@ -3,9 +3,9 @@ package dev.rondo.server.benchmark;
 import dev.rondo.server.tools.bench.Report;
 
 /** One run of a workload of {@code rondo bench}, and the servers' CPU time around it. */
-record Result(Report report, CpuTime before, CpuTime after) {
+record Result(Report report, long nanosToLastReply, CpuTime before, CpuTime after) {
   double throughput() {
-    return (report.total().requests() - report.total().errors()) / report.total().seconds();
+    return (report.total().requests() - report.total().errors()) * 1e9 / nanosToLastReply;
   }
 
   double p50() {

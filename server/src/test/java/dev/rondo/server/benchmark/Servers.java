@@ -149,16 +149,24 @@ record Servers(
         SessionEvents events = new SessionEvents(workload, entries, Benchmark::progress)) {
       var period =
           new Bench.Period() {
+            long beganNanos;
+            long endedNanos;
             CpuTime after;
 
             @Override
+            public void began() {
+              beganNanos = loop.nanos();
+            }
+
+            @Override
             public void ended() {
+              endedNanos = loop.nanos();
               after = cpu();
             }
           };
       CpuTime before = cpu();
       Report report = new Bench(loop, routes, workload, load).measure(interval -> {}, period);
-      return new Result(report, before, period.after);
+      return new Result(report, period.endedNanos - period.beganNanos, before, period.after);
     }
   }
 
