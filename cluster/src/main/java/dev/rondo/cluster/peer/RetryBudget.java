@@ -47,7 +47,7 @@ public final class RetryBudget {
   public boolean tryTake(int requests) {
     long has = tokens.get();
     while (has >= TOKEN) {
-      if (tokens.compareAndSet(has, has - requests * TOKEN)) {
+      if (tokens.compareAndSet(has, Math.max(-fullTokens, has - requests * TOKEN))) {
         return true;
       }
       has = tokens.get();

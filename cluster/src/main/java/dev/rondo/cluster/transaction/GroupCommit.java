@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,19 @@ final class GroupCommit {
 
     SplitException(@Nullable Throwable cause) {
       super(null, cause, false, false);
+    }
+  }
+
+  /** A sender that does not answer must not hold up the members of other senders. */
+  private record GroupFence(Fence all) implements Fence {
+    @Override
+    public void check() {
+      all.check();
+    }
+
+    @Override
+    public void await(Completion<Done> done) {
+      all.await(Completions.of(done::success, cause -> done.failure(new SplitException(cause))));
     }
   }
 
@@ -99,11 +113,16 @@ final class GroupCommit {
   }
 
   private final Timers timers;
+  private final Executor later;
 
   @GuardedBy("this")
   private final Map<Subject, Line> lines = new LinkedHashMap<>();
 
-  GroupCommit(Timers timers) {
+  /**
+   * @param later starts the next group, so that groups that end at once do not nest
+   */
+  GroupCommit(Timers timers, Executor later) {
+    this.later = later;
     this.timers = timers;
   }
 
@@ -146,7 +165,8 @@ final class GroupCommit {
   private synchronized Runnable leave(Line line) {
     line.runningGroups--;
     if (line.runningGroups == 0 && !line.waiting.isEmpty()) {
-      return takeGroup(line);
+      Runnable next = takeGroup(line);
+      return () -> later.execute(next);
     }
     if (line.runningGroups == 0) {
       lines.remove(line.subject);
@@ -170,7 +190,7 @@ final class GroupCommit {
     Fence fences = Fence.allOf(group.stream().map(member -> member.work.fence()).toList());
     runner.run(
         Transaction.of(Transaction.Kind.ISOLATED, view -> runAll(group, runner, view))
-            .behind(fences),
+            .behind(new GroupFence(fences)),
         Completions.after(
             ended,
             Completions.<Done>of(

@@ -223,6 +223,9 @@ final class KeyService {
     long ageNanos = reads.ageNanos(keys);
     for (Held row : rows) {
       Entry entry = row.entry();
+      if (entry != null && !entry.isTombstone() && entry.firstEndMillis() < local.nowMillis()) {
+        return 0; // a reader whose clock is behind must not show what has expired here
+      }
       if (entry != null && mayHaveExpired(entry)) {
         ageNanos =
             Math.min(

@@ -111,7 +111,7 @@ public final class Transactions implements OpenTransaction.Factory {
             counts,
             effects,
             shared.commits());
-    this.groups = new GroupCommit(timers);
+    this.groups = new GroupCommit(timers, iterations::execute);
     this.marks = new OpenMarks(timers, deadlines, resolver::resolve);
     this.holdings = new Holdings(state, local, timers, marks::abandoned);
     this.ledgers = new LedgerService(timers, iterations, deadlines, coordinated);

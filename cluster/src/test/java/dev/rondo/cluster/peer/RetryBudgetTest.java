@@ -24,10 +24,10 @@ class RetryBudgetTest {
   }
 
   @Test
-  void requestForManyKeysIsChargedInFull() {
+  void requestForManyKeysOverdrawsByAtMostOneBurst() {
     RetryBudget budget = new RetryBudget(20, 10);
     assertThat(budget.tryTake(50)).isTrue();
-    budget.earn(200);
+    budget.earn(50);
     assertThat(budget.tryTake(50)).isFalse();
     budget.earn(5);
     assertThat(budget.tryTake(50)).isTrue();

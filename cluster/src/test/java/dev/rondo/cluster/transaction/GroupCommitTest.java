@@ -2,6 +2,7 @@ package dev.rondo.cluster.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.keyspace.Fence;
@@ -29,11 +30,11 @@ final class GroupCommitTest implements GroupCommit.Runner {
 
         @Override
         public void await(Completion<Done> done) {
-          done.failure(new ClosedException());
+          done.failure(ClusterException.unavailable("the sender does not answer"));
         }
       };
 
-  private final GroupCommit groups = new GroupCommit(new Timers(() -> 0, () -> {}));
+  private final GroupCommit groups = new GroupCommit(new Timers(() -> 0, () -> {}), Runnable::run);
 
   /** The transactions in flight. A success runs and commits one. */
   private final Queue<Completion<Done>> open = new ArrayDeque<>();
@@ -43,12 +44,8 @@ final class GroupCommitTest implements GroupCommit.Runner {
   @Override
   public <T> void run(Transaction<T> work, Completion<T> done) {
     open.add(
-        Completions.attempt(
-            done,
-            now -> {
-              work.fence().check();
-              return work.run(null);
-            }));
+        Completions.then(
+            done, now -> work.fence().await(Completions.attempt(done, isOpen -> work.run(null)))));
   }
 
   @Override

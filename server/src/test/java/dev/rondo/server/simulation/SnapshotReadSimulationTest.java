@@ -34,6 +34,25 @@ final class SnapshotReadSimulationTest {
   }
 
   @Test
+  void readerWhoseClockIsBehindShowsNoKeyThatHasExpiredAtItsHolder() {
+    Seeds.run(
+        1,
+        simulation -> {
+          CommitScene s = new CommitScene(simulation, 3, 3);
+          String x = s.keyOf(s.b);
+          String y = s.keyOf(s.c);
+          s.evenLinks(1);
+          s.reply(s.c, "SET %s 0", y);
+          s.pass(1000);
+          s.reply(s.b, "SET %s 0 PX 310", x);
+          s.pass(270);
+          s.b.machine.jumpWallClock(Duration.ofMillis(30));
+          s.until("the expiry", () -> s.reply(s.b, "GET %s", x).equals(Answer.NIL));
+          assertThat(s.reply(s.c, "MGET %s %s", x, y)).isEqualTo(Answer.NIL + ", 0");
+        });
+  }
+
+  @Test
   void readsAreSnapshotsThroughFailovers() {
     Seeds.run(
         Seeds.count(1),

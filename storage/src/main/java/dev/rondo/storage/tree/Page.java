@@ -31,7 +31,7 @@ public sealed interface Page {
    * @param overLeaves whether they are leaves
    */
   record Inner(PageRef[] children, boolean overLeaves) implements Page {
-    static final int CHILD_BYTES = 120;
+    static final int CHILD_BYTES = 136;
 
     @Override
     public Page alone() {

@@ -8,6 +8,7 @@ import dev.rondo.server.session.Session;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -162,6 +163,12 @@ final class ReplyQueue {
   void pushBehindReplies(Reply message) {
     if (places.isEmpty() || (session.blocked() && places.size() == 1)) {
       write(message, writer);
+    } else if (places.getLast().early != null) {
+      // a buffer for each of many short messages would be mostly empty
+      ReplyBuffer early = Objects.requireNonNull(places.getLast().early);
+      countEarly(-early.readableBytes(), -early.directBytes());
+      write(message, new ReplyWriter(early, session.respVersion()));
+      countEarly(early.readableBytes(), early.directBytes());
     } else {
       Place place = new Place();
       place.given = true;
