@@ -159,7 +159,7 @@
         <version>${logback.version}</version>
       </dependency>
       <dependency>
-        <!-- reads dump files, and follows a Redis as its replica, for rondo import -->
+        <!-- follows a Redis as its replica, for rondo import -->
         <groupId>com.moilioncircle</groupId>
         <artifactId>redis-replicator</artifactId>
         <version>${redis-replicator.version}</version>

@@ -1,5 +1,6 @@
 package dev.rondo.cluster;
 
+import com.google.errorprone.annotations.FormatMethod;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,7 +23,7 @@ public final class Invariants {
    *
    * @param what as for {@link String#format}
    */
-  @SuppressWarnings("AnnotateFormatMethod") // its annotation is not on the class path
+  @FormatMethod
   public static void violated(String what, Object... details) {
     String text = what.formatted(details);
     LOG.error("a protocol invariant is violated, which is a bug: {}", text);

@@ -46,7 +46,7 @@ class CommandPageTest {
     Map<String, String> differences = differences();
     assertThat(all.keySet()).as("commands in differences.txt").containsAll(differences.keySet());
     String page = Files.readString(PAGE, UTF_8);
-    String made = new CommandPage(rondo, redis, differences, new Mentions(all.keySet())).in(page);
+    String made = new CommandPage(rondo, redis, differences).in(page);
     if (Boolean.getBoolean("rondo.docs.write")) {
       Files.writeString(PAGE, made, UTF_8);
     } else {
