@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * The stages of a node that more CPUs do not speed up. The figures are those of {@code
- * scripts/bench-ceilings} in {@code docs/operating/SCALE.md}, with heads in the page cache.
+ * scripts/bench-ceilings} in {@code docs/internals/CAPACITY.md}, with heads in the page cache.
  */
 final class Ceilings {
   private static final double LOGGED_SETS_PER_SECOND = 300_000;

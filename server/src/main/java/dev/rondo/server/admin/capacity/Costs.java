@@ -2,7 +2,7 @@ package dev.rondo.server.admin.capacity;
 
 /**
  * The CPU time of requests in a cluster of any size, from that of one measured run. "The costs
- * behind rondo plan" in {@code docs/operating/SCALE.md} explains the model.
+ * behind rondo plan" in {@code docs/internals/CAPACITY.md} explains the model.
  *
  * @param readMicros a GET on its leaseholder, in microseconds, if the node is busy
  * @param writeMicros a write there
