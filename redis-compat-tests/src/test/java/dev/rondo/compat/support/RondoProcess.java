@@ -271,6 +271,7 @@ public final class RondoProcess extends ServerProcess {
   private static List<String> javaOfCommands(String heap) {
     List<String> line = new ArrayList<>(LOW_PRIORITY);
     line.add(java());
+    line.addAll(coverageAgents());
     line.addAll(jvmOptions(heap));
     return line;
   }
@@ -285,6 +286,12 @@ public final class RondoProcess extends ServerProcess {
   static String java() {
     return System.getProperty(
         "rondo.java", Path.of(System.getProperty("java.home"), "bin", "java").toString());
+  }
+
+  /** Set by {@code scripts/coverage}, in the environment so that the drills inherit it. */
+  private static List<String> coverageAgents() {
+    String agents = System.getenv().getOrDefault("COVERAGE_AGENTS", "");
+    return agents.isEmpty() ? List.of() : List.of(agents.split(" "));
   }
 
   static String classPath() {
@@ -329,6 +336,7 @@ public final class RondoProcess extends ServerProcess {
       line.addAll(LOW_PRIORITY); // the nodes of other tests' clusters would suspect each other
     }
     line.add(java());
+    line.addAll(coverageAgents());
     line.addAll(jvmOptions);
     if (LOOPS != null) {
       // the last value of an option counts; each compiler needs a thread
