@@ -40,7 +40,7 @@
     <rondo.excluded.tags>slow</rondo.excluded.tags>
     <!-- whether tests run all their seeds, rounds and pairings -->
     <rondo.slow>false</rondo.slow>
-    <!-- set by other build steps (coverage and the like) when they need a word with the test JVM -->
+    <!-- further options of the test JVMs; -Pcoverage adds its agent here -->
     <argLine></argLine>
     <!-- lets the test classes of a process run side by side; several may block in the common pool -->
     <rondo.side.by.side>-Djunit.jupiter.execution.parallel.enabled=true -Djunit.jupiter.execution.parallel.mode.classes.default=concurrent -Djava.util.concurrent.ForkJoinPool.common.parallelism=16</rondo.side.by.side>
@@ -88,6 +88,7 @@
     <!-- checks; Error Prone 2.42 and google-java-format 1.28 are the last that run on JDK 17 -->
     <error-prone.version>2.42.0</error-prone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
+    <jacoco.version>0.8.14</jacoco.version>
     <nullaway.version>0.14.3</nullaway.version>
 
     <!-- build plugins -->
@@ -521,6 +522,52 @@
         <rondo.excluded.tags/>
         <rondo.slow>true</rondo.slow>
       </properties>
+    </profile>
+
+    <!-- for scripts/coverage, which adds the nodes' processes and writes one report for all modules -->
+    <profile>
+      <id>coverage</id>
+      <properties>
+        <rondo.coverage>${maven.multiModuleProjectDirectory}/target/coverage</rondo.coverage>
+        <argLine>-javaagent:${rondo.coverage}/agent.jar=includes=dev.rondo.*,destfile=${rondo.coverage}/data/tests.exec</argLine>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>fetch-jacoco</id>
+                <inherited>false</inherited>
+                <phase>validate</phase>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${rondo.coverage}</outputDirectory>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>org.jacoco</groupId>
+                      <artifactId>org.jacoco.agent</artifactId>
+                      <version>${jacoco.version}</version>
+                      <classifier>runtime</classifier>
+                      <destFileName>agent.jar</destFileName>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.jacoco</groupId>
+                      <artifactId>org.jacoco.cli</artifactId>
+                      <version>${jacoco.version}</version>
+                      <classifier>nodeps</classifier>
+                      <destFileName>cli.jar</destFileName>
+                    </artifactItem>
+                  </artifactItems>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>
