@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154  # the variables are those of scripts/bench
+# shellcheck shell=bash disable=SC2034,SC2154  # the variables are those of scripts/bench
 # The scenarios of scripts/bench for a node with many more sessions than its memory holds. Each runs once.
 
 figure() { awk -v what="$1" -v a="$2" -v b="${3:-1}" 'BEGIN { printf "%-64s %9.2f\n", what, b ? a / b : 0 }'; }

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154  # the variables are those of scripts/bench
+# shellcheck shell=bash disable=SC2034,SC2154  # the variables are those of scripts/bench
 # The scenarios of scripts/bench. Each prints its figures as the median of the rounds, with the
 # lowest and the highest one.
 
@@ -241,11 +241,11 @@ compare_queues() { # name server name server
 # One cluster runs at a time: the compilers of its nodes
 # would otherwise take the CPUs during the rounds of all servers.
 compare_queues_of_cluster() { # name nodes prefix
-  local port dir=$work/cluster-of-$2
+  local port data=$work/cluster-of-$2
   port=$(free_port)
-  "$here/scripts/cluster" start "$2" --port "$port" --dir "$dir" -- "${cluster_options[@]}" >&2
-  compare_queues "one node" "bull $rondo_port ${rondo_pids[*]}" "$1" "$3 $port $(cat "$dir"/*/pid)"
-  "$here/scripts/cluster" stop --dir "$dir" >&2
+  "$here/scripts/cluster" start "$2" --port "$port" --dir "$data" -- "${cluster_options[@]}" >&2
+  compare_queues "one node" "bull $rondo_port ${rondo_pids[*]}" "$1" "$3 $port $(cat "$data"/*/pid)"
+  "$here/scripts/cluster" stop --dir "$data" >&2
 }
 
 scenario_queues() {
