@@ -1,0 +1,56 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 2 * * 0"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  check:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    container:
+      image: debian:12 # scripts/install-test-tools names its packages
+      # The drills create network namespaces. The init process reaps killed nodes.
+      options: --init --privileged --shm-size 1g
+    env:
+      LANG: C.UTF-8
+    steps:
+      - name: Install Java, Maven and Git
+        run: |
+          apt-get -qq update
+          apt-get -qq install --no-install-recommends ca-certificates git maven openjdk-17-jdk-headless
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # the upgrade tests build earlier releases
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - uses: actions/cache@v4
+        with:
+          path: /root/.m2/repository
+          key: maven-${{ hashFiles('**/pom.xml') }}
+          restore-keys: maven-
+      - name: Lint and test
+        run: .ci/run
+        timeout-minutes: 60
+      - name: Release check
+        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+        run: scripts/release-check
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: test-reports
+          path: "*/target/surefire-reports"
