@@ -45,8 +45,8 @@ final class SnapshotReadSimulationTest {
           s.reply(s.c, "SET %s 0", y);
           s.pass(1000);
           s.reply(s.b, "SET %s 0 PX 310", x);
-          s.pass(270);
-          s.b.machine.jumpWallClock(Duration.ofMillis(30));
+          s.pass(200);
+          s.b.machine.setClockRate(1.3);
           s.until("the expiry", () -> s.reply(s.b, "GET %s", x).equals(Answer.NIL));
           assertThat(s.reply(s.c, "MGET %s %s", x, y)).isEqualTo(Answer.NIL + ", 0");
         });
