@@ -21,12 +21,14 @@ import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replica.RowWrite;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.cluster.replication.WriteRecord;
+import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -372,10 +374,10 @@ public final class CoordinatedWrites {
         new AllOf<>(
             parts.size() + 1, applied.result(), onlyWritesBack ? withoutEffect(reply) : reply);
     for (AppliedWrite.Part part : parts) {
-      List<UnconfirmedKeys.OpenWrite> ofRows =
-          part.rows().stream()
-              .map(row -> open.getOrDefault(row.key(), UnconfirmedKeys.UNTRACKED))
-              .toList();
+      List<UnconfirmedKeys.OpenWrite> ofRows = new ArrayList<>(part.rows().size());
+      for (KeyedRow row : part.rows()) {
+        ofRows.add(open.getOrDefault(row.key(), UnconfirmedKeys.UNTRACKED));
+      }
       replication.replicate(
           new AppliedWrite<>(
               part,

@@ -116,8 +116,10 @@ public final class Replication {
         .written()
         .forEach((key, entry) -> rows.add(rowOf(key, entry, applied.deltas().get(key))));
     WriteRecord record = new WriteRecord(applied.flushed(), rows);
-    if (rows.isEmpty()) {
-      return record.flushed().isEmpty() ? List.of() : List.of(AppliedWrite.Part.all(record));
+    if (rows.size() <= 1) {
+      return rows.isEmpty() && record.flushed().isEmpty()
+          ? List.of()
+          : List.of(AppliedWrite.Part.all(record));
     }
     if (record.flushed().isEmpty() && record.size() > WriteRecord.MAX_BYTES) {
       return rows.stream().map(WriteRecord::of).map(AppliedWrite.Part::all).toList();

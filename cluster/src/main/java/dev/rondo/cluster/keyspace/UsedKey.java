@@ -18,12 +18,20 @@ import org.jspecify.annotations.Nullable;
 public record UsedKey(
     Key key, VectorClock version, long validUntilMillis, List<Change.Effect> effects) {
   public static List<Key> keysOf(List<UsedKey> used) {
-    return used.stream().map(UsedKey::key).toList();
+    Key[] keys = new Key[used.size()];
+    for (int i = 0; i < keys.length; i++) {
+      keys[i] = used.get(i).key();
+    }
+    return List.of(keys);
   }
 
   /** The sum of their {@link #valueBytes}. */
   public static long bytesOf(List<UsedKey> used) {
-    return used.stream().mapToLong(UsedKey::valueBytes).sum();
+    long bytes = 0;
+    for (UsedKey each : used) {
+      bytes += each.valueBytes();
+    }
+    return bytes;
   }
 
   public boolean isChanged() {

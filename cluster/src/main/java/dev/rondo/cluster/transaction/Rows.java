@@ -36,12 +36,13 @@ record Rows(List<Held> rows, boolean isLeased, boolean isSnapshot, long ageNanos
 
   /** Whether encoding them may wait for the disk, or takes long. */
   boolean isHeavy() {
-    return rows.stream()
-        .map(Held::entry)
-        .anyMatch(
-            entry ->
-                entry != null
-                    && (entry.isTemporary() || entry.elements().weightBytes() > SMALL_BYTES));
+    for (Held row : rows) {
+      Entry entry = row.entry();
+      if (entry != null && (entry.isTemporary() || entry.elements().weightBytes() > SMALL_BYTES)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   void close() {

@@ -13,6 +13,9 @@ public final class FieldWriter {
   /** For the short fields at the beginning, and for those that follow a long value. */
   private static final int ROOM_BYTES = 48;
 
+  /** A longer array grows by half, to waste less. */
+  private static final int DOUBLED_BYTES = 64 << 10;
+
   private static final List<byte[]> NO_TAIL = List.of(new byte[0]);
 
   private byte[] out = new byte[ROOM_BYTES];
@@ -21,7 +24,12 @@ public final class FieldWriter {
 
   private void ensure(int more) {
     if (more > out.length - size) {
-      out = Arrays.copyOf(out, Math.max(Math.addExact(size + ROOM_BYTES, more), size + size / 2));
+      out =
+          Arrays.copyOf(
+              out,
+              Math.max(
+                  Math.addExact(size + ROOM_BYTES, more),
+                  size + (size < DOUBLED_BYTES ? size : size / 2)));
     }
   }
 
@@ -90,7 +98,11 @@ public final class FieldWriter {
   }
 
   public FieldWriter commands(List<byte[][]> commands) {
-    ensure(Math.toIntExact(commands.stream().mapToLong(FieldWriter::lengthOf).sum()));
+    int length = 0;
+    for (byte[][] command : commands) {
+      length = Math.addExact(length, lengthOf(command));
+    }
+    ensure(length);
     return list(commands, this::arguments);
   }
 

@@ -80,7 +80,7 @@ final class RoutedBatch extends RoutedCall {
 
   @Override
   boolean writes() {
-    return !transaction.writtenKeys().isEmpty();
+    return transaction.changesData();
   }
 
   @Override

@@ -69,7 +69,7 @@ final class RoutedTransaction extends RoutedCall {
 
   @Override
   boolean writes() {
-    return transaction.commands().stream().anyMatch(queued -> queued.spec().changesData());
+    return transaction.changesData();
   }
 
   @Override
@@ -89,18 +89,26 @@ final class RoutedTransaction extends RoutedCall {
 
   @Override
   ForwardRequest forwarded() {
-    List<byte[][]> commands =
-        remote().map(each -> each.spec().forwarded(each.arguments())).toList();
+    List<byte[][]> commands = new ArrayList<>();
+    for (Command each : remote()) {
+      commands.add(each.spec().forwarded(each.arguments()));
+    }
     return new ForwardRequest.Transaction(caller(), commands, transaction.watched());
   }
 
-  private Stream<Command> remote() {
-    return transaction.commands().stream().filter(isForwarded).map(Queued::command);
+  private List<Command> remote() {
+    List<Command> remote = new ArrayList<>();
+    for (Queued queued : transaction.commands()) {
+      if (isForwarded.test(queued)) {
+        remote.add(queued.command());
+      }
+    }
+    return remote;
   }
 
   @Override
   void runHere(ReplyTarget target) {
-    if (!transaction.commands().stream().allMatch(RoutedTransaction::runsInTransaction)) {
+    if (transaction.has(CommandFlag.ABOUT_CONNECTIONS)) {
       runInParts(target);
     } else if (transaction.has(CommandFlag.DENYOOM) && dispatcher.checks().refusesData(session)) {
       dispatcher.refuse(
@@ -150,7 +158,7 @@ final class RoutedTransaction extends RoutedCall {
   }
 
   private void complete(List<byte[]> replies, ReplyTarget target) {
-    List<Command> commands = remote().toList();
+    List<Command> commands = remote();
     if (replies.size() != commands.size()) {
       refuse(new CommandException("TIMEOUT another node answered for other commands"), target);
       return;

@@ -105,6 +105,10 @@ public final class QueuedTransaction {
   private final List<Queued> commands;
   private final WatchedKeys watched;
   private final Set<Key> keys;
+  private final boolean changesData;
+  private final boolean mayWrite;
+  private final boolean runsScripts;
+  private final boolean isRepeatable;
   private final boolean onlyUsesKeys;
   private final Set<Key> writtenKeys = new LinkedHashSet<>();
 
@@ -117,14 +121,29 @@ public final class QueuedTransaction {
     this.watched = watched;
     this.keys = new LinkedHashSet<>(watched.keys());
     boolean allHaveKeys = true;
+    boolean changes = false;
+    boolean writes = false;
+    boolean scripts = false;
+    boolean reads = false;
+    boolean repeatable = watched.size() == 0;
     for (Queued queued : commands) {
       List<Key> named = queued.keys(database);
       allHaveKeys &= !named.isEmpty() && queued.spec().group() != CommandGroup.PUBSUB;
       keys.addAll(named);
       if (queued.spec().changesData()) {
         writtenKeys.addAll(named);
+        changes = true;
+      } else {
+        reads |= queued.usesData();
       }
+      writes |= queued.command().mayWrite() && !queued.spec().publishes();
+      scripts |= queued.spec().transactionRunner() != null;
+      repeatable &= queued.command().isRepeatable();
     }
+    this.changesData = changes;
+    this.mayWrite = writes;
+    this.runsScripts = scripts;
+    this.isRepeatable = repeatable && (writtenKeys.isEmpty() || !reads);
     this.onlyUsesKeys = allHaveKeys;
   }
 
@@ -179,7 +198,12 @@ public final class QueuedTransaction {
 
   /** Whether any queued command needs a script thread. */
   public boolean runsScripts() {
-    return commands.stream().anyMatch(queued -> queued.spec().transactionRunner() != null);
+    return runsScripts;
+  }
+
+  /** Whether any queued command is of a kind that may change data. */
+  public boolean changesData() {
+    return changesData;
   }
 
   /** The keys the commands name, and those that are watched. */
@@ -208,11 +232,7 @@ public final class QueuedTransaction {
    * the first attempt has written.
    */
   public boolean isRepeatable() {
-    return watched.size() == 0
-        && commands.stream().allMatch(queued -> queued.command().isRepeatable())
-        && (writtenKeys.isEmpty()
-            || commands.stream()
-                .noneMatch(queued -> queued.usesData() && !queued.spec().changesData()));
+    return isRepeatable;
   }
 
   /**
@@ -244,9 +264,7 @@ public final class QueuedTransaction {
             ? context.table().transactionRunner()
             : null;
     Run run = new Run(context, session, keyspace, runner, consistency, maxReplyBytes, done);
-    boolean mayWrite =
-        commands.stream()
-            .anyMatch(queued -> queued.command().mayWrite() && !queued.spec().publishes());
+
     Transaction<Optional<Replies>> work =
         Transaction.of(mayWrite ? Transaction.Kind.ISOLATED : Transaction.Kind.READS_AS_WRITER, run)
             .by(session.caching().origin(), session.retryGuard(), null)

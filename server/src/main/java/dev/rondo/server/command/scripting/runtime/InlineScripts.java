@@ -14,7 +14,6 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,22 +36,36 @@ public final class InlineScripts {
   /** A few instructions or commands may take long on large values. */
   private static final long SLOW_NANOS = 2_000_000;
 
-  /**
-   * After a slow run, one call uses the threads for each such time. A pause of the JVM costs
-   * little.
-   */
-  private static final long NANOS_PER_BACKOFF_CALL = 200_000;
+  /** One slow run may come from a pause of the JVM or the machine, so it takes so many in a row. */
+  private static final int MAX_SLOW_RUNS = 3;
+
+  /** No pause explains a run that takes so long. */
+  private static final long VERY_SLOW_NANOS = 200_000_000;
 
   /** A script's run in a transaction. */
   public interface Work<T> {
     T run(Transaction.View view, LuaState lua, Execution execution);
   }
 
+  /** What is known of a script. Threads may race, which only changes when it is tried. */
+  private static final class History {
+    /** So many calls use the threads before it is tried again. */
+    int backoffCalls = 1;
+
+    int slowRuns;
+
+    void ran(long nanos) {
+      slowRuns = nanos > SLOW_NANOS ? slowRuns + 1 : 0;
+      if (slowRuns >= MAX_SLOW_RUNS || nanos > VERY_SLOW_NANOS) {
+        backoffCalls = BACKOFF_CALLS;
+      }
+    }
+  }
+
   private final ScriptThreads threads;
   private final Supplier<Dialect> dialect;
 
-  /** For each script, the number of calls that use the threads before it is tried here. */
-  private final Map<String, AtomicInteger> backoffs = new ConcurrentHashMap<>();
+  private final Map<String, History> histories = new ConcurrentHashMap<>();
 
   /** At most one for each thread that runs transactions. */
   private final Deque<LuaState> idle = new ConcurrentLinkedDeque<>();
@@ -76,25 +89,28 @@ public final class InlineScripts {
         || keys.size() > (keyspace.isLocal() ? MAX_KEYS : 1)) {
       return false;
     }
-    AtomicInteger backoff = backoffs.get(name);
-    if (backoff == null) {
-      backOff(name, 0);
+    History history = historyOf(name);
+    if (history.backoffCalls > 0) {
+      history.backoffCalls--;
       return false;
     }
-    return (backoff.get() <= 0 || backoff.decrementAndGet() < 0)
-        && !threads.usesSlot(keys.get(0).slot());
+    return !threads.usesSlot(keys.get(0).slot());
   }
 
-  private void backOff(String name, int calls) {
-    if (backoffs.size() >= MAX_KNOWN) {
-      backoffs.clear();
+  private History historyOf(String name) {
+    History known = histories.get(name);
+    if (known != null) {
+      return known;
     }
-    backoffs.put(name, new AtomicInteger(calls));
+    if (histories.size() >= MAX_KNOWN) {
+      histories.clear();
+    }
+    return histories.computeIfAbsent(name, first -> new History());
   }
 
   /** One call of a script, to be passed to a keyspace as both the work and its completion. */
   public final class Run<T> implements Transaction<T>, Completion<T> {
-    private final String name;
+    private final History history;
     private final Consistency consistency;
     private final Work<T> work;
     private final Completion<T> done;
@@ -107,7 +123,7 @@ public final class InlineScripts {
         Work<T> work,
         Completion<T> done,
         Runnable onThreads) {
-      this.name = name;
+      this.history = historyOf(name);
       this.consistency = consistency;
       this.work = work;
       this.done = done;
@@ -128,10 +144,7 @@ public final class InlineScripts {
         return result;
       } finally {
         release(lua);
-        long tookNanos = threads.nanoTime() - begunNanos;
-        if (tookNanos > SLOW_NANOS) {
-          backOff(name, (int) Math.min(BACKOFF_CALLS, tookNanos / NANOS_PER_BACKOFF_CALL));
-        }
+        history.ran(threads.nanoTime() - begunNanos);
       }
     }
 
@@ -143,7 +156,7 @@ public final class InlineScripts {
     @Override
     public void failure(Throwable cause) {
       if (last != null && last.needsThread()) {
-        backOff(name, BACKOFF_CALLS);
+        history.backoffCalls = BACKOFF_CALLS;
         onThreads.run();
       } else {
         done.failure(cause);
