@@ -48,14 +48,13 @@ final class ArchitectureTest {
   private static final String MAIN = "dev.rondo.server";
   private static final String SERVER = "dev.rondo.server..";
   private static final String SERVER_NET = "dev.rondo.server.edge.net..";
-  private static final String CLIENT = "dev.rondo.server.redis.client..";
+  private static final String CLIENT = "dev.rondo.server.tools.client..";
   private static final String CLI = "dev.rondo.server.tools.cli..";
 
   private static final String TOOLS = "dev.rondo.server.tools..";
 
   /** Packages of the server that only hold other packages. */
-  private static final Set<String> GROUPS =
-      Set.of("redis", "support", "edge", "feature", "admin", "tools");
+  private static final Set<String> GROUPS = Set.of("redis", "edge", "keyspace", "admin", "tools");
 
   /** The server's layers, the highest first. Packages in the same layer do not use each other. */
   private static final List<List<String>> SERVER_LAYERS =
@@ -63,11 +62,12 @@ final class ArchitectureTest {
           List.of("tools", "node"),
           List.of("admin"),
           List.of("edge", "routing"),
-          List.of("feature"),
+          List.of("keyspace"),
           List.of("command"),
           List.of("session"),
           List.of("acl", "config"),
-          List.of("redis", "support"));
+          List.of("audit", "metadata"),
+          List.of("redis", "json", "process"));
 
   @ArchTest
   static final ArchRule everyClassIsInAModule =
@@ -112,6 +112,14 @@ final class ArchitectureTest {
       slices().matching(inServer(group + ".(*)")).should().beFreeOfCycles().check(classes);
     }
   }
+
+  @ArchTest
+  static final ArchRule routingHasNoCycles =
+      slices()
+          .matching("dev.rondo.server.(**)")
+          .that(describe("are in routing", slice -> slice.getNamePart(1).startsWith("routing")))
+          .should()
+          .beFreeOfCycles();
 
   @ArchTest
   static final ArchRule handlersDoNotKnowTheDispatcher =

@@ -1,9 +1,9 @@
 package dev.rondo.server.acl;
 
-import dev.rondo.server.support.metadata.Item;
-import dev.rondo.server.support.metadata.Metadata;
-import dev.rondo.server.support.metadata.Namespace;
-import dev.rondo.server.support.metadata.Stamp;
+import dev.rondo.server.metadata.Item;
+import dev.rondo.server.metadata.Metadata;
+import dev.rondo.server.metadata.Namespace;
+import dev.rondo.server.metadata.Stamp;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;

@@ -1,10 +1,10 @@
 package dev.rondo.server.acl;
 
 import dev.rondo.cluster.Completions;
-import dev.rondo.server.support.metadata.Exchange;
-import dev.rondo.server.support.metadata.Item;
-import dev.rondo.server.support.metadata.Metadata;
-import dev.rondo.server.support.metadata.Namespace;
+import dev.rondo.server.metadata.Exchange;
+import dev.rondo.server.metadata.Item;
+import dev.rondo.server.metadata.Metadata;
+import dev.rondo.server.metadata.Namespace;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import java.util.HashMap;

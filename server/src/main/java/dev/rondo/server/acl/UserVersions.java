@@ -1,12 +1,12 @@
 package dev.rondo.server.acl;
 
-import dev.rondo.server.support.json.Json;
-import dev.rondo.server.support.json.JsonReader;
-import dev.rondo.server.support.metadata.Item;
-import dev.rondo.server.support.metadata.Items;
-import dev.rondo.server.support.metadata.Metadata;
-import dev.rondo.server.support.metadata.Namespace;
-import dev.rondo.server.support.metadata.Stamp;
+import dev.rondo.server.json.Json;
+import dev.rondo.server.json.JsonReader;
+import dev.rondo.server.metadata.Item;
+import dev.rondo.server.metadata.Items;
+import dev.rondo.server.metadata.Metadata;
+import dev.rondo.server.metadata.Namespace;
+import dev.rondo.server.metadata.Stamp;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,7 @@ import dev.rondo.server.admin.backup.BackupWriter;
 import dev.rondo.server.admin.backup.Manifest;
 import dev.rondo.server.admin.backup.OwnedSlots;
 import dev.rondo.server.admin.backup.SavedSettings;
-import dev.rondo.server.admin.logbook.NodeLogbook;
+import dev.rondo.server.admin.clustermetadata.NodeLogbook;
 import dev.rondo.server.command.scripting.functions.Library;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.StorageSettings;

@@ -18,7 +18,7 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.config.TlsSettings;
 import dev.rondo.server.edge.net.NodeAddresses;
-import dev.rondo.server.routing.RoutingSettings;
+import dev.rondo.server.routing.peer.RoutingSettings;
 import java.util.List;
 
 /** Converts the settings to the parameters of the cluster's components. */

@@ -17,7 +17,7 @@ import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StorageSettings;
-import dev.rondo.server.support.process.Threads;
+import dev.rondo.server.process.Threads;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;

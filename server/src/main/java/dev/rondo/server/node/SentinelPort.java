@@ -10,7 +10,7 @@ import dev.rondo.server.edge.net.SentinelListener;
 import dev.rondo.server.edge.sentinel.Candidacy;
 import dev.rondo.server.edge.sentinel.Sentinel;
 import dev.rondo.server.edge.sentinel.SentinelDuty;
-import dev.rondo.server.support.process.ThreadScheduler;
+import dev.rondo.server.process.ThreadScheduler;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.function.BooleanSupplier;

@@ -10,7 +10,7 @@ import dev.rondo.server.admin.commands.Checkpoints;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.StorageSettings;
-import dev.rondo.server.support.process.WholeFile;
+import dev.rondo.server.process.WholeFile;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 

@@ -1,7 +1,7 @@
 package dev.rondo.server.node;
 
 import dev.rondo.server.command.keys.KeyHistory;
-import dev.rondo.server.feature.eviction.MaxMemory;
+import dev.rondo.server.keyspace.eviction.MaxMemory;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Store;
 

@@ -1,7 +1,7 @@
 /**
  * Redis's formats and languages, as libraries: the {@code syntax} of arguments, {@code rdb} dumps,
- * {@code lua}, a {@code client} of the protocol, and {@code bulk} loading. They use no other part
- * of the server.
+ * {@code lua}, a server's {@code reply}, and {@code bulk} loading. They use no other part of the
+ * server.
  */
 @NullMarked
 package dev.rondo.server.redis;

@@ -14,6 +14,7 @@ import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.transactions.QueuedTransaction;
+import dev.rondo.server.routing.peer.Peers;
 import dev.rondo.server.session.LastWrite;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.TransactionState;

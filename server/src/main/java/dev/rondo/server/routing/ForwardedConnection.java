@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  *
  * @param remoteAddress the client's address as {@code host:port}
  */
-record ForwardedConnection(String remoteAddress) implements ClientConnection {
+public record ForwardedConnection(String remoteAddress) implements ClientConnection {
   @Override
   public void execute(Runnable task) {
     task.run();

@@ -8,6 +8,8 @@ import dev.rondo.cluster.forward.TooLongException;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.replies.StreamTarget;
+import dev.rondo.server.routing.peer.ForwardCodec;
+import dev.rondo.server.routing.peer.Peers;
 import dev.rondo.storage.Completion;
 import org.jspecify.annotations.Nullable;
 

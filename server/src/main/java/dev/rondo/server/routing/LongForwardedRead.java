@@ -5,6 +5,10 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.server.command.replies.StreamTarget;
+import dev.rondo.server.routing.peer.ForwardCodec;
+import dev.rondo.server.routing.peer.ForwardReplyCodec;
+import dev.rondo.server.routing.peer.ForwardRequest;
+import dev.rondo.server.routing.peer.ReplyPart;
 import dev.rondo.storage.Completion;
 
 /** Fetches a long reply from another node part by part, as fast as the client reads it. */

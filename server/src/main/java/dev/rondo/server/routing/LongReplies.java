@@ -3,6 +3,8 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.StreamTarget;
+import dev.rondo.server.routing.peer.ForwardReplyCodec;
+import dev.rondo.server.routing.peer.ReplyPart;
 import dev.rondo.storage.Completion;
 import java.time.InstantSource;
 import java.util.Map;

@@ -7,6 +7,9 @@ import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.cluster.transport.MalformedMessageException;
+import dev.rondo.server.routing.peer.ForwardCodec;
+import dev.rondo.server.routing.peer.ForwardRequest;
+import dev.rondo.server.routing.peer.Peers;
 import dev.rondo.server.session.OwnChange;
 import dev.rondo.server.session.Session;
 import dev.rondo.storage.Completion;
@@ -19,7 +22,8 @@ import java.util.function.Consumer;
  * Forwards the write of a client with NOLOOP. The coordinator returns the write's changes with its
  * reply, so that this node sends the client no invalidation for them.
  */
-record NoLoopForwarder(Forwarder forwarder, Session session, List<Key> keys) implements Forwarder {
+public record NoLoopForwarder(Forwarder forwarder, Session session, List<Key> keys)
+    implements Forwarder {
   private static final int MIN_CHANGE_BYTES = 9;
 
   /** The forwarder for a write: the usual one unless its client needs this. */
@@ -67,7 +71,7 @@ record NoLoopForwarder(Forwarder forwarder, Session session, List<Key> keys) imp
   }
 
   /** The answer to {@link ForwardRequest.NoLoop}. */
-  static byte[] encode(List<OwnChange> changes, byte[] reply) {
+  public static byte[] encode(List<OwnChange> changes, byte[] reply) {
     FieldWriter out = new FieldWriter().varint(changes.size());
     changes.forEach(change -> out.bytes(change.name().bytes()).i64(change.version()));
     return out.bytes(reply).done();

@@ -14,6 +14,8 @@ import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.transactions.QueuedTransaction;
 import dev.rondo.server.command.transactions.QueuedTransaction.Queued;
+import dev.rondo.server.routing.peer.ForwardRequest;
+import dev.rondo.server.routing.peer.TransactionReply;
 import dev.rondo.server.session.TransactionState;
 import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.key.Key;

@@ -14,6 +14,8 @@ import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
+import dev.rondo.server.routing.peer.ForwardRequest;
+import dev.rondo.server.routing.peer.Peers;
 import dev.rondo.server.session.Session;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;

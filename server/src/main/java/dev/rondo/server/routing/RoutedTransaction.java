@@ -15,6 +15,8 @@ import dev.rondo.server.command.transactions.ExecCommand;
 import dev.rondo.server.command.transactions.QueuedTransaction;
 import dev.rondo.server.command.transactions.QueuedTransaction.Queued;
 import dev.rondo.server.command.transactions.QueuedTransaction.Replies;
+import dev.rondo.server.routing.peer.ForwardRequest;
+import dev.rondo.server.routing.peer.TransactionReply;
 import dev.rondo.server.session.TransactionState;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;

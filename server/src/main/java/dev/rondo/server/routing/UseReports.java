@@ -5,6 +5,8 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.routing.peer.ForwardRequest;
+import dev.rondo.server.routing.peer.Peers;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -4,8 +4,8 @@
  * <p>{@code Attempts} is the life of a command, as {@code docs/internals/REQUESTS.md} shows it:
  * {@code Router} says where it runs, and {@code Repetition} whether it is repeated. {@link
  * dev.rondo.server.routing.ForwardService} runs what other nodes forward to this one, and routes
- * nothing. {@link dev.rondo.server.routing.Peers} sends all other requests: for scans, counts,
- * flushes, published messages and metadata. {@code server/FORWARD.md} specifies them.
+ * nothing. The sub-package {@code peer} has the requests between servers; {@code scan}, {@code
+ * pubsub}, {@code tracking} and {@code metadata} use it for their jobs.
  *
  * <p>On the direct port, {@code DirectRouting} may answer MOVED before the first attempt. {@code
  * StaleSlotMaps} serves the clients that no MOVED reaches.

@@ -2,12 +2,12 @@ package dev.rondo.server.acl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.server.support.json.Json;
-import dev.rondo.server.support.metadata.Exchange;
-import dev.rondo.server.support.metadata.MemoryDisk;
-import dev.rondo.server.support.metadata.Metadata;
-import dev.rondo.server.support.metadata.MetadataCodec;
-import dev.rondo.server.support.metadata.Namespace;
+import dev.rondo.server.json.Json;
+import dev.rondo.server.metadata.Exchange;
+import dev.rondo.server.metadata.MemoryDisk;
+import dev.rondo.server.metadata.Metadata;
+import dev.rondo.server.metadata.MetadataCodec;
+import dev.rondo.server.metadata.Namespace;
 import dev.rondo.storage.Effort;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -3,9 +3,9 @@ package dev.rondo.server.acl;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.server.support.metadata.Exchange;
-import dev.rondo.server.support.metadata.MemoryDisk;
-import dev.rondo.server.support.metadata.Metadata;
+import dev.rondo.server.metadata.Exchange;
+import dev.rondo.server.metadata.MemoryDisk;
+import dev.rondo.server.metadata.Metadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,7 +1,7 @@
 package dev.rondo.server.benchmark;
 
-import dev.rondo.server.redis.bulk.ServerInfo;
-import dev.rondo.server.redis.client.ServerAddress;
+import dev.rondo.server.redis.reply.ServerAddress;
+import dev.rondo.server.tools.client.ServerInfo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package dev.rondo.server.benchmark;
 
-import dev.rondo.server.redis.client.RedisConnection;
-import dev.rondo.server.redis.client.RedisValue;
+import dev.rondo.server.redis.reply.RedisValue;
 import dev.rondo.server.tools.bench.SessionWorkload;
 import dev.rondo.server.tools.bench.Workload;
+import dev.rondo.server.tools.client.RedisConnection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

@@ -1,9 +1,8 @@
 package dev.rondo.server.benchmark;
 
-import dev.rondo.server.redis.client.NettyClientLoop;
-import dev.rondo.server.redis.client.RedisValue;
-import dev.rondo.server.redis.client.ServerAddress;
-import dev.rondo.server.support.json.Json;
+import dev.rondo.server.json.Json;
+import dev.rondo.server.redis.reply.RedisValue;
+import dev.rondo.server.redis.reply.ServerAddress;
 import dev.rondo.server.tools.bench.Bench;
 import dev.rondo.server.tools.bench.DiscoveredRoutes;
 import dev.rondo.server.tools.bench.Figures;
@@ -11,6 +10,7 @@ import dev.rondo.server.tools.bench.Plot;
 import dev.rondo.server.tools.bench.Report;
 import dev.rondo.server.tools.bench.Routes;
 import dev.rondo.server.tools.bench.Workload;
+import dev.rondo.server.tools.client.NettyClientLoop;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,17 +2,17 @@ package dev.rondo.server.benchmark;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.rondo.server.redis.bulk.ServerInfo;
-import dev.rondo.server.redis.client.NettyClientLoop;
-import dev.rondo.server.redis.client.RedisConnection;
-import dev.rondo.server.redis.client.RedisValue;
-import dev.rondo.server.redis.client.ServerAddress;
+import dev.rondo.server.redis.reply.RedisValue;
+import dev.rondo.server.redis.reply.ServerAddress;
 import dev.rondo.server.tools.bench.Bench;
 import dev.rondo.server.tools.bench.DiscoveredRoutes;
 import dev.rondo.server.tools.bench.Report;
 import dev.rondo.server.tools.bench.Routes;
 import dev.rondo.server.tools.bench.SessionEvents;
 import dev.rondo.server.tools.bench.Workload;
+import dev.rondo.server.tools.client.NettyClientLoop;
+import dev.rondo.server.tools.client.RedisConnection;
+import dev.rondo.server.tools.client.ServerInfo;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,7 +2,7 @@ package dev.rondo.server.benchmark;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.rondo.server.redis.client.ServerAddress;
+import dev.rondo.server.redis.reply.ServerAddress;
 import dev.rondo.server.tools.bench.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,8 +2,8 @@ package dev.rondo.server.benchmark;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.server.json.Json;
 import dev.rondo.server.load.Load;
-import dev.rondo.server.support.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.util.ArrayList;

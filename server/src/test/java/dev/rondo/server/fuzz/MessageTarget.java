@@ -6,7 +6,7 @@ import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.MessageCodec;
 import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.resp.RequestLimits;
-import dev.rondo.server.support.metadata.LegacyFormat;
+import dev.rondo.server.metadata.LegacyFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -38,15 +38,15 @@ final class MessageTarget implements FuzzTarget {
           Decoder.of("storage.entry.EntryDeltaCodec.decode", CORRUPT),
           Decoder.of("storage.entry.ElementRange.decode", CORRUPT),
           Decoder.of(
-              "server.routing.ForwardCodec.decode",
+              "server.routing.peer.ForwardCodec.decode",
               MALFORMED,
               bytes -> new Object[] {bytes, RequestLimits.DEFAULT}),
-          Decoder.of("server.routing.ForwardCodec.guessKey", "none"),
-          Decoder.of("server.routing.ForwardReplyCodec.decodePart", MALFORMED),
-          Decoder.of("server.routing.ForwardReplyCodec.decodeTransaction", MALFORMED),
-          Decoder.of("server.routing.ForwardReplyCodec.decodeCounts", MALFORMED),
+          Decoder.of("server.routing.peer.ForwardCodec.guessKey", "none"),
+          Decoder.of("server.routing.peer.ForwardReplyCodec.decodePart", MALFORMED),
+          Decoder.of("server.routing.peer.ForwardReplyCodec.decodeTransaction", MALFORMED),
+          Decoder.of("server.routing.peer.ForwardReplyCodec.decodeCounts", MALFORMED),
           Decoder.of(
-              "server.routing.ForwardReplyCodec.decodeChunk",
+              "server.routing.peer.ForwardReplyCodec.decodeChunk",
               MALFORMED,
               bytes -> new Object[] {0, bytes}),
           new Decoder("LegacyFormat.USERS", ILLEGAL, LegacyFormat.USERS::decode),
@@ -55,7 +55,7 @@ final class MessageTarget implements FuzzTarget {
               "LegacyFormat.LOGBOOK",
               ILLEGAL + "|NumberFormatException",
               LegacyFormat.LOGBOOK::decode),
-          Decoder.of("server.support.metadata.MetadataCodec.decode", ILLEGAL));
+          Decoder.of("server.metadata.MetadataCodec.decode", ILLEGAL));
 
   /** The length of the head in one byte, the head, and the tail. */
   private static void message(byte[] bytes) {

@@ -2,9 +2,9 @@ package dev.rondo.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.server.redis.client.RedisConnection;
-import dev.rondo.server.redis.client.ServerAddress;
+import dev.rondo.server.redis.reply.ServerAddress;
 import dev.rondo.server.tools.bench.Workload;
+import dev.rondo.server.tools.client.RedisConnection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

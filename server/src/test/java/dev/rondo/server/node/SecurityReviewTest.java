@@ -2,8 +2,8 @@ package dev.rondo.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.server.support.audit.AuditFiles;
-import dev.rondo.server.support.json.JsonReader;
+import dev.rondo.server.audit.AuditFiles;
+import dev.rondo.server.json.JsonReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

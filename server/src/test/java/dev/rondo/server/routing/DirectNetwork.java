@@ -21,9 +21,9 @@ import java.util.function.Function;
 /**
  * Delivers the messages of {@link FrontEnds} by direct calls, with the faults that a test injects.
  */
-final class DirectNetwork {
+public final class DirectNetwork {
   /** What becomes of the next forwarded request instead of its success. */
-  enum Fault {
+  public enum Fault {
     /** It never arrives. */
     UNAVAILABLE,
     /** Too much waits for the other node already. */
@@ -39,10 +39,10 @@ final class DirectNetwork {
   }
 
   /** A request that one node handed to another. */
-  record Forwarded(NodeId from, NodeId to) {}
+  public record Forwarded(NodeId from, NodeId to) {}
 
-  final List<Forwarded> forwarded = new CopyOnWriteArrayList<>();
-  final Deque<Fault> faults = new ArrayDeque<>();
+  public final List<Forwarded> forwarded = new CopyOnWriteArrayList<>();
+  public final Deque<Fault> faults = new ArrayDeque<>();
 
   /** Runs before the sender learns of {@link Fault#ANSWER_LOST}. */
   Runnable whileAnswerIsLost = () -> {};

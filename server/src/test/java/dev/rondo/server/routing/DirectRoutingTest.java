@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.command.Bytes;
-import dev.rondo.server.feature.events.KeyNotification;
+import dev.rondo.server.keyspace.events.KeyNotification;
 import dev.rondo.server.session.Session;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;

@@ -14,10 +14,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The ring of {@link FrontEnds}, and the state of its nodes. All nodes have the same view. */
-final class FixedRing {
+public final class FixedRing {
   private static final int FIRST_PORT = 7000;
 
-  final Set<NodeId> dead = new HashSet<>();
+  public final Set<NodeId> dead = new HashSet<>();
   final Set<NodeId> laggards = new HashSet<>();
 
   /** The nodes that warm up, are slow or stop. They accept no leases. */
@@ -29,7 +29,7 @@ final class FixedRing {
   final Map<NodeId, String> centres = new HashMap<>();
 
   /** Whether the further replicas of a slot are the nodes before its primary. */
-  boolean walksBackwards;
+  public boolean walksBackwards;
 
   private final List<NodeId> nodes = new ArrayList<>();
   private final int replicas;

@@ -34,14 +34,21 @@ import dev.rondo.server.command.dispatch.MinReplicas;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.CommandTable;
-import dev.rondo.server.feature.blocking.AwaitedKeys;
+import dev.rondo.server.keyspace.blocking.AwaitedKeys;
+import dev.rondo.server.metadata.MemoryDisk;
+import dev.rondo.server.metadata.Metadata;
+import dev.rondo.server.routing.metadata.MetadataExchange;
+import dev.rondo.server.routing.peer.Peers;
+import dev.rondo.server.routing.peer.RoutingSettings;
+import dev.rondo.server.routing.pubsub.SubscriberService;
+import dev.rondo.server.routing.scan.FanOutKeyspace;
+import dev.rondo.server.routing.scan.KeyspaceService;
+import dev.rondo.server.routing.tracking.RemoteTracking;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Monitors;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Sessions;
 import dev.rondo.server.session.Subscriptions;
-import dev.rondo.server.support.metadata.MemoryDisk;
-import dev.rondo.server.support.metadata.Metadata;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.engine.DiskStore;
@@ -56,10 +63,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /** One node of {@link FrontEnds}, with the session of one client. */
-final class FrontEnd implements AutoCloseable {
+public final class FrontEnd implements AutoCloseable {
   private static final int CACHE_BYTES = 4 << 20;
 
-  final NodeId id;
+  public final NodeId id;
   final Monitors monitors;
   final ClientPause pause;
   final RecordingObserver observer = new RecordingObserver();
@@ -201,7 +208,7 @@ final class FrontEnd implements AutoCloseable {
             new MetadataExchange(peers, Runnable::run, metadata)));
   }
 
-  Session newSession() {
+  public Session newSession() {
     return new Session(
         1, new ForwardedConnection("127.0.0.1:50000"), clock.millis(), Account.unrestricted());
   }
@@ -215,7 +222,7 @@ final class FrontEnd implements AutoCloseable {
   }
 
   /** Runs a line for the node's client and waits for the reply, as it goes over the wire. */
-  String run(String line) {
+  public String run(String line) {
     return runAs(session, line);
   }
 
@@ -226,7 +233,7 @@ final class FrontEnd implements AutoCloseable {
     return DirectClient.run(routingDispatcher(rows), session, line);
   }
 
-  String runAs(Session client, String line) {
+  public String runAs(Session client, String line) {
     return DirectClient.run(dispatcher, client, line);
   }
 
@@ -262,7 +269,7 @@ final class FrontEnd implements AutoCloseable {
     };
   }
 
-  long localSize() {
+  public long localSize() {
     return replica.keyspace().size(0);
   }
 

@@ -19,28 +19,28 @@ import java.util.concurrent.atomic.AtomicLong;
  * are delivered directly, with faults that the test injects. Waiting between attempts only advances
  * the clock.
  */
-final class FrontEnds implements Scheduler, AutoCloseable {
+public final class FrontEnds implements Scheduler, AutoCloseable {
   static final int DATABASES = 16;
 
   final SettableClock clock = new SettableClock();
   final AtomicLong nanos = new AtomicLong();
-  final List<FrontEnd> nodes = new ArrayList<>();
-  final FixedRing ring;
-  final DirectNetwork network;
+  public final List<FrontEnd> nodes = new ArrayList<>();
+  public final FixedRing ring;
+  public final DirectNetwork network;
   final List<Long> waits = new ArrayList<>();
 
   /** Runs when a request waits before another attempt. */
-  Runnable whileWaiting = () -> {};
+  public Runnable whileWaiting = () -> {};
 
   /** Whether PUBSUB counts the clients of all nodes. */
-  boolean countsAllNodes = true;
+  public boolean countsAllNodes = true;
 
   ConsistencyPolicy policy = ConsistencyPolicy.of(Consistency.QUORUM);
 
   /** One for all nodes, which call each other directly. */
   final Iterations iterations = new ImmediateIterations();
 
-  FrontEnds(int nodeCount, int replicas) {
+  public FrontEnds(int nodeCount, int replicas) {
     ring = new FixedRing(replicas);
     network = new DirectNetwork(ring, this::byId);
     for (int i = 0; i < nodeCount; i++) {
@@ -48,12 +48,12 @@ final class FrontEnds implements Scheduler, AutoCloseable {
     }
   }
 
-  FrontEnd node(int i) {
+  public FrontEnd node(int i) {
     return nodes.get(i);
   }
 
   /** A key that a given node coordinates while all are live. */
-  String keyOf(FrontEnd node, String name) {
+  public String keyOf(FrontEnd node, String name) {
     for (int i = 0; ; i++) {
       String key = name + i;
       if (ring.replicasOf(Slots.of(Bytes.of(key))).get(0).equals(node.id)) {

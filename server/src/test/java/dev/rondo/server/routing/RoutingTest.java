@@ -9,6 +9,7 @@ import dev.rondo.server.acl.Account;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.routing.DirectNetwork.Fault;
 import dev.rondo.server.routing.DirectNetwork.Forwarded;
+import dev.rondo.server.routing.peer.ForwardReplyCodec;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Session;
 import dev.rondo.storage.entry.Entry;

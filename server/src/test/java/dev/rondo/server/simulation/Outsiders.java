@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.linearizability.Call;
 import dev.rondo.cluster.linearizability.Model;
-import dev.rondo.server.support.metadata.Metadata;
-import dev.rondo.server.support.metadata.Namespace;
+import dev.rondo.server.metadata.Metadata;
+import dev.rondo.server.metadata.Namespace;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -9,7 +9,7 @@ import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.transport.ForwardMessages.ForwardBatch;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.server.command.Bytes;
-import dev.rondo.server.feature.events.KeyNotification;
+import dev.rondo.server.keyspace.events.KeyNotification;
 import dev.rondo.storage.key.Key;
 import java.time.Duration;
 import java.util.HashSet;

@@ -5,7 +5,7 @@ import dev.rondo.cluster.StateFile;
 import dev.rondo.cluster.simulation.SimBodyFiles;
 import dev.rondo.cluster.simulation.SimLog;
 import dev.rondo.cluster.simulation.SimTable;
-import dev.rondo.server.support.metadata.MemoryDisk;
+import dev.rondo.server.metadata.MemoryDisk;
 import dev.rondo.storage.commit.DiskGuard;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.engine.FormatFile;

@@ -29,7 +29,7 @@ import dev.rondo.cluster.transport.RelayMessages;
 import dev.rondo.cluster.transport.Transport;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.server.edge.net.PipelineOrder;
-import dev.rondo.server.support.metadata.Metadata;
+import dev.rondo.server.metadata.Metadata;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.RangeLimits;

@@ -137,7 +137,7 @@ public final class BackupSet {
     return damage == null && !parts.isEmpty() && (hasSummary() || missingNodes().isEmpty());
   }
 
-  Optional<Summary> summary() {
+  public Optional<Summary> summary() {
     return Optional.ofNullable(summary);
   }
 
@@ -159,7 +159,7 @@ public final class BackupSet {
   }
 
   /** The latest part: its functions, its settings and its ring are those of the backup. */
-  Part latest() {
+  public Part latest() {
     return parts.values().stream()
         .max(
             Comparator.comparingLong((Part part) -> part.manifest().origin().epoch())
@@ -175,7 +175,7 @@ public final class BackupSet {
   }
 
   /** The replication factor, or the number of nodes if that is lower. */
-  int replicas() {
+  public int replicas() {
     Manifest.Origin origin = latest().manifest().origin();
     List<String> nodes = summary != null && region().isPresent() ? summary.nodes() : origin.ring();
     return Math.min(origin.replicas(), nodes.size());

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class BackupWriter {
   /** The file with the node's functions, as FUNCTION DUMP gives them. */
-  static final String FUNCTIONS = "FUNCTIONS";
+  public static final String FUNCTIONS = "FUNCTIONS";
 
   private static final Logger LOG = LoggerFactory.getLogger(BackupWriter.class);
 

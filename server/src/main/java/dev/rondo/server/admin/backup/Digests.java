@@ -13,18 +13,18 @@ import java.util.Base64;
 import java.util.HexFormat;
 
 /** Checksums of bytes and files. A SHA-256 is as {@code sha256sum} shows it. */
-final class Digests {
+public final class Digests {
   private static final String SHA_256 = "SHA-256";
   private static final int BUFFER_BYTES = 256 << 10;
 
   private Digests() {}
 
-  static String sha256(byte[] bytes) {
+  public static String sha256(byte[] bytes) {
     return HexFormat.of().formatHex(digest(SHA_256).digest(bytes));
   }
 
   /** Of the first bytes of a file. */
-  static String sha256(Path file, long bytes) throws IOException {
+  public static String sha256(Path file, long bytes) throws IOException {
     return HexFormat.of().formatHex(read(file, bytes, SHA_256, OutputStream.nullOutputStream()));
   }
 

@@ -1,6 +1,6 @@
 package dev.rondo.server.admin.backup;
 
-import dev.rondo.server.support.json.JsonReader;
+import dev.rondo.server.json.JsonReader;
 import java.util.function.ToLongFunction;
 
 /** Reads the files of a backup that are JSON objects with a version. */

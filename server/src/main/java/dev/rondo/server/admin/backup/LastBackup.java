@@ -1,6 +1,6 @@
 package dev.rondo.server.admin.backup;
 
-import dev.rondo.server.support.process.WholeFile;
+import dev.rondo.server.process.WholeFile;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * slots are stale: they may have been deleted since, and the tombstones purged.
  */
 public final class OwnedSlots {
-  static final String FILE = "SLOTS";
+  public static final String FILE = "SLOTS";
 
   private static final byte VERSION = 1;
 
@@ -68,7 +68,7 @@ public final class OwnedSlots {
   }
 
   /** The slots to restore from a directory; all if it has no such file. */
-  static BitSet of(Path directory) {
+  public static BitSet of(Path directory) {
     Path file = directory.resolve(FILE);
     if (!Files.exists(file)) {
       return all();

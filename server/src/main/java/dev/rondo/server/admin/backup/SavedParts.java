@@ -29,7 +29,7 @@ public final class SavedParts {
   private int next;
   private byte[] listPosition = ListPositions.first();
 
-  SavedParts(Entry saved) {
+  public SavedParts(Entry saved) {
     this.saved = saved;
     this.elements = (MapElements) saved.shownElements();
   }
@@ -37,7 +37,7 @@ public final class SavedParts {
   /**
    * Whether an entry is restored in parts. A whole row would lose the concurrent pushes to a list.
    */
-  static boolean isFor(Entry entry) {
+  public static boolean isFor(Entry entry) {
     return entry.shownElements() instanceof MapElements all
         && (all.weightBytes() > MAX_WHOLE_BYTES
             || (entry.type() == DataType.LIST && all.hasSiblings()));
@@ -47,7 +47,7 @@ public final class SavedParts {
    * The next elements, without expired fields, and with the time of the whole value; null at the
    * end.
    */
-  @Nullable Entry next(long nowMillis) {
+  public @Nullable Entry next(long nowMillis) {
     ElementEdits part = new ElementEdits();
     for (long bytes = 0;
         next < elements.size() && bytes < PART_BYTES && part.size() < PART_ELEMENTS;

@@ -1,6 +1,6 @@
 package dev.rondo.server.admin.backup;
 
-import dev.rondo.server.support.json.Json;
+import dev.rondo.server.json.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * @param settings the values by name
  */
 public record SavedSettings(long version, List<String> users, Map<String, String> settings) {
-  static final String FILE = "SETTINGS";
+  public static final String FILE = "SETTINGS";
 
   private static final int VERSION = 1;
 
@@ -24,7 +24,7 @@ public record SavedSettings(long version, List<String> users, Map<String, String
     return Json.of(this);
   }
 
-  static SavedSettings decode(String text, String where) {
+  public static SavedSettings decode(String text, String where) {
     return JsonFile.read(text, where, SavedSettings.class, SavedSettings::version, VERSION);
   }
 }

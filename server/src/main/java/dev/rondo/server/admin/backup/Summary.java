@@ -1,6 +1,6 @@
 package dev.rondo.server.admin.backup;
 
-import dev.rondo.server.support.json.Json;
+import dev.rondo.server.json.Json;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 /**
- * Backups of running nodes, and their restoration. {@code server/BACKUP.md} specifies the protocol
- * and the format.
+ * Backups of running nodes; {@code tools.restore} reads them. {@code server/BACKUP.md} specifies
+ * the protocol and the format.
  *
  * <pre>
  *   on each node
@@ -8,16 +8,12 @@
  *       +- SnapshotSteps   makes the checkpoints of all nodes one snapshot
  *       +- BackupWriter    stores a checkpoint as this node's part, with a Manifest
  *       +- Retention       deletes old backups
- *   on both sides
+ *   on nodes and in the tools
  *     Repository       a directory, or S3-compatible storage
  *     BackupSet        the parts and the Summary of one backup
- *   on the command line
- *     OpenBackup       fetches and verifies the parts
- *       +- SavedKeys       merges the versions of each key, and finishes transactions
- *     Restore          sends live keys to a RestoreTarget
  * </pre>
  *
- * <p>In this module it may use {@code bulk}, {@code json} and {@code process}.
+ * <p>In this module it may use {@code json} and {@code process}.
  */
 @NullMarked
 package dev.rondo.server.admin.backup;

@@ -15,7 +15,7 @@ import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.HelpReply;
-import dev.rondo.server.support.json.Json;
+import dev.rondo.server.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

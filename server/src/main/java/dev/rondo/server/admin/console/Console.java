@@ -9,7 +9,7 @@ import static java.net.HttpURLConnection.HTTP_UNAVAILABLE;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
-import dev.rondo.server.support.json.Json;
+import dev.rondo.server.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

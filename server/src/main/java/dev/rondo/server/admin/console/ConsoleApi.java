@@ -2,6 +2,7 @@ package dev.rondo.server.admin.console;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.server.acl.Account;
+import dev.rondo.server.admin.clustermetadata.EventList;
 import dev.rondo.server.admin.doctor.Activity;
 import dev.rondo.server.admin.doctor.Activity.SlowCommand;
 import dev.rondo.server.admin.doctor.Agreement;
@@ -16,7 +17,6 @@ import dev.rondo.server.admin.doctor.SlotMap;
 import dev.rondo.server.admin.doctor.Survey;
 import dev.rondo.server.admin.doctor.Topic;
 import dev.rondo.server.admin.doctor.Verdict;
-import dev.rondo.server.admin.logbook.EventList;
 import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package dev.rondo.server.admin.doctor;
 
-import dev.rondo.server.support.json.Json;
+import dev.rondo.server.json.Json;
 
 /**
  * The kinds of findings, the gravest first. {@code docs/operating/DOCTOR.md} has a section for

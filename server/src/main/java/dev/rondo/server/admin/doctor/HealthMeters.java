@@ -1,6 +1,6 @@
 package dev.rondo.server.admin.doctor;
 
-import dev.rondo.server.support.json.Json;
+import dev.rondo.server.json.Json;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.function.ToDoubleFunction;

@@ -3,8 +3,8 @@
  * loaded, and {@code DumpLoader} loads it. {@code StaleDump} keeps backup jobs from copying it
  * later.
  *
- * <p>In this module it may use {@code acl}, {@code bulk}, {@code client}, {@code command}, {@code
- * config}, {@code rdb} and {@code session}.
+ * <p>In this module it may use {@code acl}, {@code bulk}, {@code command}, {@code config}, {@code
+ * rdb}, {@code reply} and {@code session}.
  */
 @NullMarked
 package dev.rondo.server.admin.dumpfile;

@@ -5,7 +5,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.server.admin.doctor.Inquiry;
 import dev.rondo.server.admin.doctor.Topic;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.support.json.JsonReader;
+import dev.rondo.server.json.JsonReader;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -2,11 +2,11 @@ package dev.rondo.server.command.dispatch;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.server.audit.AuditLog;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.session.Session;
-import dev.rondo.server.support.audit.AuditLog;
 import dev.rondo.storage.key.Key;
 import java.util.Map;
 import java.util.Set;

@@ -15,11 +15,11 @@ import dev.rondo.server.command.scripting.runtime.Script;
 import dev.rondo.server.command.scripting.runtime.ScriptThread;
 import dev.rondo.server.command.scripting.runtime.ScriptThreads;
 import dev.rondo.server.command.scripting.runtime.ScriptTransactions;
+import dev.rondo.server.metadata.Exchange;
 import dev.rondo.server.redis.rdb.BadPayloadException;
 import dev.rondo.server.redis.rdb.FunctionPayload;
 import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.server.redis.syntax.GlobPattern;
-import dev.rondo.server.support.metadata.Exchange;
 import java.util.List;
 import java.util.Optional;
 

@@ -8,7 +8,7 @@ import dev.rondo.server.command.scripting.functions.LibrarySource;
 import dev.rondo.server.command.scripting.runtime.Execution;
 import dev.rondo.server.command.scripting.runtime.ScriptThread;
 import dev.rondo.server.command.scripting.runtime.ScriptThreads;
-import dev.rondo.server.support.metadata.Exchange;
+import dev.rondo.server.metadata.Exchange;
 import org.jspecify.annotations.Nullable;
 
 /**

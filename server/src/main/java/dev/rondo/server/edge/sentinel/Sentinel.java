@@ -3,7 +3,7 @@ package dev.rondo.server.edge.sentinel;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.server.support.audit.AuditLog;
+import dev.rondo.server.audit.AuditLog;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,6 +1,6 @@
 package dev.rondo.server.redis.bulk;
 
-import dev.rondo.server.redis.client.RedisValue;
+import dev.rondo.server.redis.reply.RedisValue;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
 

@@ -1,6 +1,6 @@
 package dev.rondo.server.redis.bulk;
 
-import dev.rondo.server.redis.client.ServerErrorException;
+import dev.rondo.server.redis.reply.ServerErrorException;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;

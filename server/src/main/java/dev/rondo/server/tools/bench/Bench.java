@@ -1,7 +1,7 @@
 package dev.rondo.server.tools.bench;
 
-import dev.rondo.server.redis.client.ClientLoop;
-import dev.rondo.server.redis.client.RedisValue;
+import dev.rondo.server.redis.reply.RedisValue;
+import dev.rondo.server.tools.client.ClientLoop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;

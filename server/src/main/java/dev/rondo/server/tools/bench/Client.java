@@ -1,8 +1,8 @@
 package dev.rondo.server.tools.bench;
 
-import dev.rondo.server.redis.client.ClientLoop;
-import dev.rondo.server.redis.client.RedisValue;
-import dev.rondo.server.redis.client.ServerAddress;
+import dev.rondo.server.redis.reply.RedisValue;
+import dev.rondo.server.redis.reply.ServerAddress;
+import dev.rondo.server.tools.client.ClientLoop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

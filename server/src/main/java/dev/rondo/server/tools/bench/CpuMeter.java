@@ -1,11 +1,11 @@
 package dev.rondo.server.tools.bench;
 
-import dev.rondo.server.redis.bulk.ClusterMaster;
-import dev.rondo.server.redis.bulk.ServerInfo;
-import dev.rondo.server.redis.client.RedisConnection;
-import dev.rondo.server.redis.client.RedisValue;
-import dev.rondo.server.redis.client.ServerAddress;
-import dev.rondo.server.redis.client.ServerErrorException;
+import dev.rondo.server.redis.reply.RedisValue;
+import dev.rondo.server.redis.reply.ServerAddress;
+import dev.rondo.server.redis.reply.ServerErrorException;
+import dev.rondo.server.tools.client.ClusterMaster;
+import dev.rondo.server.tools.client.RedisConnection;
+import dev.rondo.server.tools.client.ServerInfo;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package dev.rondo.server.tools.bench;
 
-import dev.rondo.server.redis.bulk.ClusterMaster;
-import dev.rondo.server.redis.client.RedisConnection;
-import dev.rondo.server.redis.client.RedisValue;
-import dev.rondo.server.redis.client.ServerAddress;
+import dev.rondo.server.redis.reply.RedisValue;
+import dev.rondo.server.redis.reply.ServerAddress;
+import dev.rondo.server.tools.client.ClusterMaster;
+import dev.rondo.server.tools.client.RedisConnection;
 import dev.rondo.storage.key.Slots;
 import java.io.IOException;
 import java.util.List;

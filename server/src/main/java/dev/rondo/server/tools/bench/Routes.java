@@ -1,6 +1,6 @@
 package dev.rondo.server.tools.bench;
 
-import dev.rondo.server.redis.client.ServerAddress;
+import dev.rondo.server.redis.reply.ServerAddress;
 import java.util.List;
 import java.util.stream.IntStream;
 

@@ -1,6 +1,6 @@
 package dev.rondo.server.tools.bench;
 
-import dev.rondo.server.redis.client.RedisValue;
+import dev.rondo.server.redis.reply.RedisValue;
 
 /**
  * Adds up the results of a period. Percentiles are rounded up by less than 2%. The server's latency

@@ -1,7 +1,7 @@
 package dev.rondo.server.tools.bench;
 
-import dev.rondo.server.redis.client.NettyClientLoop;
-import dev.rondo.server.redis.client.ServerAddress;
+import dev.rondo.server.redis.reply.ServerAddress;
+import dev.rondo.server.tools.client.NettyClientLoop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

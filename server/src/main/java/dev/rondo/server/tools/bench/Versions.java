@@ -1,6 +1,6 @@
 package dev.rondo.server.tools.bench;
 
-import dev.rondo.server.redis.client.RedisValue;
+import dev.rondo.server.redis.reply.RedisValue;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.HashSet;

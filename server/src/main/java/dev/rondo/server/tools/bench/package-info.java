@@ -5,7 +5,7 @@
  * All of that runs on one thread, whose clock and network are injected. {@code CpuMeter} asks the
  * servers for their CPU time. {@code Training} sends the workloads for {@code rondo prepare}.
  *
- * <p>In this module it may use {@code bulk} and {@code client}.
+ * <p>In this module it may use {@code client} and {@code reply}.
  */
 @NullMarked
 package dev.rondo.server.tools.bench;

@@ -1,6 +1,6 @@
 package dev.rondo.server.tools.cli;
 
-import dev.rondo.server.support.json.Json;
+import dev.rondo.server.json.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package dev.rondo.server.tools.cli;
 
-import dev.rondo.server.admin.backup.OpenBackup;
-import dev.rondo.server.admin.backup.SavedKeys;
 import dev.rondo.server.command.dump.DumpedValue;
 import dev.rondo.server.redis.rdb.DumpWriter;
 import dev.rondo.server.tools.migration.Selection;
+import dev.rondo.server.tools.restore.OpenBackup;
+import dev.rondo.server.tools.restore.SavedKeys;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;

@@ -2,7 +2,7 @@ package dev.rondo.server.tools.cli;
 
 import dev.rondo.server.admin.backup.BackupException;
 import dev.rondo.server.admin.backup.BackupSet;
-import dev.rondo.server.admin.backup.OpenBackup;
+import dev.rondo.server.tools.restore.OpenBackup;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

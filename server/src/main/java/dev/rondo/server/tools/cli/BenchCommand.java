@@ -2,10 +2,8 @@ package dev.rondo.server.tools.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.rondo.server.redis.client.NettyClientLoop;
-import dev.rondo.server.redis.client.RedisConnection;
-import dev.rondo.server.redis.client.ServerAddress;
-import dev.rondo.server.support.json.Json;
+import dev.rondo.server.json.Json;
+import dev.rondo.server.redis.reply.ServerAddress;
 import dev.rondo.server.tools.bench.Bench;
 import dev.rondo.server.tools.bench.CpuMeter;
 import dev.rondo.server.tools.bench.CpuUse;
@@ -18,6 +16,8 @@ import dev.rondo.server.tools.bench.Routes;
 import dev.rondo.server.tools.bench.SessionEvents;
 import dev.rondo.server.tools.bench.SessionWorkload;
 import dev.rondo.server.tools.bench.Workload;
+import dev.rondo.server.tools.client.NettyClientLoop;
+import dev.rondo.server.tools.client.RedisConnection;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -1,7 +1,7 @@
 package dev.rondo.server.tools.cli;
 
-import dev.rondo.server.redis.client.RedisValue;
-import dev.rondo.server.redis.client.ServerErrorException;
+import dev.rondo.server.redis.reply.RedisValue;
+import dev.rondo.server.redis.reply.ServerErrorException;
 import dev.rondo.storage.key.Slots;
 import java.io.IOException;
 import java.util.ArrayList;

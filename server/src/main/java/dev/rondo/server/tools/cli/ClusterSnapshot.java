@@ -1,11 +1,11 @@
 package dev.rondo.server.tools.cli;
 
 import dev.rondo.server.admin.backup.BackupRing;
-import dev.rondo.server.redis.client.RedisConnection;
-import dev.rondo.server.redis.client.RedisValue;
-import dev.rondo.server.redis.client.ServerErrorException;
-import dev.rondo.server.support.json.JsonReader;
+import dev.rondo.server.json.JsonReader;
+import dev.rondo.server.redis.reply.RedisValue;
+import dev.rondo.server.redis.reply.ServerErrorException;
 import dev.rondo.server.tools.cli.NodeOptions.Address;
+import dev.rondo.server.tools.client.RedisConnection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package dev.rondo.server.tools.cli;
 
 import dev.rondo.server.config.Setting;
 import dev.rondo.server.config.Settings;
-import dev.rondo.server.redis.client.RedisValue;
+import dev.rondo.server.redis.reply.RedisValue;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -2,11 +2,11 @@ package dev.rondo.server.tools.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.rondo.server.admin.capacity.Costs;
-import dev.rondo.server.admin.capacity.SizePlan;
-import dev.rondo.server.support.json.JsonReader;
+import dev.rondo.server.json.JsonReader;
 import dev.rondo.server.tools.bench.CpuUse;
 import dev.rondo.server.tools.bench.Workload;
+import dev.rondo.server.tools.sizing.Costs;
+import dev.rondo.server.tools.sizing.SizePlan;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,12 +1,12 @@
 package dev.rondo.server.tools.cli;
 
-import dev.rondo.server.admin.backup.OpenBackup;
+import dev.rondo.server.json.Json;
 import dev.rondo.server.redis.rdb.DumpWriter;
 import dev.rondo.server.redis.rdb.TargetServer;
-import dev.rondo.server.support.json.Json;
 import dev.rondo.server.tools.migration.DumpExport;
 import dev.rondo.server.tools.migration.Endpoint;
 import dev.rondo.server.tools.migration.Migration;
+import dev.rondo.server.tools.restore.OpenBackup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.rondo.server.tools.cli;
 
-import dev.rondo.server.redis.client.RedisValue;
-import dev.rondo.server.support.json.Json;
+import dev.rondo.server.json.Json;
+import dev.rondo.server.redis.reply.RedisValue;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;

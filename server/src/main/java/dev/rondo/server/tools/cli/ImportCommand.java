@@ -1,6 +1,6 @@
 package dev.rondo.server.tools.cli;
 
-import dev.rondo.server.redis.client.ServerAddress;
+import dev.rondo.server.redis.reply.ServerAddress;
 import dev.rondo.server.tools.migration.Endpoint;
 import dev.rondo.server.tools.migration.Migration;
 import java.nio.file.Path;

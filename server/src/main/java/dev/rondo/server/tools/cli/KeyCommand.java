@@ -3,8 +3,8 @@ package dev.rondo.server.tools.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.server.admin.doctor.Agreement;
-import dev.rondo.server.redis.client.RedisValue;
-import dev.rondo.server.support.json.Json;
+import dev.rondo.server.json.Json;
+import dev.rondo.server.redis.reply.RedisValue;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,6 +1,6 @@
 package dev.rondo.server.tools.cli;
 
-import dev.rondo.server.redis.bulk.Pace;
+import dev.rondo.server.tools.client.Pace;
 import dev.rondo.server.tools.migration.Migration;
 import dev.rondo.server.tools.migration.Selection;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package dev.rondo.server.tools.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.rondo.server.support.json.Json;
+import dev.rondo.server.json.Json;
 import dev.rondo.server.tools.migration.Migration;
 import dev.rondo.server.tools.migration.Problems;
 import dev.rondo.server.tools.migration.Progress;

@@ -2,11 +2,11 @@ package dev.rondo.server.tools.cli;
 
 import dev.rondo.server.config.ConfigSources;
 import dev.rondo.server.edge.tls.TlsContexts;
-import dev.rondo.server.redis.client.NoAnswerException;
-import dev.rondo.server.redis.client.RedisConnection;
-import dev.rondo.server.redis.client.RedisValue;
-import dev.rondo.server.redis.client.ServerAddress;
-import dev.rondo.server.redis.client.ServerErrorException;
+import dev.rondo.server.redis.reply.RedisValue;
+import dev.rondo.server.redis.reply.ServerAddress;
+import dev.rondo.server.redis.reply.ServerErrorException;
+import dev.rondo.server.tools.client.NoAnswerException;
+import dev.rondo.server.tools.client.RedisConnection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package dev.rondo.server.tools.cli;
 
-import dev.rondo.server.admin.capacity.Costs;
-import dev.rondo.server.admin.capacity.SizePlan;
 import dev.rondo.server.config.InvalidSettingException;
 import dev.rondo.server.config.MemorySize;
-import dev.rondo.server.support.json.Json;
+import dev.rondo.server.json.Json;
+import dev.rondo.server.tools.sizing.Costs;
+import dev.rondo.server.tools.sizing.SizePlan;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package dev.rondo.server.tools.cli;
 
-import dev.rondo.server.admin.capacity.Costs;
-import dev.rondo.server.admin.capacity.SizePlan;
+import dev.rondo.server.tools.sizing.Costs;
+import dev.rondo.server.tools.sizing.SizePlan;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

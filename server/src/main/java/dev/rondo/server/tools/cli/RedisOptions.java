@@ -1,7 +1,7 @@
 package dev.rondo.server.tools.cli;
 
 import dev.rondo.server.edge.tls.TlsContexts;
-import dev.rondo.server.redis.client.ServerAddress;
+import dev.rondo.server.redis.reply.ServerAddress;
 import dev.rondo.server.tools.migration.Endpoint;
 import java.io.Console;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package dev.rondo.server.tools.cli;
 
-import dev.rondo.server.admin.backup.OpenBackup;
-import dev.rondo.server.admin.backup.Restore;
-import dev.rondo.server.admin.backup.RestoreTarget;
-import dev.rondo.server.admin.backup.SavedKeys;
 import dev.rondo.server.admin.backup.SavedSettings;
-import dev.rondo.server.redis.bulk.Pace;
-import dev.rondo.server.support.json.Json;
+import dev.rondo.server.json.Json;
+import dev.rondo.server.tools.client.Pace;
+import dev.rondo.server.tools.restore.OpenBackup;
+import dev.rondo.server.tools.restore.Restore;
+import dev.rondo.server.tools.restore.RestoreTarget;
+import dev.rondo.server.tools.restore.SavedKeys;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -3,13 +3,13 @@ package dev.rondo.server.tools.cli;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.rondo.server.admin.backup.RestoreTarget;
 import dev.rondo.server.redis.bulk.BatchWriter;
 import dev.rondo.server.redis.bulk.RetryPolicy;
-import dev.rondo.server.redis.bulk.Server;
-import dev.rondo.server.redis.client.RedisConnection;
-import dev.rondo.server.redis.client.RedisValue;
-import dev.rondo.server.redis.client.ServerAddress;
+import dev.rondo.server.redis.reply.RedisValue;
+import dev.rondo.server.redis.reply.ServerAddress;
+import dev.rondo.server.tools.client.RedisConnection;
+import dev.rondo.server.tools.client.Server;
+import dev.rondo.server.tools.restore.RestoreTarget;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.time.InstantSource;

@@ -1,6 +1,6 @@
 package dev.rondo.server.tools.cli;
 
-import dev.rondo.server.redis.client.RedisValue;
+import dev.rondo.server.redis.reply.RedisValue;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;

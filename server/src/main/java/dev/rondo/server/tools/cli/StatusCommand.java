@@ -1,7 +1,7 @@
 package dev.rondo.server.tools.cli;
 
 import dev.rondo.cluster.time.ClockComparison;
-import dev.rondo.server.support.json.Json;
+import dev.rondo.server.json.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;

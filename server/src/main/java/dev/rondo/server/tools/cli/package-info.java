@@ -9,7 +9,8 @@
  *
  * <p>In this module it may use {@code backup}, {@code bench}, {@code bulk}, {@code capacity},
  * {@code client}, {@code command}, {@code config}, {@code doctor}, {@code json}, {@code metrics},
- * {@code migration}, {@code rdb}, {@code net} and {@code tls}.
+ * {@code migration}, {@code net}, {@code rdb}, {@code reply}, {@code restore}, {@code sizing} and
+ * {@code tls}.
  */
 @NullMarked
 package dev.rondo.server.tools.cli;

@@ -1,6 +1,6 @@
 package dev.rondo.server.tools.migration;
 
-import dev.rondo.server.redis.bulk.ServerInfo;
+import dev.rondo.server.tools.client.ServerInfo;
 import java.io.Closeable;
 
 /** Adds the keys that clients change in a server to {@link DirtyKeys}, from its own thread. */

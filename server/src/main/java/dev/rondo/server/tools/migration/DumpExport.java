@@ -1,10 +1,10 @@
 package dev.rondo.server.tools.migration;
 
-import dev.rondo.server.redis.bulk.Pace;
 import dev.rondo.server.redis.bulk.RetryPolicy;
-import dev.rondo.server.redis.bulk.Server;
-import dev.rondo.server.redis.client.ServerAddress;
 import dev.rondo.server.redis.rdb.DumpWriter;
+import dev.rondo.server.redis.reply.ServerAddress;
+import dev.rondo.server.tools.client.Pace;
+import dev.rondo.server.tools.client.Server;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,11 +2,11 @@ package dev.rondo.server.tools.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.rondo.server.redis.bulk.ServerInfo;
-import dev.rondo.server.redis.client.RedisConnection;
-import dev.rondo.server.redis.client.RedisValue;
-import dev.rondo.server.redis.client.ServerAddress;
-import dev.rondo.server.redis.client.ServerErrorException;
+import dev.rondo.server.redis.reply.RedisValue;
+import dev.rondo.server.redis.reply.ServerAddress;
+import dev.rondo.server.redis.reply.ServerErrorException;
+import dev.rondo.server.tools.client.RedisConnection;
+import dev.rondo.server.tools.client.ServerInfo;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.rondo.server.tools.migration;
 
 import dev.rondo.server.redis.bulk.RetryPolicy;
-import dev.rondo.server.redis.bulk.Server;
 import dev.rondo.server.redis.rdb.DumpFile;
+import dev.rondo.server.tools.client.Server;
 import dev.rondo.server.tools.migration.Progress.Phase;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package dev.rondo.server.tools.migration;
 
-import dev.rondo.server.redis.bulk.Pace;
 import dev.rondo.server.redis.bulk.RetryPolicy;
-import dev.rondo.server.redis.client.ServerAddress;
+import dev.rondo.server.redis.reply.ServerAddress;
+import dev.rondo.server.tools.client.Pace;
 import java.time.InstantSource;
 
 /**

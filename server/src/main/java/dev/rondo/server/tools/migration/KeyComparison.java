@@ -1,13 +1,13 @@
 package dev.rondo.server.tools.migration;
 
-import dev.rondo.server.redis.bulk.Server;
-import dev.rondo.server.redis.bulk.ServerInfo;
 import dev.rondo.server.redis.rdb.BadPayloadException;
 import dev.rondo.server.redis.rdb.RdbPayload;
 import dev.rondo.server.redis.rdb.RestoredValue;
 import dev.rondo.server.redis.rdb.RestoredValue.HashValue;
 import dev.rondo.server.redis.rdb.UnsupportedRdbTypeException;
 import dev.rondo.server.redis.rdb.ValueDigest;
+import dev.rondo.server.tools.client.Server;
+import dev.rondo.server.tools.client.ServerInfo;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.io.Closeable;

@@ -2,10 +2,10 @@ package dev.rondo.server.tools.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.rondo.server.redis.client.RedisConnection;
-import dev.rondo.server.redis.client.RedisValue;
-import dev.rondo.server.redis.client.ServerAddress;
-import dev.rondo.server.redis.client.ServerErrorException;
+import dev.rondo.server.redis.reply.RedisValue;
+import dev.rondo.server.redis.reply.ServerAddress;
+import dev.rondo.server.redis.reply.ServerErrorException;
+import dev.rondo.server.tools.client.RedisConnection;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;

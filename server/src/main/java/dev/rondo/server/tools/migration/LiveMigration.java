@@ -1,10 +1,10 @@
 package dev.rondo.server.tools.migration;
 
 import dev.rondo.server.redis.bulk.RetryPolicy;
-import dev.rondo.server.redis.bulk.Server;
-import dev.rondo.server.redis.bulk.ServerInfo;
-import dev.rondo.server.redis.client.ServerAddress;
-import dev.rondo.server.redis.client.ServerErrorException;
+import dev.rondo.server.redis.reply.ServerAddress;
+import dev.rondo.server.redis.reply.ServerErrorException;
+import dev.rondo.server.tools.client.Server;
+import dev.rondo.server.tools.client.ServerInfo;
 import dev.rondo.server.tools.migration.Progress.Phase;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;

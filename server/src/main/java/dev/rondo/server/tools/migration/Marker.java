@@ -2,8 +2,8 @@ package dev.rondo.server.tools.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.rondo.server.redis.bulk.Server;
-import dev.rondo.server.redis.client.RedisValue;
+import dev.rondo.server.redis.reply.RedisValue;
+import dev.rondo.server.tools.client.Server;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.util.List;

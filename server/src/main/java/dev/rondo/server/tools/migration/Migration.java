@@ -1,12 +1,12 @@
 package dev.rondo.server.tools.migration;
 
-import dev.rondo.server.redis.bulk.ClusterMaster;
-import dev.rondo.server.redis.bulk.Pace;
-import dev.rondo.server.redis.bulk.Server;
-import dev.rondo.server.redis.bulk.ServerInfo;
-import dev.rondo.server.redis.client.ServerAddress;
-import dev.rondo.server.redis.client.ServerErrorException;
 import dev.rondo.server.redis.rdb.DumpFile;
+import dev.rondo.server.redis.reply.ServerAddress;
+import dev.rondo.server.redis.reply.ServerErrorException;
+import dev.rondo.server.tools.client.ClusterMaster;
+import dev.rondo.server.tools.client.Pace;
+import dev.rondo.server.tools.client.Server;
+import dev.rondo.server.tools.client.ServerInfo;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -22,7 +22,8 @@
  * server, and a large one is copied whole after a change. {@link
  * dev.rondo.server.tools.migration.BusyKeys} limits how often.
  *
- * <p>In this module it may use {@code bulk}, {@code client}, {@code rdb} and {@code syntax}.
+ * <p>In this module it may use {@code bulk}, {@code client}, {@code rdb}, {@code reply} and {@code
+ * syntax}.
  */
 @NullMarked
 package dev.rondo.server.tools.migration;

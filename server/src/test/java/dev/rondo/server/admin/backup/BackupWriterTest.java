@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.server.command.CommandHarness.SettableClock;
 import dev.rondo.server.files.ForcedPaths;
+import dev.rondo.server.tools.restore.OpenBackup;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.engine.CheckpointMoment;
 import java.io.IOException;

@@ -10,6 +10,8 @@ import com.sun.net.httpserver.HttpsServer;
 import dev.rondo.server.admin.backup.FaultyObjectStore.Fault;
 import dev.rondo.server.command.CommandHarness.SettableClock;
 import dev.rondo.server.edge.tls.TestCertificates;
+import dev.rondo.server.tools.restore.OpenBackup;
+import dev.rondo.server.tools.restore.ScratchDirectory;
 import dev.rondo.storage.Effort;
 import dev.rondo.storage.engine.CheckpointMoment;
 import java.io.IOException;

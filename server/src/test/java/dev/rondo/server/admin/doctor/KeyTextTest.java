@@ -3,8 +3,8 @@ package dev.rondo.server.admin.doctor;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.server.support.json.Json;
-import dev.rondo.server.support.json.JsonReader;
+import dev.rondo.server.json.Json;
+import dev.rondo.server.json.JsonReader;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 

@@ -7,7 +7,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RespVersion;
-import dev.rondo.server.support.audit.AuditLog;
+import dev.rondo.server.audit.AuditLog;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;

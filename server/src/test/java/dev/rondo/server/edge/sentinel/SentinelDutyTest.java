@@ -3,7 +3,7 @@ package dev.rondo.server.edge.sentinel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.server.support.audit.AuditLog;
+import dev.rondo.server.audit.AuditLog;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

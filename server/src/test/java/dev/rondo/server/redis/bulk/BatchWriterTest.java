@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.rondo.server.redis.client.RedisValue;
+import dev.rondo.server.redis.reply.RedisValue;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.time.Instant;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.admin.backup.BackupRing;
-import dev.rondo.server.support.json.Json;
+import dev.rondo.server.json.Json;
 import dev.rondo.storage.store.ScanChunk;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package dev.rondo.server.tools.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.server.support.json.Json;
+import dev.rondo.server.json.Json;
 import dev.rondo.server.tools.bench.CpuUse;
 import dev.rondo.server.tools.bench.Workload;
 import java.io.IOException;

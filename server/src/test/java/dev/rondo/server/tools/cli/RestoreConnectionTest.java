@@ -3,7 +3,7 @@ package dev.rondo.server.tools.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.server.redis.client.ServerAddress;
+import dev.rondo.server.redis.reply.ServerAddress;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,9 +1,9 @@
 package dev.rondo.server.command.scripting.functions;
 
-import dev.rondo.server.support.metadata.Item;
-import dev.rondo.server.support.metadata.Items;
-import dev.rondo.server.support.metadata.Namespace;
-import dev.rondo.server.support.metadata.Stamp;
+import dev.rondo.server.metadata.Item;
+import dev.rondo.server.metadata.Items;
+import dev.rondo.server.metadata.Namespace;
+import dev.rondo.server.metadata.Stamp;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

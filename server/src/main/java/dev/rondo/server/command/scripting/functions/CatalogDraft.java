@@ -1,7 +1,7 @@
 package dev.rondo.server.command.scripting.functions;
 
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.support.metadata.Stamp;
+import dev.rondo.server.metadata.Stamp;
 import java.util.function.Supplier;
 
 /**

@@ -3,7 +3,7 @@ package dev.rondo.server.command.scripting.functions;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.scripting.functions.Catalog.Found;
 import dev.rondo.server.command.scripting.functions.Catalog.Held;
-import dev.rondo.server.support.metadata.Stamp;
+import dev.rondo.server.metadata.Stamp;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

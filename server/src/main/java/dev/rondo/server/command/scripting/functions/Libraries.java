@@ -1,9 +1,9 @@
 package dev.rondo.server.command.scripting.functions;
 
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.support.metadata.Items;
-import dev.rondo.server.support.metadata.Metadata;
-import dev.rondo.server.support.metadata.Stamp;
+import dev.rondo.server.metadata.Items;
+import dev.rondo.server.metadata.Metadata;
+import dev.rondo.server.metadata.Stamp;
 import java.util.List;
 import java.util.Set;
 

@@ -3,8 +3,8 @@ package dev.rondo.server.command.scripting.functions;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.rondo.server.command.scripting.runtime.Script;
+import dev.rondo.server.metadata.Fields;
 import dev.rondo.server.redis.lua.LuaState;
-import dev.rondo.server.support.metadata.Fields;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

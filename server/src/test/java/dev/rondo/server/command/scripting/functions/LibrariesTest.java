@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.metadata.MemoryDisk;
+import dev.rondo.server.metadata.Metadata;
 import dev.rondo.server.redis.lua.LuaState;
-import dev.rondo.server.support.metadata.MemoryDisk;
-import dev.rondo.server.support.metadata.Metadata;
 import dev.rondo.storage.Effort;
 import java.util.List;
 import java.util.Objects;

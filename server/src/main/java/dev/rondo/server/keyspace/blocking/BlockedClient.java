@@ -1,0 +1,64 @@
+package dev.rondo.server.keyspace.blocking;
+
+import dev.rondo.cluster.Scheduler;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One client in a blocking command; changed only by {@link BlockedClients}, under its lock. */
+final class BlockedClient {
+  /** The state of the client. */
+  enum State {
+    /** Its first attempt waits until earlier clients are served. */
+    NEW,
+    /** An attempt is in progress. */
+    TRYING,
+    /** Its last attempt found nothing. */
+    WAITING,
+    /** It has its reply, or has disconnected. */
+    DONE
+  }
+
+  /** How a wait ends without success. */
+  enum End {
+    TIMEOUT,
+    UNBLOCKED,
+    GONE
+  }
+
+  final BlockingCall call;
+  final List<WaitTarget> waitTargets;
+  final List<ClientQueue> queues = new ArrayList<>();
+  final long startNanos;
+  State state = State.NEW;
+
+  /** Whether the present attempt was caused by a change. */
+  boolean woken;
+
+  /** Whether the present attempt was caused by a timer. */
+  boolean repeating;
+
+  /** Whether another change came during the attempt. */
+  boolean again;
+
+  /** Whether an attempt has found nothing. */
+  boolean blocked;
+
+  /** How the wait ends if the present attempt finds nothing. */
+  @Nullable End end;
+
+  /** The timeout, measured from the start; {@link Long#MAX_VALUE} for never. */
+  long timeoutNanos = Long.MAX_VALUE;
+
+  Scheduler.@Nullable Timer timer;
+
+  BlockedClient(BlockingCall call, long startNanos) {
+    this.call = call;
+    this.startNanos = startNanos;
+    this.waitTargets = call.keys().stream().map(key -> new WaitTarget(key, call.type())).toList();
+  }
+
+  long leftNanos(long nowNanos) {
+    return timeoutNanos == Long.MAX_VALUE ? Long.MAX_VALUE : timeoutNanos - (nowNanos - startNanos);
+  }
+}

@@ -1,0 +1,56 @@
+package dev.rondo.server.keyspace.blocking;
+
+import dev.rondo.server.command.table.Command;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.KeyUse;
+import dev.rondo.server.command.waiting.Waiting;
+import dev.rondo.storage.key.Slots;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Splits a blocking pop on keys of several slots into commands on keys of one slot each. */
+final class BlockingParts {
+  private BlockingParts() {}
+
+  /**
+   * The parts, in key order. A call is not split if its keys share a slot, if it has keys that it
+   * does not wait for, or if it reads streams: that reply has the entries of all keys.
+   */
+  static List<Command> of(Command command, Waiting waiting) {
+    CommandSpec spec = command.spec();
+    byte[][] arguments = command.arguments();
+    if (!(waiting instanceof Waiting.ForTimeout pop)) {
+      return List.of(command);
+    }
+    List<KeyUse> uses = spec.keyUses(arguments);
+    List<Set<Integer>> runs = new ArrayList<>();
+    int slot = -1;
+    for (KeyUse use : uses) {
+      if (!use.flags().contains("access")) {
+        return List.of(command);
+      }
+      int next = Slots.of(arguments[use.position()]);
+      if (next != slot) {
+        runs.add(new HashSet<>());
+        slot = next;
+      }
+      runs.get(runs.size() - 1).add(use.position());
+    }
+    return runs.size() <= 1
+        ? List.of(command)
+        : runs.stream().map(run -> new Command(spec, part(uses, run, pop, arguments))).toList();
+  }
+
+  private static byte[][] part(
+      List<KeyUse> uses, Set<Integer> run, Waiting.ForTimeout pop, byte[][] arguments) {
+    Set<Integer> left = new HashSet<>();
+    for (KeyUse use : uses) {
+      if (!run.contains(use.position())) {
+        left.add(use.position());
+      }
+    }
+    return pop.part(arguments, run, left);
+  }
+}

@@ -1,0 +1,75 @@
+package dev.rondo.server.metadata;
+
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.files.DurableFiles;
+import dev.rondo.storage.files.Inventory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Keeps the metadata in the file {@code METADATA}. Files in a {@link LegacyFormat} are merged in at
+ * the start, and deleted at the next change.
+ */
+public final class MetadataFiles implements Metadata.Disk {
+  private static final String NAME = "METADATA";
+
+  private final Path directory;
+  private final Inventory inventory;
+
+  /** The files in a legacy format that exist. */
+  private final List<Path> legacy = new ArrayList<>();
+
+  public MetadataFiles(Path directory) {
+    this.directory = directory;
+    this.inventory = new Inventory(directory);
+  }
+
+  @Override
+  public Items load() {
+    Items own = read(NAME, MetadataCodec::decode).orElse(Items.EMPTY);
+    for (LegacyFormat format : LegacyFormat.values()) {
+      Optional<Items> old = read(format.name(), format::decode);
+      if (old.isPresent()) {
+        own = own.merge(old.get());
+        legacy.add(directory.resolve(format.name()));
+      }
+    }
+    return own;
+  }
+
+  private Optional<Items> read(String name, Function<byte[], Items> decoder) {
+    Path file = directory.resolve(name);
+    if (Files.notExists(file)) {
+      return Optional.empty();
+    }
+    inventory.add(file);
+    try {
+      return Optional.of(decoder.apply(Files.readAllBytes(file)));
+    } catch (IOException e) {
+      throw StoreException.io("cannot read " + file, e);
+    } catch (IllegalArgumentException e) {
+      throw StoreException.corrupt(
+          "the file %s in %s is damaged: %s. Delete it and inventory/%s; other nodes send theirs"
+              .formatted(name, directory, e.getMessage(), name));
+    }
+  }
+
+  @Override
+  public void save(Items items) {
+    try {
+      // private, because of password hashes and secret settings
+      DurableFiles.writePrivately(directory.resolve(NAME), MetadataCodec.encode(items));
+      inventory.add(directory.resolve(NAME));
+      inventory.delete(legacy);
+      legacy.clear();
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot write the metadata in " + directory, e);
+    }
+  }
+}

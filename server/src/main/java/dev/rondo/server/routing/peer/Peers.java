@@ -1,0 +1,144 @@
+package dev.rondo.server.routing.peer;
+
+import dev.rondo.cluster.Answers;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Loop;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.forward.Forwarder;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.RetryBudget;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The other nodes, as the front end of this one asks them. Thread-safe. */
+public final class Peers {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
+
+  private static final int REPETITIONS_AT_ONCE = 1000;
+
+  /** Decodes an answer without contents. */
+  public static final Function<byte[], Done> NOTHING = reply -> Done.DONE;
+
+  private final ClusterState state;
+  private final Forwarder forwarder;
+  private final Scheduler scheduler;
+  private final LongSupplier nanoClock;
+  private final RoutingSettings settings;
+  private final RetryBudget budget;
+
+  public Peers(
+      ClusterState state,
+      Forwarder forwarder,
+      Scheduler scheduler,
+      LongSupplier nanoClock,
+      RoutingSettings settings) {
+    this.state = state;
+    this.forwarder = forwarder;
+    this.scheduler = scheduler;
+    this.nanoClock = nanoClock;
+    this.settings = settings;
+    this.budget = new RetryBudget(settings.retryPercent(), REPETITIONS_AT_ONCE);
+  }
+
+  public ClusterState state() {
+    return state;
+  }
+
+  public Forwarder forwarder() {
+    return forwarder;
+  }
+
+  public RoutingSettings settings() {
+    return settings;
+  }
+
+  /** Limits the repetitions of requests that may have run to a share of all requests. */
+  public RetryBudget budget() {
+    return budget;
+  }
+
+  public long nanoTime() {
+    return nanoClock.getAsLong();
+  }
+
+  public void after(long millis, Runnable task) {
+    var unused = scheduler.schedule(millis, task);
+  }
+
+  /** The other nodes of the ring, live or not. */
+  public List<NodeId> inRing() {
+    Set<NodeId> nodes = new LinkedHashSet<>(state.replicas(0));
+    state.fallbacks(0).forEach(nodes::add);
+    nodes.remove(state.self());
+    return List.copyOf(nodes);
+  }
+
+  /** Whether this node is a replica of all keys, if each has so many, and its copy counts. */
+  public boolean haveNoOtherKeys(int replicas) {
+    return inRing().size() < replicas
+        && state.replicas(0).contains(state.self())
+        && !state.isRecovering();
+  }
+
+  /** Sends a request once. An answer that cannot be decoded is a failure. */
+  public <T> void ask(
+      NodeId node, ForwardRequest request, Function<byte[], T> decoder, Completion<T> done) {
+    forwarder.forward(node, ForwardCodec.encode(request), Completions.attempt(done, decoder));
+  }
+
+  /** As {@link #ask}, with repetitions while the answer is wanted; the request may run twice. */
+  public <T> void insist(
+      NodeId node,
+      ForwardRequest request,
+      Function<byte[], T> decoder,
+      BooleanSupplier isWanted,
+      Completion<T> done) {
+    Repetition repetition = new Repetition(this);
+    new Loop(
+            loop ->
+                ask(
+                    node,
+                    request,
+                    decoder,
+                    Completions.of(
+                        done::success,
+                        cause -> {
+                          if (!isWanted.getAsBoolean()
+                              || !repetition.schedule(cause, true, loop::next)) {
+                            done.failure(cause);
+                          }
+                        })))
+        .next();
+  }
+
+  /**
+   * Sends a request once to each of some nodes.
+   *
+   * @param next receives those that may have missed it
+   */
+  public void tell(Collection<NodeId> nodes, ForwardRequest request, Consumer<Set<NodeId>> next) {
+    byte[] encoded = ForwardCodec.encode(request);
+    Answers.<byte[]>gather(
+        nodes,
+        (node, done) -> forwarder.forward(node, encoded, done),
+        answers -> {
+          answers
+              .failures()
+              .forEach(
+                  (node, cause) -> LOG.debug("node {} may have missed a request", node, cause));
+          next.accept(answers.failures().keySet());
+        });
+  }
+}

@@ -1,0 +1,50 @@
+package dev.rondo.server.routing.peer;
+
+import dev.rondo.cluster.transport.Handlers;
+import dev.rondo.cluster.transport.Handlers.Handler;
+import dev.rondo.storage.Completion;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+
+/** The table in which features register the forwarded requests that they answer. */
+public final class RequestHandlers {
+  /** A part of the node that answers requests of other nodes. */
+  public interface Feature {
+    void addHandlers(RequestHandlers table);
+  }
+
+  public static final byte[] NOTHING = {};
+
+  private final Handlers<ForwardRequest, Arrival, Completion<byte[]>> handlers =
+      new Handlers<>(ForwardRequest.class);
+
+  public RequestHandlers() {}
+
+  public <T extends ForwardRequest> RequestHandlers on(
+      Class<T> type, Handler<T, Arrival, Completion<byte[]>> handler) {
+    handlers.on(type, handler);
+    return this;
+  }
+
+  /** For a request that is answered with a number. */
+  public <T extends ForwardRequest> RequestHandlers number(
+      Class<T> type, ToLongFunction<T> answer) {
+    return on(
+        type,
+        (at, asked, done) -> done.success(ForwardReplyCodec.number(answer.applyAsLong(asked))));
+  }
+
+  /** For a request that is answered with nothing. */
+  public <T extends ForwardRequest> RequestHandlers notice(Class<T> type, Consumer<T> listener) {
+    return on(
+        type,
+        (at, notice, done) -> {
+          listener.accept(notice);
+          done.success(NOTHING);
+        });
+  }
+
+  public Handlers<ForwardRequest, Arrival, Completion<byte[]>> complete() {
+    return handlers.complete();
+  }
+}

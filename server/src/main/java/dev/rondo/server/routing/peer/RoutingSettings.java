@@ -1,0 +1,39 @@
+package dev.rondo.server.routing.peer;
+
+/**
+ * The settings of forwarded commands.
+ *
+ * @param requestTimeoutMillis how long a client's request may take, with repetitions
+ * @param firstBackoffMillis the pause before the first repetition; doubled each time
+ * @param maxAttempts the most attempts of a command
+ * @param retryPercent how many of a hundred forwarded commands may be repeated
+ * @param maxReplyBytes the longest reply between nodes
+ */
+public record RoutingSettings(
+    long requestTimeoutMillis,
+    long firstBackoffMillis,
+    int maxAttempts,
+    int retryPercent,
+    int maxReplyBytes) {
+  /** The default. */
+  public static final RoutingSettings DEFAULT = new RoutingSettings(2000, 10, 16, 20, 512 << 20);
+
+  /** The longest pause between two attempts. */
+  static final long MAX_BACKOFF_MILLIS = 320;
+
+  public RoutingSettings {
+    if (requestTimeoutMillis <= 0
+        || firstBackoffMillis <= 0
+        || maxAttempts <= 0
+        || retryPercent < 0
+        || maxReplyBytes <= 0) {
+      throw new IllegalArgumentException("settings must be positive");
+    }
+  }
+
+  /** How long to wait before the n-th repetition, counting from 1. */
+  long backoffMillis(int repetition) {
+    int doublings = Math.min(repetition - 1, 30);
+    return Math.min(firstBackoffMillis << doublings, MAX_BACKOFF_MILLIS);
+  }
+}

@@ -1,0 +1,29 @@
+package dev.rondo.server.routing.peer;
+
+import dev.rondo.cluster.transport.MalformedMessageException;
+import java.util.List;
+
+/** The result of a transaction that ran on another node. */
+public sealed interface TransactionReply {
+  /** A watched key was changed; nothing was run. */
+  record Touched() implements TransactionReply {}
+
+  /** It ran: the reply of each command in RESP. */
+  record Done(List<byte[]> replies) implements TransactionReply {}
+
+  /**
+   * It was refused, or its result is not known.
+   *
+   * @param error the message, starting with its error code
+   */
+  record Failed(String error) implements TransactionReply {}
+
+  /** Bytes that cannot be decoded leave the outcome unknown. */
+  static TransactionReply decode(byte[] encoded) {
+    try {
+      return ForwardReplyCodec.decodeTransaction(encoded);
+    } catch (MalformedMessageException e) {
+      return new Failed("TIMEOUT the reply of another node cannot be decoded: " + e.getMessage());
+    }
+  }
+}

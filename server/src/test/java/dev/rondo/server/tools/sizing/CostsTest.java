@@ -1,0 +1,93 @@
+package dev.rondo.server.tools.sizing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+import static org.assertj.core.api.Assertions.withinPercentage;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class CostsTest {
+  private static final Costs COSTS = new Costs(10, 20, 0.5);
+  private static final double BUSY = 1e6;
+
+  private static double microsOfMix(Costs costs, Costs.Run run) {
+    double rate = run.requestsPerSecond();
+    Costs.Prices prices =
+        costs.prices(
+            new Traffic(
+                run.nodes(),
+                run.loops(),
+                run.copies(),
+                run.clusterClients(),
+                rate * 5 / 6,
+                rate / 6));
+    return (5 * prices.read() + prices.write()) / 6;
+  }
+
+  @Test
+  void aRequestCostsMoreWhenItSeldomReachesTheLeaseholder() {
+    Costs.Prices three = COSTS.prices(new Traffic(3, 1, 3, false, BUSY, BUSY));
+    Costs.Prices six = COSTS.prices(new Traffic(6, 1, 3, false, BUSY, BUSY));
+
+    assertThat(three.read()).isCloseTo(10 + 17 * 2.0 / 3, within(1e-9));
+    assertThat(six.read()).isCloseTo(10 + 17 * 5.0 / 6, within(1e-9));
+    assertThat(three.write())
+        .as("two replicas, and two of three times the leaseholder")
+        .isCloseTo(20 + 23 * (2 + 2.0 / 3), within(1e-9));
+  }
+
+  @Test
+  void aNodeAloneSendsNothing() {
+    assertThat(COSTS.prices(new Traffic(1, 1, 1, false, BUSY, BUSY)))
+        .isEqualTo(new Costs.Prices(10, 20));
+  }
+
+  @Test
+  void clusterClientsAreNotForwarded() {
+    Costs.Prices prices = COSTS.prices(new Traffic(6, 1, 3, true, BUSY, BUSY));
+
+    assertThat(prices.read()).isEqualTo(10);
+    assertThat(prices.write()).isCloseTo(20 + 23 * 2, within(1e-9));
+  }
+
+  @Test
+  void manyLinksMakeSendingDearer() {
+    double writes = 1e5;
+    assertThat(COSTS.prices(new Traffic(20, 1, 3, true, BUSY, writes)).write())
+        .isGreaterThan(1.4 * COSTS.prices(new Traffic(3, 1, 3, true, BUSY, writes)).write());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, 1, 1, false, 60000, 17",
+    "3, 1, 3, false, 5000, 183",
+    "3, 7, 3, true, 90000, 40",
+    "5, 2, 2, false, 100, 900"
+  })
+  void predictsTheRunThatItWasDerivedFrom(
+      int nodes, int loops, int copies, boolean clusterClients, double rate, double micros) {
+    Costs.Run run = new Costs.Run(nodes, loops, copies, clusterClients, rate, micros, 2000, 1);
+
+    assertThat(microsOfMix(Costs.of(run), run)).isCloseTo(micros, within(1e-6));
+  }
+
+  @Test
+  void takesNoCreditForMoreLoadThanWasMeasured() {
+    Costs costs = Costs.of(new Costs.Run(1, 1, 1, false, 20_000, 32, 2000, 1));
+
+    assertThat(microsOfMix(costs, new Costs.Run(1, 1, 1, false, 60_000, 17, 2000, 1)))
+        .isCloseTo(32, within(1e-6));
+  }
+
+  /** The runs to which the model was fitted. */
+  @ParameterizedTest
+  @CsvSource({"3, 5000, 183", "3, 10000, 122", "3, 15000, 94", "1, 20000, 32"})
+  void oneRunPredictsOthersOfItsMachine(int nodes, double rate, double micros) {
+    Costs costs = Costs.of(new Costs.Run(3, 1, 3, false, 20_000, 78, 2000, 1));
+
+    assertThat(microsOfMix(costs, new Costs.Run(nodes, 1, nodes, false, rate, micros, 2000, 1)))
+        .isCloseTo(micros, withinPercentage(20));
+  }
+}
