@@ -43,7 +43,7 @@ class FunctionsOfNodesTest {
   private static final String UNKNOWN = "-ERR Function not found\r\n";
 
   @Test
-  void theyOutliveTheirNode() {
+  void functionsSurviveRestart() {
     RondoProcess.requirePackaged();
     try (RondoProcess node = RondoProcess.start()) {
       load(node, "kept", "old");

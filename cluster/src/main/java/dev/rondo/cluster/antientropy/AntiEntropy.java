@@ -135,7 +135,7 @@ public final class AntiEntropy {
    * @param members all members of the ring
    * @param isMoving whether slots move: meanwhile nothing is compared or promised
    * @param offersClone see {@link Promises}
-   * @param marked receives the keys with a mark that purging finds
+   * @param onIntent receives the keys with a write intent that purging finds
    */
   public AntiEntropy(
       ClusterState state,
@@ -151,7 +151,7 @@ public final class AntiEntropy {
       Supplier<List<NodeId>> members,
       BooleanSupplier isMoving,
       LongPredicate offersClone,
-      Consumer<Key> marked) {
+      Consumer<Key> onIntent) {
     this.state = state;
     this.hints = hints;
     this.requests = requests;
@@ -180,7 +180,7 @@ public final class AntiEntropy {
             nanoClock,
             local::nowMillis,
             settings.settleAgeMillis(),
-            marked);
+            onIntent);
     this.promises =
         new Promises(
             state,

@@ -74,7 +74,7 @@ public final class Bandwidth {
     whenFree(task, () -> false);
   }
 
-  /** As the other method, but does not wait once the task is urgent. */
+  /** Runs a task when bandwidth is free, or as soon as the task is urgent. */
   void whenFree(Runnable task, BooleanSupplier isUrgent) {
     long wait = waitMillis();
     if (wait == 0 || isUrgent.getAsBoolean()) {

@@ -43,7 +43,7 @@ public record PullRule(List<Long> flushedUpTo, long outdatedUpTo) {
     if (mine == null) {
       return theirs.clock().latest() > sides.mySettledUpTo()
           || theirs.isLive(sides.nowMillis())
-          || theirs.isMarked();
+          || theirs.hasIntent();
     }
     RepairAction action = RepairAction.of(mine, theirs, sides);
     return action == RepairAction.PULL || action == RepairAction.BOTH;

@@ -45,7 +45,7 @@ final class Purge {
   private final LongSupplier nanoClock;
   private final LongSupplier wallMillis;
   private final long expiryMarginMillis;
-  private final Consumer<Key> marked;
+  private final Consumer<Key> onIntent;
   private final BitSet waiting = new BitSet();
   private final LongAdder purged = new LongAdder();
   private boolean underWay;
@@ -57,7 +57,7 @@ final class Purge {
    * @param wallMillis the time since 1970
    * @param expiryMarginMillis how long the tombstone of an expired key is kept in addition, because
    *     the key may not have expired by another node's clock
-   * @param marked receives the keys whose tombstones stay because they have a mark
+   * @param onIntent receives the keys whose tombstones stay because they have a write intent
    */
   Purge(
       Store store,
@@ -66,8 +66,8 @@ final class Purge {
       LongSupplier nanoClock,
       LongSupplier wallMillis,
       long expiryMarginMillis,
-      Consumer<Key> marked) {
-    this.marked = marked;
+      Consumer<Key> onIntent) {
+    this.onIntent = onIntent;
     this.store = store;
     this.undoWindow = undoWindow;
     this.scheduler = scheduler;
@@ -155,14 +155,14 @@ final class Purge {
   private void count(PurgedChunk chunk) {
     purged.add(chunk.purged());
     chunk.scanned().rows().stream()
-        .filter(row -> row.entry().isMarked())
-        .forEach(row -> marked.accept(row.key()));
+        .filter(row -> row.entry().hasIntent())
+        .forEach(row -> onIntent.accept(row.key()));
   }
 
   private boolean mayGo(Key key, Entry entry) {
     long settledUpTo = store.settledUpTo(key.slot());
     return entry.clock().latest() <= settledUpTo
-        && !entry.isMarked()
+        && !entry.hasIntent()
         && !mayHaveJustExpired(entry, settledUpTo)
         && !undoWindow.isOpen(key.database()); // an undo must not restore what was deleted since
   }

@@ -77,7 +77,7 @@ enum RepairAction {
       return drop;
     }
     // both agreed, so a deletion would be visible: a live row was lost on the other side
-    return there.isLive(nowMillis) || there.isMarked() ? copy : SAME;
+    return there.isLive(nowMillis) || there.hasIntent() ? copy : SAME;
   }
 
   /** Expired rows become tombstones of the same version, on each node at its own time. */
@@ -86,7 +86,7 @@ enum RepairAction {
       return SAME;
     }
     Entry fuller = mine.isTombstone() ? theirs : mine;
-    if (!fuller.isLive(nowMillis) && !fuller.isMarked()) {
+    if (!fuller.isLive(nowMillis) && !fuller.hasIntent()) {
       return SAME;
     }
     return mine.isTombstone() ? PULL : PUSH;

@@ -93,13 +93,13 @@ record AppliedWrite<T extends @Nullable Object>(
   }
 
   /** Fallback nodes have taken it instead of a majority; empty if it cannot count that way. */
-  Optional<Restatement> restatement(ClusterState state) {
-    return Restatement.of(
+  Optional<WeakRewrite> weakRewrite(ClusterState state) {
+    return WeakRewrite.of(
         state.leasedActor(),
         Objects.requireNonNull(lease),
         request,
         part.rows(),
-        Completions.of(restated -> succeed(), cause -> fail(NO_MAJORITY)));
+        Completions.of(rewritten -> succeed(), cause -> fail(NO_MAJORITY)));
   }
 
   /** Ends without being sent, because this node may have lost the version. */

@@ -45,7 +45,7 @@ public final class CoordinatedWrites {
   private final Replica local;
   private final SlotLeases leases;
   private final UnconfirmedKeys unconfirmed;
-  private final LeasePermit.Holder holder;
+  private final LeasePermit.Leaseholder leaseholder;
   private final WriteRetries retries;
   private final Replication replication;
 
@@ -61,8 +61,8 @@ public final class CoordinatedWrites {
     this.local = local;
     this.leases = leases;
     this.unconfirmed = unconfirmed;
-    this.holder =
-        new LeasePermit.Holder(
+    this.leaseholder =
+        new LeasePermit.Leaseholder(
             state, local, leases, unconfirmed, new MissingRows(state, local, leases), writes);
     this.retries = retries;
     this.replication = replication;
@@ -118,7 +118,8 @@ public final class CoordinatedWrites {
 
   /**
    * Sends a record of another scope, which this node has merged, to the replicas under this node's
-   * lease. After that, this holder and all later ones have it, as they have a write of their own.
+   * lease. After that, this leaseholder and all later ones have it, as they have a write of their
+   * own.
    */
   public void importRecord(WriteRecord record, long deadlineNanos, Completion<Done> done) {
     WriteAdmission.Request request =
@@ -158,7 +159,7 @@ public final class CoordinatedWrites {
   }
 
   /**
-   * As the other method.
+   * Runs work on this node's copies of its keys, and replicates its changes.
    *
    * @param sent runs when its changes are applied here and on their way to the replicas
    */
@@ -230,7 +231,7 @@ public final class CoordinatedWrites {
   }
 
   private WritePermit permit(WriteAdmission.Request request, @Nullable Lease lease) {
-    return lease == null ? WritePermit.WITHOUT_LEASE : holder.permit(request, lease);
+    return lease == null ? WritePermit.WITHOUT_LEASE : leaseholder.permit(request, lease);
   }
 
   /** Sends what a write of one key did to the other replicas. It is open from its creation on. */
@@ -397,7 +398,7 @@ public final class CoordinatedWrites {
    * SET NX must not be refused because of a value that a failure could undo.
    *
    * @param read the versions of the keys that were read and not written
-   * @param hasWritten whether the request changed other keys, so that it cannot be repeated
+   * @param hasWritten whether the request changed other keys, so that it cannot be retried
    */
   private <T extends @Nullable Object> void answerConfirmed(
       WriteAdmission.Request request,
@@ -446,7 +447,7 @@ public final class CoordinatedWrites {
         () -> awaitMajority(request, key, version, lease, done),
         () -> done.failure(ClusterException.unconfirmed()))) {
       case CONFIRMED -> {
-        // in a later term, the write that has a majority may be based on that of another holder
+        // in a later term, the write that has a majority may be based on another leaseholder's
         if (leases.term(key.slot()) <= lease.number() || state.isSwitching(key.slot())) {
           done.success(Done.DONE);
         } else {

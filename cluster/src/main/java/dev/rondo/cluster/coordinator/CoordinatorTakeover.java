@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Prepares a node to coordinate writes that another node coordinated before. It may have missed
  * some of them, so it first merges the copies of a majority of the replicas into its own. Under a
  * lease only replicas count that have granted this term: any other may still confirm a write of the
- * former holder. Without a lease, {@link WeakTakeover} does that.
+ * former leaseholder. Without a lease, {@link WeakTakeover} does that.
  */
 public final class CoordinatorTakeover {
   /** Reads the stored entry of a key from the replicas. */

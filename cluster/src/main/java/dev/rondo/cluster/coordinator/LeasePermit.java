@@ -17,10 +17,10 @@ import dev.rondo.storage.version.VectorClock;
  * @param since the latest of their terms
  */
 record LeasePermit(
-    Holder node, WriteAdmission.Request request, Lease lease, long since, boolean isLeased)
+    Leaseholder node, WriteAdmission.Request request, Lease lease, long since, boolean isLeased)
     implements WritePermit {
   /** The parts of the node that this uses. */
-  record Holder(
+  record Leaseholder(
       ClusterState state,
       Replica local,
       SlotLeases leases,

@@ -46,7 +46,7 @@ public final class Replication {
   final Hints hints;
   final SlotLeases leases;
   final boolean isSloppy;
-  final Consumer<Restatement> restate;
+  final Consumer<WeakRewrite> rewrite;
 
   private final Iterations iterations;
   private volatile Exports exports = Exports.NONE;
@@ -59,7 +59,7 @@ public final class Replication {
   private final @Nullable Outbox[] outboxes;
 
   /**
-   * @param restate runs a restatement
+   * @param rewrite runs a {@link WeakRewrite}
    */
   public Replication(
       ClusterState state,
@@ -71,8 +71,8 @@ public final class Replication {
       RequestSettings settings,
       ReplicaAvailability availability,
       SlotLeases leases,
-      Consumer<Restatement> restate) {
-    this.restate = restate;
+      Consumer<WeakRewrite> rewrite) {
+    this.rewrite = rewrite;
     this.state = state;
     this.requests = requests;
     this.timers = timers;

@@ -251,8 +251,8 @@ public final class WriteAdmission {
     if (leases.areUsed(slot) && coordinator != null && !coordinator.equals(state.self())) {
       return new Decision.Refuse(new MovedException(coordinator));
     }
-    NodeId holder = leases.holder(slot);
-    if (holder != null && !holder.equals(state.self())) {
+    NodeId leaseholder = leases.leaseholder(slot);
+    if (leaseholder != null && !leaseholder.equals(state.self())) {
       return new Decision.Wait(
           HANDOVER_MILLIS,
           ClusterException.unavailable("an unreachable node holds the slot's lease"));

@@ -334,10 +334,10 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
   }
 
   @Override
-  public void restate() {
+  public void rewrite() {
     first
-        .restatement(node.state)
-        .ifPresentOrElse(node.restate, () -> fail(AppliedWrite.NO_MAJORITY));
+        .weakRewrite(node.state)
+        .ifPresentOrElse(node.rewrite, () -> fail(AppliedWrite.NO_MAJORITY));
   }
 
   @Override

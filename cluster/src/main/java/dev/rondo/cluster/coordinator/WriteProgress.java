@@ -36,7 +36,7 @@ final class WriteProgress extends StateMachine<WriteProgress.Actions> {
   enum Phase {
     WAITING,
     ACKNOWLEDGED,
-    RESTATED,
+    REWRITTEN,
     FAILED
   }
 
@@ -103,8 +103,8 @@ final class WriteProgress extends StateMachine<WriteProgress.Actions> {
      */
     void acknowledge(List<Integer> superseded);
 
-    /** See {@link Restatement}. */
-    void restate();
+    /** See {@link WeakRewrite}. */
+    void rewrite();
 
     void fail(String reason);
 
@@ -211,7 +211,7 @@ final class WriteProgress extends StateMachine<WriteProgress.Actions> {
         countCopy(node);
       }
       // Another node holds the lease, or the replica only voted for one that did not get it. In the
-      // first case a write that fails leaves no hint: the new holder decides what becomes of it.
+      // first case a write that fails leaves no hint: the new leaseholder decides its outcome.
       case SUPERSEDED -> pause(node, Copy.REFUSING);
       case BROKEN, FAILED -> failed(node, result);
     }
@@ -342,7 +342,7 @@ final class WriteProgress extends StateMachine<WriteProgress.Actions> {
     if (decides) {
       conclude(usesFallbacks && !hasMajority);
     }
-    // without a majority, the new holder may have gone on without the write
+    // without a majority, the new leaseholder may have gone on without the write
     if (isIdle && hasMajority && phase == Phase.ACKNOWLEDGED && superseded.isEmpty()) {
       handOffRefused();
     }
@@ -360,8 +360,8 @@ final class WriteProgress extends StateMachine<WriteProgress.Actions> {
       phase = Phase.FAILED;
     } else if (restsOnFallbacks && facts.isLeased()) {
       // Rule 2: fallback nodes do not count for a leased write. It becomes a weak one, unless a
-      // replica that has refused the lease knows of another holder, which has a majority.
-      phase = List.of(copies).contains(Copy.REFUSED) ? Phase.FAILED : Phase.RESTATED;
+      // replica that has refused the lease knows of another leaseholder, which has a majority.
+      phase = List.of(copies).contains(Copy.REFUSED) ? Phase.FAILED : Phase.REWRITTEN;
     } else if (facts.isLeased() && 2 * written <= placement.replicas().size()) {
       Invariants.violated(
           "a leased write of slot %d has reached its level with %d of %d replicas",
@@ -383,8 +383,8 @@ final class WriteProgress extends StateMachine<WriteProgress.Actions> {
       List<Integer> lost = superseded;
       return driver -> driver.acknowledge(lost);
     }
-    if (phase == Phase.RESTATED) {
-      return Actions::restate;
+    if (phase == Phase.REWRITTEN) {
+      return Actions::rewrite;
     }
     String reason =
         quorum.isReached()

@@ -5,7 +5,7 @@ import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.coordinator.WriteAdmission.Decision;
 import dev.rondo.cluster.coordinator.WriteAdmission.Request;
 import dev.rondo.cluster.keyspace.LeaseEndedException;
-import dev.rondo.cluster.keyspace.MarkedException;
+import dev.rondo.cluster.keyspace.WriteIntentException;
 import dev.rondo.cluster.keyspace.WriteOrder;
 import dev.rondo.cluster.peer.SlotLeases.Lease;
 import dev.rondo.cluster.quorum.WaitPolicy;
@@ -53,7 +53,7 @@ public final class WriteRetries {
   private final WaitPolicy waitPolicy;
   private final WriteAdmission admission;
   private final CoordinatorTakeover takeover;
-  private final MarkedException.Waiting marks;
+  private final WriteIntentException.Waiting intents;
 
   public WriteRetries(
       Timers timers,
@@ -61,13 +61,13 @@ public final class WriteRetries {
       WaitPolicy waitPolicy,
       WriteAdmission admission,
       CoordinatorTakeover takeover,
-      MarkedException.Waiting marks) {
+      WriteIntentException.Waiting intents) {
     this.timers = timers;
     this.local = local;
     this.waitPolicy = waitPolicy;
     this.admission = admission;
     this.takeover = takeover;
-    this.marks = marks;
+    this.intents = intents;
   }
 
   /**
@@ -175,10 +175,10 @@ public final class WriteRetries {
       endAttempt();
       if (cause instanceof LeaseEndedException) {
         retryIn(WriteAdmission.HANDOVER_MILLIS, cause);
-      } else if (cause instanceof MarkedException marked) {
-        marks.await(marked, waitUntilNanos, Completions.then(done, ended -> restart(done)));
+      } else if (cause instanceof WriteIntentException blocked) {
+        intents.await(blocked, waitUntilNanos, Completions.then(done, ended -> restart(done)));
       } else {
-        local.claims().repeating(done, waitUntilNanos, this::restart).failure(cause);
+        local.locks().retrying(done, waitUntilNanos, this::restart).failure(cause);
       }
     }
 

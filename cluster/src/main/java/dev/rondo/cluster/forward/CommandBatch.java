@@ -122,7 +122,7 @@ final class CommandBatch implements Requests.Outcome {
     long sentMillis = timers.monotonicMillis();
     synchronized (this) {
       deadlineMillis = sentMillis + timeoutMillis;
-      fencedMillis = sentMillis + Grants.FIRST_MILLIS + Grants.TRANSIT_MILLIS;
+      fencedMillis = sentMillis + FenceGrants.FIRST_MILLIS + FenceGrants.TRANSIT_MILLIS;
     }
     if (needsLiveNode && !state.isLive(node)) {
       failed(Requests.Failure.UNSENT);
@@ -148,8 +148,8 @@ final class CommandBatch implements Requests.Outcome {
     if (open.isEmpty() || nowMillis >= deadlineMillis) {
       return 0;
     }
-    int granted = (int) Math.min(Grants.RENEWAL_MILLIS, deadlineMillis - nowMillis);
-    fencedMillis = Math.max(fencedMillis, nowMillis + granted + Grants.DRIFT_MILLIS);
+    int granted = (int) Math.min(FenceGrants.RENEWAL_MILLIS, deadlineMillis - nowMillis);
+    fencedMillis = Math.max(fencedMillis, nowMillis + granted + FenceGrants.DRIFT_MILLIS);
     return granted;
   }
 

@@ -78,7 +78,7 @@ public final class Fences {
     long untilMillis =
         isRelayed || batch.sentMillis() < trustedFromMillis
             ? Long.MIN_VALUE
-            : batch.sentMillis() + Grants.FIRST_MILLIS;
+            : batch.sentMillis() + FenceGrants.FIRST_MILLIS;
     return new BatchFence(sender, batch.id(), new Grant(untilMillis, offsetNanos));
   }
 
@@ -175,7 +175,7 @@ public final class Fences {
           sender,
           state.addressOf(sender),
           ConnectionClass.DATA,
-          timers.deadlineIn(Grants.RENEWAL_MILLIS),
+          timers.deadlineIn(FenceGrants.RENEWAL_MILLIS),
           id -> new ForwardRenewal(id, batchId),
           new ReplyCallback<>(ForwardRenewalReply.class, answered));
     }

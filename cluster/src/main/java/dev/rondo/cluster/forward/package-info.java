@@ -1,6 +1,6 @@
 /**
  * Carries requests between the front ends of nodes, as bytes that this module does not read. A
- * failure says whether the request may have run; the sender decides whether to repeat it.
+ * failure says whether the request may have run; the sender decides whether to retry it.
  *
  * <pre>
  *   PeerForwarder   -> CommandOutbox decides when the commands of an event loop leave

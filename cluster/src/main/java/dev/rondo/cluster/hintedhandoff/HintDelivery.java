@@ -286,7 +286,7 @@ public final class HintDelivery {
                   case NOT_READY -> Outcome.LATE;
                   case OVERLOADED, FAILED, NEEDS_ENTRY, UNREADABLE, TOO_LONG -> Outcome.REFUSED;
                   // only to clients' writes
-                  case SUPERSEDED, OK_LEASED, OK_HOLDER, SLOW -> Outcome.REFUSED;
+                  case SUPERSEDED, OK_LEASED, OK_LEASEHOLDER, SLOW -> Outcome.REFUSED;
                 });
           }
 

@@ -5,8 +5,8 @@ import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.StringParts;
-import dev.rondo.storage.version.Mark;
 import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.WriteIntent;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -115,12 +115,12 @@ public record Change<T extends @Nullable Object>(T result, Effect effect, List<K
   public record Expire(long expireAtMillis) implements Effect {}
 
   /**
-   * The key gets a mark, or loses it. Nothing changes that clients see.
+   * The key gets a write intent, or loses it. Nothing changes that clients see.
    *
    * @param flushedUpTo when the key's database was last emptied; a missing row counts as deleted
    *     then
    */
-  public record SetMark(@Nullable Mark mark, long flushedUpTo) implements Effect {}
+  public record SetIntent(@Nullable WriteIntent intent, long flushedUpTo) implements Effect {}
 
   /**
    * An effect that was decided on an earlier version. The weak writes since then are concurrent to

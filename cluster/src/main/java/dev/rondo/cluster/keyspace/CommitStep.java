@@ -3,8 +3,8 @@ package dev.rondo.cluster.keyspace;
 import dev.rondo.storage.Done;
 
 /**
- * Work that sets or ends the marks of a transaction. It waits neither for marks nor for claims, and
- * runs at the transaction's time.
+ * Work that sets or ends the write intents of a transaction. It waits neither for intents nor for
+ * locks, and runs at the transaction's time.
  *
  * @param nowMillis since 1970
  */

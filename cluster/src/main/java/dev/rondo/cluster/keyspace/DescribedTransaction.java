@@ -9,7 +9,7 @@ record DescribedTransaction<T extends @Nullable Object>(
     long origin,
     @Nullable RetryGuard retryGuard,
     WriteOrder.@Nullable Turn turn,
-    Claims.@Nullable Claim claim,
+    KeyLocks.@Nullable KeyLock lock,
     Fence fence)
     implements Transaction<T> {
   @Override

@@ -113,10 +113,8 @@ public interface Keyspace {
     return LargeValues.NEVER;
   }
 
-  /**
-   * A claim for a clone that the command builds itself: other writes to its keys wait meanwhile.
-   */
-  default Claims.Claim openClaim() {
+  /** A lock for a clone that the command builds itself: other writes to its keys wait meanwhile. */
+  default KeyLocks.KeyLock openLock() {
     throw new UnsupportedOperationException("commands build no clones in this keyspace");
   }
 

@@ -3,8 +3,8 @@ package dev.rondo.cluster.keyspace;
 import dev.rondo.cluster.ClusterException;
 
 /**
- * The lease of a slot ended before a write was applied, or a former holder's write arrived: nothing
- * was done, and the write may start again.
+ * The lease of a slot ended before a write was applied, or a former leaseholder's write arrived:
+ * nothing was done, and the write may start again.
  */
 public final class LeaseEndedException extends ClusterException {
   private static final long serialVersionUID = 1L;

@@ -42,7 +42,7 @@ public record RetryGuard(long since, boolean isLater, boolean isBatch, LongSuppl
    * Whether the other attempt may have run by now.
    *
    * @param now of the present hybrid time
-   * @param quietSince a hybrid time since which no repetition can have run, here or on another node
+   * @param quietSince a hybrid time since which no retry can have run, here or on another node
    */
   public boolean mayHaveRun(HybridInstant now, long quietSince) {
     return !isLater || (now.millisSince(since) >= LATE_MILLIS && quietSince > since);
@@ -74,8 +74,8 @@ public record RetryGuard(long since, boolean isLater, boolean isBatch, LongSuppl
   }
 
   /**
-   * How long ago the first attempt ran, if the key's expiry shows that; otherwise 0. A repetition
-   * that counts its time to live from then does not prolong the key.
+   * How long ago the first attempt ran, if the key's expiry shows that; otherwise 0. A retry that
+   * counts its time to live from then does not prolong the key.
    *
    * @param effect what the command would do at present
    */

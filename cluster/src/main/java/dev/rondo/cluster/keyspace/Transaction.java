@@ -43,7 +43,8 @@ public interface Transaction<T extends @Nullable Object> {
     /** It may change keys. */
     WRITES,
     /**
-     * It takes something from its first key to another one. Without marks, that key changes last.
+     * It takes something from its first key to another one. Without write intents, that key changes
+     * last.
      */
     MOVES,
     /** It may change keys, and runs on this node whichever nodes coordinate them. */
@@ -66,8 +67,8 @@ public interface Transaction<T extends @Nullable Object> {
     return null;
   }
 
-  /** The claim whose keys it need not wait for; null for none. */
-  default Claims.@Nullable Claim claim() {
+  /** The lock whose keys it need not wait for; null for none. */
+  default KeyLocks.@Nullable KeyLock lock() {
     return null;
   }
 
@@ -79,25 +80,25 @@ public interface Transaction<T extends @Nullable Object> {
   /** Some work as work of a kind. */
   static <T extends @Nullable Object> Transaction<T> of(Kind kind, Transaction<T> work) {
     return new DescribedTransaction<>(
-        work, kind, work.origin(), work.retryGuard(), work.turn(), work.claim(), work.fence());
+        work, kind, work.origin(), work.retryGuard(), work.turn(), work.lock(), work.fence());
   }
 
   /** The same work, requested by a client. */
   default Transaction<T> by(
       long client, @Nullable RetryGuard retryGuard, WriteOrder.@Nullable Turn turn) {
-    return new DescribedTransaction<>(this, kind(), client, retryGuard, turn, claim(), fence());
+    return new DescribedTransaction<>(this, kind(), client, retryGuard, turn, lock(), fence());
   }
 
-  /** The same work, done by the owner of a claim. */
-  default Transaction<T> under(Claims.@Nullable Claim claim) {
-    return new DescribedTransaction<>(this, kind(), origin(), retryGuard(), turn(), claim, fence());
+  /** The same work, done by the owner of a lock. */
+  default Transaction<T> under(KeyLocks.@Nullable KeyLock lock) {
+    return new DescribedTransaction<>(this, kind(), origin(), retryGuard(), turn(), lock, fence());
   }
 
   /** The same work with a {@link #fence}. */
   default Transaction<T> behind(Fence fence) {
     return fence.equals(fence())
         ? this
-        : new DescribedTransaction<>(this, kind(), origin(), retryGuard(), turn(), claim(), fence);
+        : new DescribedTransaction<>(this, kind(), origin(), retryGuard(), turn(), lock(), fence);
   }
 
   /** The keys as the transaction sees them, with its own changes. */

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets the writes of one client take effect on this node in the order in which it sent them,
- * although each may wait for the disk, a lease or a claim. Thread-safe.
+ * although each may wait for the disk, a lease or a lock. Thread-safe.
  */
 public final class WriteOrder {
   private final Runnable whenIdle;

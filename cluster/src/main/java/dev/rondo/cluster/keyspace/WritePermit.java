@@ -25,7 +25,9 @@ public interface WritePermit {
   /** A hybrid time since which no other node can have written; {@link Long#MAX_VALUE} for never. */
   long since();
 
-  /** Whether this node holds the lease. Only then does a write wait for the end of a mark. */
+  /**
+   * Whether this node holds the lease. Only then does a write wait for the end of a write intent.
+   */
   default boolean hasLease() {
     return this != WITHOUT_LEASE;
   }

@@ -1,6 +1,6 @@
 /**
  * What command handlers see of the data: the {@link dev.rondo.cluster.keyspace.Keyspace}, the pure
- * updates and transactions that change it, the claims and turns that these wait for, and the
+ * updates and transactions that change it, the locks and turns that these wait for, and the
  * consistency levels of a request.
  *
  * <p>In this module it may use {@code ring}.

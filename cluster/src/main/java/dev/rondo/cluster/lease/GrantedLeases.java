@@ -18,19 +18,20 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>it is not renewed for {@link LeaseTimes#GRANTED_MILLIS},
- *   <li>the holder returns it: its next request does not name the slot any more,
- *   <li>the holder has started again, and its new run sends a request.
+ *   <li>the leaseholder returns it: its next request does not name the slot any more,
+ *   <li>the leaseholder has started again, and its new run sends a request.
  * </ul>
  *
- * A refused connection or a suspicion ends nothing, because the holder may still serve clients.
+ * A refused connection or a suspicion ends nothing, because the leaseholder may still serve
+ * clients.
  *
  * <p>For this time after its start, a node grants nothing: it does not remember what its former run
  * granted. For the same reason it grants nothing to a node, and confirms none of its writes, before
- * that node shows that it has heard from this run. The last holder of a slot is remembered after
- * the end of its lease, so that its late writes can be recognized.
+ * that node shows that it has heard from this run. The last leaseholder of a slot is remembered
+ * after the end of its lease, so that its late writes can be recognized.
  *
- * <p>One thread at a time changes this object; {@link #holder}, {@link #promisedTerm} and {@link
- * #isSuperseded} may be called on any thread.
+ * <p>One thread at a time changes this object; {@link #leaseholder}, {@link #promisedTerm} and
+ * {@link #isSuperseded} may be called on any thread.
  */
 final class GrantedLeases {
   /**
@@ -133,11 +134,13 @@ final class GrantedLeases {
   private final long silentUntilNanos;
   private final Map<NodeId, Requester> requesters = new ConcurrentHashMap<>();
 
-  /** The present or last holder of each slot. */
+  /** The present or last leaseholder of each slot. */
   private final AtomicReferenceArray<@Nullable Grant> bySlot =
       new AtomicReferenceArray<>(Slots.COUNT);
 
-  /** For each slot, the number of the request with which its holder took it from another node. */
+  /**
+   * For each slot, the number of the request with which its leaseholder took it from another node.
+   */
   private final AtomicLongArray takenAt = new AtomicLongArray(Slots.COUNT);
 
   /** The highest of these, which saves most writes the look-up. */
@@ -226,8 +229,8 @@ final class GrantedLeases {
     return granted;
   }
 
-  private void forget(NodeId lastHolder, int slot) {
-    Requester former = requesters.get(lastHolder);
+  private void forget(NodeId lastLeaseholder, int slot) {
+    Requester former = requesters.get(lastLeaseholder);
     if (former != null) {
       former.slots.clear(slot);
       former.renewed.clear(slot);
@@ -262,7 +265,7 @@ final class GrantedLeases {
 
   /** Ends the leases that a request does not name any more. */
   private void takeBack(Requester requester, Request request, long nowNanos) {
-    // the holder had no open write when it sent this request, so it gave no later time to any
+    // the leaseholder had no open write when it sent this request, so it gave no later time to any
     Grant ended = new Grant(requester.grant.node, request.number(), request.number(), nowNanos);
     BitSet returned = (BitSet) requester.slots.clone();
     returned.andNot(request.slots());
@@ -304,7 +307,7 @@ final class GrantedLeases {
   }
 
   /** The node whose lease of a slot has not ended; null when there is none. */
-  @Nullable NodeId holder(int slot, long nowNanos) {
+  @Nullable NodeId leaseholder(int slot, long nowNanos) {
     Grant grant = bySlot.get(slot);
     return grant != null && grant.isActive(nowNanos) ? grant.node : null;
   }

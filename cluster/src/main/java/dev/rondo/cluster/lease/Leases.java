@@ -259,8 +259,8 @@ public final class Leases implements SlotLeases {
   }
 
   @Override
-  public @Nullable NodeId holder(int slot) {
-    return granted.holder(slot, nanoClock.getAsLong());
+  public @Nullable NodeId leaseholder(int slot) {
+    return granted.leaseholder(slot, nanoClock.getAsLong());
   }
 
   @Override
@@ -274,8 +274,8 @@ public final class Leases implements SlotLeases {
   }
 
   /**
-   * A new replica grants a slot only after SWITCH, in which the last writes of the old holder still
-   * reach it.
+   * A new replica grants a slot only after SWITCH, in which the last writes of the old leaseholder
+   * still reach it.
    */
   private boolean mayHaveGranted(int slot) {
     Placement placement = state.placement(slot);
@@ -353,7 +353,7 @@ public final class Leases implements SlotLeases {
     if (!slots.isEmpty()) {
       slots.and(slotsBeingWritten.get());
       if (!slots.isEmpty()) {
-        isAwaited = true; // by their next holder
+        isAwaited = true; // by their next leaseholder
       }
     }
     slots.or(wanted);

@@ -1,8 +1,8 @@
 /**
  * Leases: for each slot, at most one node at a time may coordinate writes and answer quorum reads
  * from its own copy (Gray and Cheriton, "Leases", 1989). A majority of the slot's replicas grants a
- * lease for {@link dev.rondo.cluster.lease.LeaseTimes#HELD_MILLIS}, and the holder renews it in
- * time.
+ * lease for {@link dev.rondo.cluster.lease.LeaseTimes#HELD_MILLIS}, and the leaseholder renews it
+ * in time.
  *
  * <pre>
  *   Leases --LeaseRequest--> GrantedLeases of each replica   (this node's own included)

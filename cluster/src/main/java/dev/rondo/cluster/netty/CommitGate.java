@@ -54,7 +54,7 @@ public final class CommitGate implements Runnable {
     private @Nullable StoreException failure;
   }
 
-  private final Committer committer;
+  private final StoreCommitter committer;
   private final Executor loop;
   private final Executor endOfIteration;
   private final long earlyBytes;
@@ -68,7 +68,8 @@ public final class CommitGate implements Runnable {
    * @param endOfIteration runs tasks there at the end of the current iteration
    * @param earlyBytes see {@link #handled}
    */
-  public CommitGate(Committer committer, Executor loop, Executor endOfIteration, long earlyBytes) {
+  public CommitGate(
+      StoreCommitter committer, Executor loop, Executor endOfIteration, long earlyBytes) {
     this.earlyBytes = earlyBytes;
     this.committer = committer;
     this.loop = loop;

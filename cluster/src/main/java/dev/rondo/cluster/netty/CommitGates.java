@@ -35,7 +35,7 @@ public final class CommitGates implements Iterations {
   /**
    * @param group all are {@link SingleThreadEventLoop}s, as is the gossip loop
    */
-  public CommitGates(EventLoopGroup group, EventLoop gossipLoop, Committer committer) {
+  public CommitGates(EventLoopGroup group, EventLoop gossipLoop, StoreCommitter committer) {
     List<EventLoop> all = new ArrayList<>();
     group.forEach(loop -> all.add((EventLoop) loop));
     this.loops = all.toArray(EventLoop[]::new);

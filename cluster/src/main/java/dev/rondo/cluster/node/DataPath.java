@@ -181,7 +181,7 @@ final class DataPath {
     fences.watch(fence, forwarded.run(batch, fence, replies));
   }
 
-  /** Renews leases and claims, and ends waits; called every 10 to 50 ms. */
+  /** Renews leases and locks, and ends waits; called every 10 to 50 ms. */
   void tick(long nowNanos) {
     cluster.renew();
     if (state.regions().exist()) {

@@ -31,7 +31,7 @@ import dev.rondo.cluster.region.Region;
 import dev.rondo.cluster.region.RegionProgress;
 import dev.rondo.cluster.region.Regions;
 import dev.rondo.cluster.region.ScopedKeyspace;
-import dev.rondo.cluster.relay.Detours;
+import dev.rondo.cluster.relay.RelayRoutes;
 import dev.rondo.cluster.relay.RelayService;
 import dev.rondo.cluster.relay.RelayingTransport;
 import dev.rondo.cluster.replica.Replica;
@@ -95,7 +95,7 @@ public final class Node implements Inbox {
   private final RelayingTransport transport;
   private final Requests requests;
   private final Timers timers;
-  private final Detours detours;
+  private final RelayRoutes relayRoutes;
   private final RingHolder rings;
   private final Membership membership;
   private final NodeState state;
@@ -229,7 +229,7 @@ public final class Node implements Inbox {
     this.state = new NodeState(self, rings, membership, newSlots, absences, delays);
     local.notesDeletions(state::isProvisional);
     this.shares = new ShareKeeper(settings.shares(), membership, delays, this::isInRing);
-    this.detours = new Detours(self, transport, requests, timers);
+    this.relayRoutes = new RelayRoutes(self, transport, requests, timers);
 
     for (int database = 0; database < settings.databases(); database++) {
       // every replica would drop a write whose number is lower than the last flush
@@ -430,7 +430,7 @@ public final class Node implements Inbox {
         });
     every(TICK_MILLIS, this::tick);
     every(DelayProbe.TICK_MILLIS, shares::tick);
-    every(Detours.TICK_MILLIS, () -> detours.tick(membership.view()));
+    every(RelayRoutes.TICK_MILLIS, () -> relayRoutes.tick(membership.view()));
   }
 
   /** Notifies the members that this node should get no more clients and slots. It serves on. */

@@ -141,7 +141,7 @@ final class Scope {
     clean.tick();
   }
 
-  /** Renews claims, and ends waits; called as often, in any case. */
+  /** Renews locks, and ends waits; called as often, in any case. */
   void tick(long nowNanos) {
     unconfirmed.tick(nowNanos);
     writes.tick(nowNanos);

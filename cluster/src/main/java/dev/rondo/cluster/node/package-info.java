@@ -5,7 +5,7 @@
  *   transport -> Node -> Membership  gossip; with the ring it makes the NodeState that all parts read
  *                     -> DataPath    forwarded commands, leases, reads and writes, hints
  *                     -> RingPart    the node's own state, and changes of the ring
- *                     -> AntiEntropy, Recovery, ClockComparison, Detours around dead links
+ *                     -> AntiEntropy, Recovery, ClockComparison, RelayRoutes around dead links
  * </pre>
  *
  * <p>In this module it may use {@code antientropy}, {@code clone}, {@code flush}, {@code forward},

@@ -5,9 +5,9 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.transport.NodeAddress;
-import dev.rondo.storage.version.Mark;
 import dev.rondo.storage.version.ReservedActors;
 import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.WriteIntent;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -86,7 +86,7 @@ public interface ClusterState {
   }
 
   /** The write intent of a row that this scope {@link #decides}; null for none. */
-  default @Nullable Mark intentOf(VectorClock version) {
+  default @Nullable WriteIntent intentOf(VectorClock version) {
     return version.size() < 2 ? null : version.version().intent(this::decides);
   }
 
@@ -294,11 +294,11 @@ public interface ClusterState {
   }
 
   /**
-   * Whether the copy of a lease's holder is as good as the answers that a read needs: a majority,
-   * but not a single replica, which needs no lease. With several data centres, writes at LOCAL
-   * levels have other leases, so levels that take the data centres into account ask the replicas.
+   * Whether the leaseholder's copy is as good as the answers that a read needs: a majority, but not
+   * a single replica, which needs no lease. With several data centres, writes at LOCAL levels have
+   * other leases, so levels that take the data centres into account ask the replicas.
    */
-  default boolean isAnsweredByHolder(Level level, List<NodeId> replicas) {
+  default boolean isAnsweredByLeaseholder(Level level, List<NodeId> replicas) {
     int required = level.required(replicas.size());
     return required > 1
         && required <= replicas.size() / 2 + 1
@@ -312,7 +312,7 @@ public interface ClusterState {
    * another data centre.
    */
   default @Nullable NodeId readCoordinator(int slot, Level level) {
-    if (!isAnsweredByHolder(level, replicas(slot))) {
+    if (!isAnsweredByLeaseholder(level, replicas(slot))) {
       return null;
     }
     NodeId coordinator = writeCoordinator(slot, level);

@@ -27,16 +27,17 @@ public abstract class LeasedState implements ClusterState {
     return recovering.getAsBoolean();
   }
 
-  /** The holder of the slot's lease, if this node knows it, and otherwise the usual one. */
+  /** The slot's leaseholder, if this node knows it, and otherwise the usual one. */
   @Override
   public final @Nullable NodeId writeCoordinator(int slot, Level level) {
     ClusterState scope = scopeOf(level);
     if (scope != this) {
       return scope.writeCoordinator(slot, level);
     }
-    NodeId holder = leases.holder(slot);
-    boolean isOfLevel = holder != null && isLive(holder) && (!level.isLocal() || isNear(holder));
-    return isOfLevel ? holder : ClusterState.super.writeCoordinator(slot, level);
+    NodeId leaseholder = leases.leaseholder(slot);
+    boolean isOfLevel =
+        leaseholder != null && isLive(leaseholder) && (!level.isLocal() || isNear(leaseholder));
+    return isOfLevel ? leaseholder : ClusterState.super.writeCoordinator(slot, level);
   }
 
   /** An up-to-date slot needs no clock here, because the read checks the lease itself. */
@@ -46,7 +47,7 @@ public abstract class LeasedState implements ClusterState {
     if (scope != this) {
       return scope.readCoordinator(slot, level);
     }
-    return leases.isUpToDate(slot) && isAnsweredByHolder(level, replicas(slot))
+    return leases.isUpToDate(slot) && isAnsweredByLeaseholder(level, replicas(slot))
         ? self()
         : ClusterState.super.readCoordinator(slot, level);
   }

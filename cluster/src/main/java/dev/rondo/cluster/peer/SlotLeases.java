@@ -63,7 +63,7 @@ public interface SlotLeases {
         public void writtenWithoutLease(int slot) {}
 
         @Override
-        public @Nullable NodeId holder(int slot) {
+        public @Nullable NodeId leaseholder(int slot) {
           return null;
         }
 
@@ -81,7 +81,7 @@ public interface SlotLeases {
   /**
    * A lease that this node holds.
    *
-   * @param number a hybrid time; the next holder's number is higher than {@code lastTime}
+   * @param number a hybrid time; the next leaseholder's number is higher than {@code lastTime}
    * @param lastTime the last hybrid time that its writes may have
    */
   record Lease(long number, long lastTime) {}
@@ -119,8 +119,8 @@ public interface SlotLeases {
 
   /**
    * The term in which this node holds a slot: a hybrid time since which no other node can have held
-   * it. The ballots of former holders are lower. The lease may have run out, and not be renewed
-   * yet.
+   * it. The ballots of former leaseholders are lower. The lease may have run out, and not be
+   * renewed yet.
    */
   long term(int slot);
 
@@ -147,7 +147,7 @@ public interface SlotLeases {
   void writtenWithoutLease(int slot);
 
   /** The node that holds the lease of a slot, as far as this node knows as one of its replicas. */
-  @Nullable NodeId holder(int slot);
+  @Nullable NodeId leaseholder(int slot);
 
   /**
    * The last term that this node has granted as a replica of a slot, or a later hybrid time. It is

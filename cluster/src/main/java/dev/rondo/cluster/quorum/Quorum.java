@@ -49,7 +49,7 @@ public final class Quorum {
     return wasMissing;
   }
 
-  /** As the other method, with the replica's own data centre. */
+  /** Counts a replica's answer for its own data centre. */
   public boolean answered(NodeId replica, ClusterState state) {
     boolean isAnywhere =
         parts.size() == 1 && parts.get(0).dataCentre().equals(Requirement.ANYWHERE);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Uses answers of replicas that arrive after a read was answered. A stale replica receives the
  * reader's result. If a replica has a newer entry, the replicas that answered before receive it. No
- * client waits for this, and nothing is repeated: the next read that finds a difference repairs it.
+ * client waits for this, and nothing is retried: the next read that finds a difference repairs it.
  */
 final class LateAnswers {
   private final ReplicaClient client;

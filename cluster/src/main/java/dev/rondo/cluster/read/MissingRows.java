@@ -7,8 +7,8 @@ import dev.rondo.cluster.replica.Replica;
 
 /**
  * Decides when the absence of a row is written back as a tombstone: rule 5 of {@code
- * cluster/WRITES.md}. A former holder may have a failed write of the key, and the tombstone keeps
- * that from taking effect after the reply. Most misses need none, so that they stay cheap.
+ * cluster/WRITES.md}. A former leaseholder may have a failed write of the key, and the tombstone
+ * keeps that from taking effect after the reply. Most misses need none, so that they stay cheap.
  */
 public final class MissingRows {
   /** Clients check the outcome of a failed write soon after the failover that it preceded. */

@@ -25,14 +25,14 @@ import org.jspecify.annotations.Nullable;
 final class ReadOperation implements ReadProgress.Facts, ReadProgress.Actions {
   /** The end of the operation. */
   interface Ended extends Completion<@Nullable Entry> {
-    /** Whether it may be repeated with {@link #again}. */
-    boolean mayRepeat();
+    /** Whether it may be retried with {@link #again}. */
+    boolean mayRetry();
 
-    /** Repeats the operation soon. */
+    /** Retries the operation soon. */
     void again();
 
-    /** Asks the holder, because the {@link TermCheck} has refused the result. */
-    void askHolder();
+    /** Asks the leaseholder, because the {@link TermCheck} has refused the result. */
+    void askLeaseholder();
   }
 
   private final ReplicaClient client;
@@ -104,8 +104,8 @@ final class ReadOperation implements ReadProgress.Facts, ReadProgress.Actions {
   }
 
   @Override
-  public boolean mayRepeat() {
-    return done.mayRepeat();
+  public boolean mayRetry() {
+    return done.mayRetry();
   }
 
   // The actions.
@@ -195,13 +195,13 @@ final class ReadOperation implements ReadProgress.Facts, ReadProgress.Actions {
   }
 
   @Override
-  public void repeat() {
+  public void retry() {
     done.again();
   }
 
   @Override
-  public void askHolder() {
-    done.askHolder();
+  public void askLeaseholder() {
+    done.askLeaseholder();
   }
 
   @Override

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * compared, and if all agree it is read again, and returned if it has not changed. While it is
  * being written, versions differ for the moment in which a delta is in flight. Then a {@link
  * LargeRead} finishes the operation. If the collection is too small for ranges, the operation is
- * repeated a little later, before whole entries are fetched.
+ * retried a little later, before whole entries are fetched.
  *
  * <p>If a reply takes longer than usual for its node, or does not come, one more replica is asked,
  * within the budgets for that.
@@ -53,7 +53,7 @@ final class ReadProgress extends StateMachine<ReadProgress.Actions> {
     /** Whether a loaded entry is exchanged in ranges. */
     boolean isLarge(Entry stored);
 
-    boolean mayRepeat();
+    boolean mayRetry();
   }
 
   /** The four steps lead to {@link #stepFailed} if they fail. */
@@ -80,9 +80,9 @@ final class ReadProgress extends StateMachine<ReadProgress.Actions> {
 
     void reply(@Nullable Entry result);
 
-    void repeat();
+    void retry();
 
-    void askHolder();
+    void askLeaseholder();
 
     void fail(int missingAnswers);
   }
@@ -226,8 +226,8 @@ final class ReadProgress extends StateMachine<ReadProgress.Actions> {
       takeAgreed();
     } else if (isLarge) {
       readLarge();
-    } else if (isHere() && facts.mayRepeat()) {
-      repeat();
+    } else if (isHere() && facts.mayRetry()) {
+      retry();
     } else {
       reconcile();
     }
@@ -242,11 +242,11 @@ final class ReadProgress extends StateMachine<ReadProgress.Actions> {
             .map(Answer::stored)
             .orElse(null);
     if (offer == null) {
-      repeat();
+      retry();
     } else if (facts.allows(offer)) {
       succeed(offer);
     } else {
-      askHolder();
+      askLeaseholder();
     }
   }
 
@@ -254,7 +254,7 @@ final class ReadProgress extends StateMachine<ReadProgress.Actions> {
     Entry loaded = mergeOfLoaded();
     Entry agreed = loaded != null ? loaded : anyAnswer();
     if (!facts.allows(agreed)) {
-      askHolder();
+      askLeaseholder();
     } else if (isHere()) {
       phase = Phase.READING_HERE;
       act(Actions::readHere);
@@ -294,7 +294,7 @@ final class ReadProgress extends StateMachine<ReadProgress.Actions> {
     } else if (isLarge) {
       readLarge();
     } else {
-      repeat();
+      retry();
     }
   }
 
@@ -303,9 +303,9 @@ final class ReadProgress extends StateMachine<ReadProgress.Actions> {
    */
   void stepFailed(boolean isUncertain) {
     if (isUncertain) {
-      askHolder();
+      askLeaseholder();
     } else if (phase == Phase.READING_LARGE) {
-      repeat();
+      retry();
     } else {
       fail(1);
     }
@@ -319,16 +319,16 @@ final class ReadProgress extends StateMachine<ReadProgress.Actions> {
     }
   }
 
-  private void repeat() {
-    if (facts.mayRepeat()) {
-      end(Actions::repeat);
+  private void retry() {
+    if (facts.mayRetry()) {
+      end(Actions::retry);
     } else {
       fail(1);
     }
   }
 
-  private void askHolder() {
-    end(Actions::askHolder);
+  private void askLeaseholder() {
+    end(Actions::askLeaseholder);
   }
 
   private void fail(int missingAnswers) {

@@ -28,15 +28,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads keys as they are stored, with tombstones and expired entries. The node that holds the lease
- * of a slot answers from its own copy; any other node asks R replicas, and the holder if their
- * answers are uncertain. A read changes nothing, so it is repeated after a failure as long as it
- * may succeed. Thread-safe.
+ * of a slot answers from its own copy; any other node asks R replicas, and the leaseholder if their
+ * answers are uncertain. A read changes nothing, so it is retried after a failure as long as it may
+ * succeed. Thread-safe.
  */
 public final class Reads {
   private static final int ATTEMPTS = 3;
 
   /** After 1, 2, 4, ... 64 milliseconds. */
-  private static final int MAX_REPETITIONS = 7;
+  private static final int MAX_RETRIES = 7;
 
   private final ClusterState state;
   private final Replica local;
@@ -45,7 +45,7 @@ public final class Reads {
   private final ReplicaClient client;
   private final ReplicaAvailability availability;
   private final SlotLeases leases;
-  private final HolderReads holder;
+  private final LeaseholderReads leaseholder;
   private final ExtraReads extraReads;
   private final WaitPolicy waitPolicy;
 
@@ -57,7 +57,7 @@ public final class Reads {
       ReplicaClient client,
       ReplicaAvailability availability,
       SlotLeases leases,
-      HolderReads holder,
+      LeaseholderReads leaseholder,
       RequestSettings settings,
       WaitPolicy waitPolicy) {
     this.state = state;
@@ -67,7 +67,7 @@ public final class Reads {
     this.client = client;
     this.availability = availability;
     this.leases = leases;
-    this.holder = holder;
+    this.leaseholder = leaseholder;
     this.extraReads = ExtraReads.of(settings);
     this.waitPolicy = waitPolicy;
   }
@@ -77,13 +77,14 @@ public final class Reads {
    *
    * @param needsElements whether the contents are needed, or only the version
    * @param needsLarge whether that holds for a large collection, too
-   * @param returnsMark whether the holder returns a marked version at once, even an unconfirmed one
+   * @param returnsIntent whether the leaseholder returns a version with a write intent at once,
+   *     even an unconfirmed one
    */
   public record Request(
       Key key,
       boolean needsElements,
       boolean needsLarge,
-      boolean returnsMark,
+      boolean returnsIntent,
       Level level,
       long deadlineNanos) {
 
@@ -96,8 +97,8 @@ public final class Reads {
       return new Request(key, true, false, false, level, deadlineNanos);
     }
 
-    /** A read of the version that does not wait for the end of a mark. */
-    public static Request ofVersionOrMark(Key key, Level level, long deadlineNanos) {
+    /** A read of the version that does not wait for the end of a write intent. */
+    public static Request ofVersionOrIntent(Key key, Level level, long deadlineNanos) {
       return new Request(key, false, true, true, level, deadlineNanos);
     }
 
@@ -105,7 +106,9 @@ public final class Reads {
       return key.slot();
     }
 
-    /** Whether no failed write may take effect after it, so that only the holder can answer. */
+    /**
+     * Whether no failed write may take effect after it, so that only the leaseholder can answer.
+     */
     boolean isFinal() {
       return level.isSerial();
     }
@@ -123,10 +126,10 @@ public final class Reads {
 
   /**
    * For how long no write has taken effect in any of some keys, which were just read. Only their
-   * holder knows that; any other node returns 0.
+   * leaseholder knows that; any other node returns 0.
    */
   public long ageNanos(List<Key> keys) {
-    return holder.ageNanos(keys);
+    return leaseholder.ageNanos(keys);
   }
 
   /** Refuses a row that has expired by some of the nodes' clocks and not by others. */
@@ -149,7 +152,7 @@ public final class Reads {
   }
 
   /** Reads this node's copy once it holds the slot's lease; fails if another node should. */
-  public void readAsHolder(Request request, Completion<@Nullable Entry> done) {
+  public void readAsLeaseholder(Request request, Completion<@Nullable Entry> done) {
     RequestBarrier barrier = local.barrier();
     if (barrier == null) {
       readHere(request, done);
@@ -168,9 +171,9 @@ public final class Reads {
 
   private void readHere(Request request, Completion<@Nullable Entry> done) {
     if (leases.held(request.slot()) != null) {
-      holder.read(request, done);
+      leaseholder.read(request, done);
     } else {
-      holder.awaitAndRead(request, done);
+      leaseholder.awaitAndRead(request, done);
     }
   }
 
@@ -232,16 +235,18 @@ public final class Reads {
     private final Completion<@Nullable Entry> done;
     private int attempts = 1;
 
-    /** How often it was repeated because a large collection was being written. */
-    private int repetitions;
+    /** How often it was retried because a large collection was being written. */
+    private int retries;
 
     /** Null until the replicas are asked. */
     private @Nullable TermCheck termCheck;
 
-    private long holderPauseMillis = 1;
+    private long leaseholderPauseMillis = 1;
 
-    /** Whether the holder has named the version, whose contents the replicas are to provide. */
-    private boolean hasHolderAnswered;
+    /**
+     * Whether the leaseholder has named the version, whose contents the replicas are to provide.
+     */
+    private boolean hasLeaseholderAnswered;
 
     Read(Request request, boolean usesLeases, Completion<@Nullable Entry> done) {
       this.request = request;
@@ -262,15 +267,16 @@ public final class Reads {
       if (usesLeases
           && !state.awaitsOtherRegions()
           && leases.term(request.slot()) != SlotLeases.NO_TERM
-          && state.isAnsweredByHolder(request.level(), state.replicas(request.slot()))) {
+          && state.isAnsweredByLeaseholder(request.level(), state.replicas(request.slot()))) {
         // the lease may have ended, or another node may be able to read what this one cannot
-        holder.read(request, Completions.orElseOn(Throwable.class, done, this::failedAsHolder));
+        leaseholder.read(
+            request, Completions.orElseOn(Throwable.class, done, this::failedAsLeaseholder));
       } else {
         askReplicas();
       }
     }
 
-    private void failedAsHolder(Throwable cause) {
+    private void failedAsLeaseholder(Throwable cause) {
       if (hasTimeFor(0)) {
         askReplicas();
       } else {
@@ -288,7 +294,7 @@ public final class Reads {
         return TermCheck.Scope.NONE;
       }
       if (replicas.size() == 1) {
-        return TermCheck.Scope.MARKED;
+        return TermCheck.Scope.WITH_INTENT;
       }
       if (state.isSwitching(request.slot())) {
         List<NodeId> all = bothRings();
@@ -296,7 +302,7 @@ public final class Reads {
           return TermCheck.Scope.UNANIMOUS; // no node holds the lease
         }
       }
-      return state.isAnsweredByHolder(level, replicas)
+      return state.isAnsweredByLeaseholder(level, replicas)
           ? TermCheck.Scope.ALL
           : TermCheck.Scope.LEASED;
     }
@@ -325,8 +331,8 @@ public final class Reads {
         }
         return;
       }
-      if (request.isFinal() && scope == TermCheck.Scope.ALL && !hasHolderAnswered) {
-        askHolder();
+      if (request.isFinal() && scope == TermCheck.Scope.ALL && !hasLeaseholderAnswered) {
+        askLeaseholder();
         return;
       }
       if (requirement.total() > 1) {
@@ -344,7 +350,7 @@ public final class Reads {
             request.key(),
             request.needsElements(),
             Completions.orElse(
-                scope == TermCheck.Scope.NONE ? done : unlessMarked(), operation::start));
+                scope == TermCheck.Scope.NONE ? done : unlessIntent(), operation::start));
       } else {
         operation.start();
       }
@@ -357,12 +363,12 @@ public final class Reads {
       return termCheck;
     }
 
-    private Completion<@Nullable Entry> unlessMarked() {
+    private Completion<@Nullable Entry> unlessIntent() {
       return Completions.<@Nullable Entry>then(
           done,
           stored -> {
             if (stored != null && state.intentOf(stored.clock()) != null) {
-              askHolder();
+              askLeaseholder();
             } else {
               success(stored);
             }
@@ -386,30 +392,30 @@ public final class Reads {
     }
 
     @Override
-    public boolean mayRepeat() {
-      return repetitions < MAX_REPETITIONS;
+    public boolean mayRetry() {
+      return retries < MAX_RETRIES;
     }
 
     @Override
     public void again() {
-      timers.later(1L << repetitions++, this::attempt);
+      timers.later(1L << retries++, this::attempt);
     }
 
     @Override
-    public void askHolder() {
+    public void askLeaseholder() {
       NodeId node = state.writeCoordinator(request.slot());
       if (termCheck != null && termCheck.isDisputed()) {
         done.failure(new ExpiryDoubt.DisputedException());
       } else if (node == null || state.isSwitching(request.slot()) || done.isAbandoned()) {
         attemptLater();
       } else if (node.equals(state.self())) {
-        readAsHolder(request, Completions.orElse(done, this::attemptLater));
+        readAsLeaseholder(request, Completions.orElse(done, this::attemptLater));
       } else {
-        askOtherHolder(node);
+        askOtherLeaseholder(node);
       }
     }
 
-    private void askOtherHolder(NodeId node) {
+    private void askOtherLeaseholder(NodeId node) {
       boolean isReplica = state.replicas(request.slot()).contains(state.self());
 
       ReadKind kind = request.needsElements() ? request.contents(isReplica) : ReadKind.VERSION;
@@ -421,7 +427,7 @@ public final class Reads {
                 if (stored == null || stored.isLoaded() || takesVersion) {
                   success(stored);
                 } else {
-                  hasHolderAnswered = true;
+                  hasLeaseholderAnswered = true;
                   termCheck().confirmed(Entry.clockOf(stored));
                   attemptLater();
                 }
@@ -431,8 +437,8 @@ public final class Reads {
     }
 
     private void attemptLater() {
-      long millis = holderPauseMillis;
-      holderPauseMillis = Math.min(2 * millis, WaitPolicy.RECHECK_MILLIS);
+      long millis = leaseholderPauseMillis;
+      leaseholderPauseMillis = Math.min(2 * millis, WaitPolicy.RECHECK_MILLIS);
       if (hasTimeFor(millis)) {
         timers.later(millis, this::attempt);
       } else {

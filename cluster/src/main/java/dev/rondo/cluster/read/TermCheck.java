@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether a node without the lease may return the version that a majority has. Each of
  * these replicas names the last term that it granted. If none is later than the version's ballot,
- * every later holder will build on that version. Otherwise only the holder can answer; so it is
- * with an entry that has expired, because the holder may be renewing it, and with a marked one.
+ * every later leaseholder will build on that version. Otherwise only the leaseholder can answer; so
+ * it is with an entry that has expired, because the leaseholder may be renewing it, and with one
+ * that has a write intent.
  *
  * <p>One object serves all attempts of a read. Thread-safe.
  */
@@ -33,10 +34,10 @@ final class TermCheck {
   enum Scope {
     /** None, as in Dynamo. */
     NONE,
-    /** Only marked ones, because the key has a single replica. */
-    MARKED,
+    /** Only those with a write intent, because the key has a single replica. */
+    WITH_INTENT,
 
-    /** Leased versions: the level also promises weak writes that the holder may not have. */
+    /** Leased versions: the level also promises weak writes that the leaseholder may not have. */
     LEASED,
     ALL,
     /**
@@ -46,7 +47,7 @@ final class TermCheck {
     UNANIMOUS
   }
 
-  /** Only the holder can answer. */
+  /** Only the leaseholder can answer. */
   static final class UncertainException extends ClusterException {
     private static final long serialVersionUID = 1L;
 
@@ -72,7 +73,7 @@ final class TermCheck {
   @GuardedBy("this")
   private boolean isDisputed;
 
-  /** What the holder has answered since the read began; null for nothing. */
+  /** What the leaseholder has answered since the read began; null for nothing. */
   @GuardedBy("this")
   private @Nullable VectorClock confirmed;
 
@@ -102,7 +103,7 @@ final class TermCheck {
     }
   }
 
-  /** The holder has answered with a version, but without the contents that are needed. */
+  /** The leaseholder has answered with a version, but without the contents that are needed. */
   synchronized void confirmed(VectorClock version) {
     confirmed = version;
   }
@@ -114,7 +115,7 @@ final class TermCheck {
 
   /** Whether a version with which all replicas that were asked have answered may be the result. */
   synchronized boolean allows(@Nullable Entry version) {
-    return (scope == Scope.UNANIMOUS && version != null && isLive(version) && !isMarked(version))
+    return (scope == Scope.UNANIMOUS && version != null && isLive(version) && !hasIntent(version))
         || isCertain(version);
   }
 
@@ -122,8 +123,8 @@ final class TermCheck {
     if (version == null || scope == Scope.NONE || Objects.equals(version.clock(), confirmed)) {
       return true;
     }
-    if (isMarked(version) || scope == Scope.MARKED) {
-      return !isMarked(version);
+    if (hasIntent(version) || scope == Scope.WITH_INTENT) {
+      return !hasIntent(version);
     }
 
     isDisputed = client.local().expiryDoubt().concerns(version, client.local().nowMillis());
@@ -136,7 +137,7 @@ final class TermCheck {
     return ballot >= lastTerm && isLive(version);
   }
 
-  private boolean isMarked(Entry version) {
+  private boolean hasIntent(Entry version) {
     return state.intentOf(version.clock()) != null;
   }
 

@@ -36,7 +36,7 @@ final class ContactHistory {
 
   final Map<NodeId, Row> rows = new TreeMap<>();
 
-  /** Where the node listened for other nodes; null in a new ledger. */
+  /** Where the node listened for other nodes; null in a new history. */
   @Nullable NodeAddress address;
 
   /** Whether a member has proven that the disk went back, and the recovery has not ended. */
@@ -83,15 +83,15 @@ final class ContactHistory {
       throw new IllegalArgumentException("a wrong checksum or version");
     }
     ByteBuffer in = ByteBuffer.wrap(file, 1, end - 1);
-    ContactHistory ledger = new ContactHistory();
+    ContactHistory history = new ContactHistory();
     try {
-      ledger.wentBack = in.get() != 0;
+      history.wentBack = in.get() != 0;
       byte[] where = new byte[Short.toUnsignedInt(in.getShort())];
       in.get(where);
-      ledger.address =
+      history.address =
           where.length == 0 ? null : NodeAddress.parse(new String(where, StandardCharsets.UTF_8));
       while (in.hasRemaining()) {
-        Row row = ledger.of(new NodeId(in.getLong()));
+        Row row = history.of(new NodeId(in.getLong()));
         row.told = in.getLong();
         row.heard = in.getLong();
         row.isUnmerged = in.get() != 0;
@@ -99,6 +99,6 @@ final class ContactHistory {
     } catch (BufferUnderflowException tooShort) {
       throw new IllegalArgumentException("it is cut short", tooShort);
     }
-    return ledger;
+    return history;
   }
 }

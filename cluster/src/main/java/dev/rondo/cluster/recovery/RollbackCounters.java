@@ -22,7 +22,7 @@ final class RollbackCounters {
 
   private final StateFile file;
   private final Store store;
-  private final ContactHistory ledger;
+  private final ContactHistory history;
 
   /** The counters to send: those of the last save that has ended. */
   private Map<NodeId, Long> durable;
@@ -37,7 +37,7 @@ final class RollbackCounters {
   RollbackCounters(StateFile file, Store store) {
     this.file = file;
     this.store = store;
-    this.ledger = load(file);
+    this.history = load(file);
     this.durable = told();
   }
 
@@ -57,7 +57,7 @@ final class RollbackCounters {
 
   private Map<NodeId, Long> told() {
     Map<NodeId, Long> told = new HashMap<>();
-    ledger.rows.forEach((member, row) -> told.put(member, row.told));
+    history.rows.forEach((member, row) -> told.put(member, row.told));
     return told;
   }
 
@@ -67,7 +67,7 @@ final class RollbackCounters {
 
   /** Notes a member's counter, and returns the highest one that it has ever sent. */
   synchronized long hear(NodeId member, long counter) {
-    ContactHistory.Row row = ledger.of(member);
+    ContactHistory.Row row = history.of(member);
     isChanged |= counter > row.heard;
     row.heard = Math.max(row.heard, counter);
     return row.heard;
@@ -75,44 +75,44 @@ final class RollbackCounters {
 
   /** Whether a member knows a counter that this disk has never had. */
   synchronized boolean isUnknown(NodeId member, long counter) {
-    return counter > ledger.of(member).told;
+    return counter > history.of(member).told;
   }
 
   /** The next counter for a member will be higher than the one that it knows. */
   synchronized void raise(NodeId member, long known) {
-    ContactHistory.Row row = ledger.of(member);
+    ContactHistory.Row row = history.of(member);
     isChanged |= known >= row.told;
     row.told = Math.max(row.told, known + 1);
   }
 
   /** Where the directory was last used; null if that is unknown. */
   synchronized @Nullable NodeAddress address() {
-    return ledger.address;
+    return history.address;
   }
 
   synchronized void address(NodeAddress present) {
-    isChanged |= !present.equals(ledger.address);
-    ledger.address = present;
+    isChanged |= !present.equals(history.address);
+    history.address = present;
   }
 
   /** See {@link ContactHistory#wentBack}. */
   synchronized boolean wentBack() {
-    return ledger.wentBack;
+    return history.wentBack;
   }
 
   synchronized void wentBack(boolean value) {
-    isChanged |= value != ledger.wentBack;
-    ledger.wentBack = value;
+    isChanged |= value != history.wentBack;
+    history.wentBack = value;
   }
 
   /** See {@link ContactHistory.Row#isUnmerged}. */
   synchronized boolean hasUnmerged() {
-    return ledger.rows.values().stream().anyMatch(row -> row.isUnmerged);
+    return history.rows.values().stream().anyMatch(row -> row.isUnmerged);
   }
 
   synchronized void clearUnmerged() {
     isChanged |= hasUnmerged();
-    ledger.rows.values().forEach(row -> row.isUnmerged = false);
+    history.rows.values().forEach(row -> row.isUnmerged = false);
   }
 
   /** Begins to save the changes, unless there are none or a save is in progress. */
@@ -124,7 +124,7 @@ final class RollbackCounters {
       }
       isChanged = false;
       isSaving = true;
-      ledger.limitTo(members);
+      history.limitTo(members);
     }
     store.execute(this::write, Completions.of(this::saved, this::failed));
     return true;
@@ -142,7 +142,7 @@ final class RollbackCounters {
       byte[] bytes;
       Map<NodeId, Long> saved;
       synchronized (this) {
-        bytes = ledger.encode();
+        bytes = history.encode();
         saved = told();
       }
       file.save(bytes);

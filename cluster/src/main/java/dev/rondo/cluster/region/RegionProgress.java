@@ -32,7 +32,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Knows up to which time this region has the writes of the others, and whether it may serve. It
- * asks all members twice a second, and closes the gaps that a {@link Watermark} finds. Thread-safe.
+ * asks all members twice a second, and closes the gaps that a {@link RegionWatermark} finds.
+ * Thread-safe.
  */
 public final class RegionProgress {
   private static final Logger LOG = LoggerFactory.getLogger(RegionProgress.class);
@@ -73,7 +74,7 @@ public final class RegionProgress {
   private volatile boolean isServing;
 
   @GuardedBy("this")
-  private final Map<Integer, Watermark> watermarks = new HashMap<>();
+  private final Map<Integer, RegionWatermark> watermarks = new HashMap<>();
 
   /** The regions with which a comparison is in progress. */
   @GuardedBy("this")
@@ -119,7 +120,7 @@ public final class RegionProgress {
     OptionalLong upTo =
         state.live(state.regions().nodes()).stream()
             .mapToLong(node -> upToMillis(node, region))
-            .filter(each -> each != Watermark.UNKNOWN)
+            .filter(each -> each != RegionWatermark.UNKNOWN)
             .min();
     return new RegionLag(
         region,
@@ -135,17 +136,17 @@ public final class RegionProgress {
     }
     Report report = peers.get(node);
     return report == null
-        ? Watermark.UNKNOWN
+        ? RegionWatermark.UNKNOWN
         : report.progress().lags().stream()
             .filter(lag -> lag.region() == region.number())
             .map(lag -> report.askedMillis() - lag.millis())
             .findAny()
-            .orElse(Watermark.UNKNOWN);
+            .orElse(RegionWatermark.UNKNOWN);
   }
 
   @GuardedBy("this")
-  private Watermark watermarkOf(Region region) {
-    return watermarks.computeIfAbsent(region.number(), first -> new Watermark());
+  private RegionWatermark watermarkOf(Region region) {
+    return watermarks.computeIfAbsent(region.number(), first -> new RegionWatermark());
   }
 
   private long now() {
@@ -211,10 +212,10 @@ public final class RegionProgress {
     List<Runnable> steps = new ArrayList<>();
 
     for (Region region : regions.others()) {
-      Watermark watermark = watermarkOf(region);
+      RegionWatermark watermark = watermarkOf(region);
       watermark.follow(region.nodes());
       // its own region's hints come first, so that they need not cross the WAN
-      Watermark.Comparison due = state.isCaughtUp(state.self()) ? watermark.due(now()) : null;
+      RegionWatermark.Comparison due = state.isCaughtUp(state.self()) ? watermark.due(now()) : null;
       if (due != null && comparing.add(region.number())) {
         steps.add(
             () ->
@@ -238,7 +239,7 @@ public final class RegionProgress {
     }
     List<NodeId> behind =
         state.live(state.regions().nodes()).stream()
-            .filter(node -> upToMillis(node, region) == Watermark.UNKNOWN)
+            .filter(node -> upToMillis(node, region) == RegionWatermark.UNKNOWN)
             .toList();
     return behind.stream().noneMatch(state::isCaughtUp)
         && IntStream.range(0, Slots.COUNT)
@@ -257,7 +258,7 @@ public final class RegionProgress {
   }
 
   private synchronized void compared(
-      Region region, Watermark.Comparison comparison, boolean isComplete) {
+      Region region, RegionWatermark.Comparison comparison, boolean isComplete) {
     comparing.remove(region.number());
     if (isComplete) {
       watermarkOf(region).compared(comparison);
@@ -269,7 +270,7 @@ public final class RegionProgress {
     List<Lag> lags = new ArrayList<>();
     for (Region region : regions.others()) {
       long upTo = watermarkOf(region).upToMillis();
-      if (upTo != Watermark.UNKNOWN) {
+      if (upTo != RegionWatermark.UNKNOWN) {
         lags.add(new Lag(region.number(), now() - upTo));
       }
     }

@@ -18,8 +18,8 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends each message on the path that {@link Detours} has chosen for its node, and records for that
- * class which nodes answer. Thread-safe.
+ * Sends each message on the path that {@link RelayRoutes} has chosen for its node, and records for
+ * that class which nodes answer. Thread-safe.
  */
 public final class RelayingTransport implements Transport {
   private static final long NANOS_PER_MILLI = 1_000_000;

@@ -1,6 +1,6 @@
 /**
  * Sends messages through a third node while the direct link between two live nodes is broken.
- * {@code Detours} chooses that node, {@code RelayingTransport} sends to it, and its {@code
+ * {@code RelayRoutes} chooses that node, {@code RelayingTransport} sends to it, and its {@code
  * RelayService} passes the messages on.
  *
  * <p>If both suspected each other, they would disagree with all other nodes about the coordinators.

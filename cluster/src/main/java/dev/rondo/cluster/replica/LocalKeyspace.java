@@ -1,9 +1,9 @@
 package dev.rondo.cluster.replica;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.KeyLocks;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.LargeValues;
 import dev.rondo.cluster.keyspace.Level;
@@ -31,17 +31,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class LocalKeyspace implements Keyspace {
 
-  /** A single node has only optimistic claims, for which writes wait without a deadline. */
+  /** A single node has only optimistic locks, for which writes wait without a deadline. */
   private static final long NO_DEADLINE = 0;
 
   private final Replica replica;
   private final Store store;
-  private final Claims claims;
+  private final KeyLocks locks;
 
   LocalKeyspace(Replica replica) {
     this.replica = replica;
     this.store = replica.store();
-    this.claims = replica.claims();
+    this.locks = replica.locks();
   }
 
   @Override
@@ -102,8 +102,8 @@ final class LocalKeyspace implements Keyspace {
       new SingleWrite<T>(replica, SingleWrite.Kind.LOCAL, key, write, update.origin(), done) {
         @Override
         void fail(Throwable cause) {
-          claims
-              .repeating(done, NO_DEADLINE, then -> update(key, consistency, update, then))
+          locks
+              .retrying(done, NO_DEADLINE, then -> update(key, consistency, update, then))
               .failure(cause);
         }
       }.start();
@@ -144,7 +144,7 @@ final class LocalKeyspace implements Keyspace {
                     work)
                 .run(work);
     Completion<T> last =
-        claims.repeating(done, NO_DEADLINE, then -> transactLocally(keys, work, then));
+        locks.retrying(done, NO_DEADLINE, then -> transactLocally(keys, work, then));
     new RowTransaction<>(replica, keys, run, work.origin(), last)
         .restartable(work.isRestartable())
         .start();
@@ -185,8 +185,8 @@ final class LocalKeyspace implements Keyspace {
   }
 
   @Override
-  public Claims.Claim openClaim() {
-    return claims.open();
+  public KeyLocks.KeyLock openLock() {
+    return locks.open();
   }
 
   @Override

@@ -2,7 +2,7 @@ package dev.rondo.cluster.replica;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.keyspace.Claims;
+import dev.rondo.cluster.keyspace.KeyLocks;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.RangeDifference;
@@ -50,7 +50,7 @@ final class RangeMerge {
   private final OwnCopy own;
   private RangeSource source;
   private @Nullable Draft draft;
-  private Claims.@Nullable Claim claim;
+  private KeyLocks.@Nullable KeyLock lock;
 
   /** What was merged into the draft so far. */
   private Entry built = ABSENT;
@@ -225,8 +225,8 @@ final class RangeMerge {
                 () -> {
                   if (round > 1) {
                     // this node's clients would always be one write ahead
-                    claim = claim == null ? replica.claims().open() : claim;
-                    claim.add(List.of(key)); // another merge may have had it in the round before
+                    lock = lock == null ? replica.locks().open() : lock;
+                    lock.add(List.of(key)); // another merge may have had it in the round before
                   }
                   addToDraft(own, bytes -> attach(round + 1));
                 }));
@@ -336,8 +336,8 @@ final class RangeMerge {
   private void release() {
     source.close();
     own.close();
-    if (claim != null) {
-      claim.close();
+    if (lock != null) {
+      lock.close();
     }
     Draft finished = draft;
     if (finished != null) {

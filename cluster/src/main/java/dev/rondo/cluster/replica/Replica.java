@@ -1,8 +1,8 @@
 package dev.rondo.cluster.replica;
 
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.KeyEventListener;
+import dev.rondo.cluster.keyspace.KeyLocks;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.LeaseEndedException;
 import dev.rondo.cluster.vectorclock.ClockPruning;
@@ -46,7 +46,7 @@ public final class Replica {
   private final RowRecovery lost;
   private final RecentDeltas recent = new RecentDeltas(RECENT_BYTES);
 
-  private final Claims claims;
+  private final KeyLocks locks;
   private final GenerationRules generations = new GenerationRules();
   private final UndoWindow undoWindow;
   private final Merges merges;
@@ -74,7 +74,7 @@ public final class Replica {
   }
 
   /**
-   * As the other constructor, with a rule for vector clocks.
+   * Creates a replica with a given rule for vector clocks.
    *
    * @param pruning when vector clocks are shortened
    */
@@ -96,7 +96,7 @@ public final class Replica {
             this::notesDeletions,
             undoWindow::isOpen,
             generations);
-    this.claims = new Claims(() -> new Claims.Age(hybridClock.next(), store.actor()));
+    this.locks = new KeyLocks(() -> new KeyLocks.Age(hybridClock.next(), store.actor()));
     this.lost = new RowRecovery(this, store, hybridClock);
     this.merges = new Merges(this, store, clock, recent);
     this.writes = new VersionWriter(this, versioning);
@@ -162,9 +162,9 @@ public final class Replica {
     return undoWindow;
   }
 
-  /** The keys that commands and scripts have claimed: other writes to them wait. */
-  public Claims claims() {
-    return claims;
+  /** The keys that commands and scripts have locked: other writes to them wait. */
+  public KeyLocks locks() {
+    return locks;
   }
 
   /** Starts the recovery of rows that are known to be unreadable; called regularly. */

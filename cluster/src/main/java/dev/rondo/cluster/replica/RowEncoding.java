@@ -67,7 +67,9 @@ public final class RowEncoding {
     encoded(key, true, done);
   }
 
-  /** As the other method; a node without a copy of its own cannot use an offer. */
+  /**
+   * Encodes a stored row for another node. A node without a copy of its own cannot use an offer.
+   */
   public void encoded(Key key, boolean mayOffer, Completion<Optional<byte[]>> done) {
     replica.stored(
         key,

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Stores several {@link RowWrite}s together, and notifies listeners once all have succeeded.
  *
  * <p>If a row is unreadable and other replicas have it, the row is recovered and the whole
- * transaction is repeated.
+ * transaction is retried.
  */
 final class RowTransaction<T extends @Nullable Object>
     implements StoreTransaction<T>, Completion<T> {

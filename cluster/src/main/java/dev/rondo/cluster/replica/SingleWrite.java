@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  * Takes a {@link RowWrite} outside a transaction through its steps. Under the key's lock it gets
  * its version and its delta. Once it is stored, listeners are notified, and then the caller.
  *
- * <p>A change of fields is first tried with the row's head, and repeated if it needs the body.
+ * <p>A change of fields is first tried with the row's head, and retried if it needs the body.
  *
  * <p>If the row is unreadable and other replicas have it, the row is recovered and the write is
- * repeated.
+ * retried.
  */
 class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion<T> {
   /** Where a write comes from and goes to. */
@@ -23,10 +23,10 @@ class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion
     LOCAL,
     /** A client's write that is sent to other replicas, and so needs a delta. */
     REPLICATED,
-    /** As REPLICATED, for a reader. It changes nothing, so it does not wait for claims. */
+    /** As REPLICATED, for a reader. It changes nothing, so it does not wait for locks. */
     WRITE_BACK,
 
-    /** Another replica's write; it does not wait for claims. */
+    /** Another replica's write; it does not wait for locks. */
     MERGED
   }
 
@@ -95,7 +95,7 @@ class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion
   @Override
   @SuppressWarnings("NullAway") // the result of an attempt that misses the body is never used
   public Outcome<T> apply(@Nullable Entry stored) {
-    requireUnclaimed(false);
+    requireUnlocked(false);
     Outcome<T> outcome =
         usesHead && stored != null && stored.mayBeTree()
             ? write.applyToHead(stored)
@@ -105,7 +105,7 @@ class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion
       return Outcome.keep(null);
     }
     if (write.changes() && !write.isWriteBack()) {
-      requireUnclaimed(true);
+      requireUnlocked(true);
       if (kind == Kind.REPLICATED) {
         replica.requireNoFlush();
       }
@@ -124,11 +124,11 @@ class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion
     return notifies && stored != null && stored.isBorrowed() ? apply(stored.owned()) : outcome;
   }
 
-  private void requireUnclaimed(boolean changes) {
+  private void requireUnlocked(boolean changes) {
     RuntimeException obstacle =
         kind == Kind.MERGED || kind == Kind.WRITE_BACK
             ? null
-            : replica.claims().obstacleToWrite(key, null, changes);
+            : replica.locks().obstacleToWrite(key, null, changes);
     if (obstacle != null) {
       throw obstacle;
     }

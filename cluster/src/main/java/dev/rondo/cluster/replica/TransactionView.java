@@ -1,14 +1,14 @@
 package dev.rondo.cluster.replica;
 
-import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.CommitStep;
 import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.KeyLocks;
 import dev.rondo.cluster.keyspace.LeaseEndedException;
-import dev.rondo.cluster.keyspace.MarkedException;
 import dev.rondo.cluster.keyspace.RefusedException;
 import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.keyspace.WriteIntentException;
 import dev.rondo.cluster.keyspace.WritePermit;
 import dev.rondo.cluster.vectorclock.Versioning;
 import dev.rondo.storage.entry.Entry;
@@ -37,21 +37,23 @@ final class TransactionView implements Transaction.View {
   private final List<StoreTransaction.Held> holds = new ArrayList<>(0);
 
   private final Versioning versioning;
-  private final boolean waitsForClaims;
-  private final boolean waitsForMarks;
-  private final Claims.@Nullable Claim claim;
+  private final boolean waitsForLocks;
+  private final boolean waitsForIntents;
+  private final KeyLocks.@Nullable KeyLock lock;
 
   /** The keys that the work has used and not changed, if it is replicated. */
   private final Set<Key> used = new LinkedHashSet<>(0);
 
-  /** Why the whole work has to be abandoned: a claimed or marked key, or the end of the lease. */
+  /**
+   * Why the whole work has to be abandoned: a key lock, a write intent, or the end of the lease.
+   */
   private @Nullable RuntimeException obstacle;
 
   /** The time of the flushes since the last update, so that FLUSHALL is one flush; 0 for none. */
   private long flushTime;
 
   /** Null unless another attempt of the transaction may have run. */
-  private @Nullable RepeatedTransaction repeated;
+  private @Nullable RetriedTransaction retried;
 
   /**
    * @param changed collects the changes for other replicas; null if there are none
@@ -65,9 +67,9 @@ final class TransactionView implements Transaction.View {
       @Nullable ChangedKeys changed,
       Transaction<?> work) {
 
-    this.waitsForClaims = !work.kind().onlyReads() && !(work instanceof CommitStep);
-    this.waitsForMarks = permit.hasLease() && !(work instanceof CommitStep);
-    this.claim = work.claim();
+    this.waitsForLocks = !work.kind().onlyReads() && !(work instanceof CommitStep);
+    this.waitsForIntents = permit.hasLease() && !(work instanceof CommitStep);
+    this.lock = work.lock();
     this.replica = replica;
     this.versioning = versioning;
     this.attempt = attempt;
@@ -83,7 +85,7 @@ final class TransactionView implements Transaction.View {
       work.fence().check();
     }
     RetryGuard other = replica.writes().toCheck(work.retryGuard(), permit.since());
-    return other != null ? repeat(work, other) : runOnce(work);
+    return other != null ? retry(work, other) : runOnce(work);
   }
 
   /** Does work that is replicated, and writes back the rows that it has only read. */
@@ -101,11 +103,11 @@ final class TransactionView implements Transaction.View {
       refusal = refused;
     }
     RetryGuard other = work.retryGuard();
-    boolean isRepetition = other != null && !other.isLater();
+    boolean isRetry = other != null && !other.isLater();
     try {
       for (Key key : used) {
         VersionedUpdate<Boolean> writeBack = versioned(key, VersionWriter.UNCHANGED);
-        attempt.write(key, isRepetition ? writeBack.asRepetition() : writeBack);
+        attempt.write(key, isRetry ? writeBack.asRetry() : writeBack);
         all.add(key, writeBack);
       }
       if (all.hasEffect()) {
@@ -125,12 +127,12 @@ final class TransactionView implements Transaction.View {
   }
 
   /** Does the work again, and abandons it at its end if that could undo what others wrote. */
-  private <R extends @Nullable Object> R repeat(Transaction<R> work, RetryGuard retryGuard) {
-    RepeatedTransaction repetition =
-        new RepeatedTransaction(key -> replica.writes().forKey(retryGuard, key), rows::read);
-    repeated = repetition;
+  private <R extends @Nullable Object> R retry(Transaction<R> work, RetryGuard retryGuard) {
+    RetriedTransaction retry =
+        new RetriedTransaction(key -> replica.writes().forKey(retryGuard, key), rows::read);
+    retried = retry;
     R result = runOnce(work);
-    repetition.check(nowMillis, replica.hybridClock().now());
+    retry.check(nowMillis, replica.hybridClock().now());
     return result;
   }
 
@@ -139,7 +141,9 @@ final class TransactionView implements Transaction.View {
     try {
       result = work.run(this);
     } catch (RuntimeException e) {
-      throw obstacle == null ? e : obstacle; // the work may succeed with what the claim leaves
+      throw obstacle == null
+          ? e
+          : obstacle; // the work may succeed with what the lock's owner leaves
     }
     if (obstacle != null) {
       throw obstacle;
@@ -149,8 +153,8 @@ final class TransactionView implements Transaction.View {
 
   /** Commands in EXEC turn failures into replies, so the work continues. */
   private void check(Key key, boolean changes) {
-    if (repeated != null) {
-      repeated.uses(key);
+    if (retried != null) {
+      retried.uses(key);
     }
     if (changed != null) {
       changed.guard().beforeUse(key);
@@ -160,14 +164,14 @@ final class TransactionView implements Transaction.View {
     } else if (changed != null) {
       used.add(key);
     }
-    if (obstacle == null && waitsForClaims) {
-      obstacle = replica.claims().obstacleToWrite(key, claim, changes);
+    if (obstacle == null && waitsForLocks) {
+      obstacle = replica.locks().obstacleToWrite(key, lock, changes);
     }
   }
 
-  private void checkMark(Key key, VectorClock version) {
-    if (obstacle == null && waitsForMarks) {
-      obstacle = MarkedException.at(key, version, permit::decides);
+  private void checkIntent(Key key, VectorClock version) {
+    if (obstacle == null && waitsForIntents) {
+      obstacle = WriteIntentException.at(key, version, permit::decides);
     }
   }
 
@@ -185,7 +189,7 @@ final class TransactionView implements Transaction.View {
   public @Nullable Entry stored(Key key) {
     check(key, false);
     Entry stored = rows.read(key);
-    checkMark(key, Entry.clockOf(stored));
+    checkIntent(key, Entry.clockOf(stored));
     if (replica.expiryDoubt().concerns(stored, nowMillis)) {
       obstacle = new ExpiryDoubt.DisputedException();
     }
@@ -211,8 +215,8 @@ final class TransactionView implements Transaction.View {
 
   @Override
   public <R extends @Nullable Object> R update(Key key, Update<R> update) {
-    if (repeated != null) {
-      repeated.updates(key);
+    if (retried != null) {
+      retried.updates(key);
     }
     flushTime = 0;
     VersionedUpdate<R> write = versioned(key, update);
@@ -225,7 +229,7 @@ final class TransactionView implements Transaction.View {
       throw ended;
     }
     check(key, write.hasEffect());
-    checkMark(key, write.basis());
+    checkIntent(key, write.basis());
     if (changed != null) {
       changed.add(key, write);
     }

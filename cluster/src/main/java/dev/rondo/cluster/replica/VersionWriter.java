@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes new versions of this node's copies for a coordinator, which sends them to the other
- * replicas. A write to a claimed or marked key fails, and the coordinator repeats it. Thread-safe.
+ * replicas. A write to a key with a lock or a write intent fails, and the coordinator retries it.
+ * Thread-safe.
  */
 public final class VersionWriter {
 
@@ -31,8 +32,8 @@ public final class VersionWriter {
   private final Replica replica;
   private final Versioning versioning;
 
-  /** The hybrid time at which the last repetition of any command began here. */
-  private final AtomicLong repeatedAt = new AtomicLong();
+  /** The hybrid time at which the last retry of any command began here. */
+  private final AtomicLong retriedAt = new AtomicLong();
 
   VersionWriter(Replica replica, Versioning versioning) {
     this.replica = replica;
@@ -81,7 +82,7 @@ public final class VersionWriter {
     RowWrite<T> write =
         versioned(key, update, replica.nowMillis(), replica.isObserved(key), permit)
             .keepingRefusal()
-            .stoppingAtMark(kind == SingleWrite.Kind.REPLICATED && permit.hasLease());
+            .stoppingAtIntent(kind == SingleWrite.Kind.REPLICATED && permit.hasLease());
     Completion<T> last = Completions.map(done, result -> write);
     new SingleWrite<>(replica, kind, key, write, update.origin(), last).start();
   }
@@ -202,8 +203,8 @@ public final class VersionWriter {
   }
 
   /**
-   * The other attempt of a write that is about to run; null if that cannot have run. A repetition
-   * may run on another coordinator, or overtake its first attempt on another way to this node.
+   * The other attempt of a write that is about to run; null if that cannot have run. A retry may
+   * run on another coordinator, or overtake its first attempt on another way to this node.
    *
    * @param heldSince as {@link WritePermit#since}
    */
@@ -212,9 +213,9 @@ public final class VersionWriter {
       return null;
     }
     if (!other.isLater()) {
-      repeatedAt.accumulateAndGet(replica.nextHybridTime(), Math::max);
+      retriedAt.accumulateAndGet(replica.nextHybridTime(), Math::max);
     }
-    long quietSince = Math.max(heldSince, repeatedAt.get());
+    long quietSince = Math.max(heldSince, retriedAt.get());
     return other.mayHaveRun(versioning.clock().now(), quietSince) ? other : null;
   }
 

@@ -5,10 +5,10 @@ import dev.rondo.cluster.Invariants;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.LeaseEndedException;
-import dev.rondo.cluster.keyspace.MarkedException;
 import dev.rondo.cluster.keyspace.RefusedException;
 import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.keyspace.WriteIntentException;
 import dev.rondo.cluster.keyspace.WritePermit;
 import dev.rondo.cluster.vectorclock.ConcurrentEffect;
 import dev.rondo.cluster.vectorclock.Deletions;
@@ -43,8 +43,8 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   private boolean addsNotes;
   private boolean onlyNotes;
   private boolean keepsRefusal;
-  private boolean isRepetition;
-  private boolean stopsAtMark;
+  private boolean isRetry;
+  private boolean stopsAtIntent;
   private ExpiryDoubt doubt = ExpiryDoubt.NONE;
   private @Nullable RefusedException refusal;
 
@@ -80,7 +80,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     this.isOnlyCopy = isOnlyCopy;
     this.permit = permit;
     this.retryGuard = retryGuard;
-    this.isRepetition = retryGuard != null && !retryGuard.isLater();
+    this.isRetry = retryGuard != null && !retryGuard.isLater();
   }
 
   @Override
@@ -100,7 +100,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
 
   @Override
   Outcome<T> computeOutcome(@Nullable Entry stored) {
-    requireUnmarked(stored);
+    requireUnwithIntent(stored);
     doubt.check(stored, nowMillis);
     Entry current = stored != null && stored.isLive(nowMillis) ? stored : null;
     Change<T> change = change(stored, current);
@@ -139,19 +139,19 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     return Outcome.put(outcome.result(), written.with(noted));
   }
 
-  /** A version that only carries notes. WATCH and repeated commands see no change in it. */
+  /** A version that only carries notes. WATCH and retried commands see no change in it. */
   private Entry unchanged(@Nullable Entry stored) {
     if (stored == null) {
       return permit.isLeased()
-          ? withIntent(null, new Change.SetMark(null, permit.flushedUpTo(key)))
+          ? withIntent(null, new Change.SetIntent(null, permit.flushedUpTo(key)))
           : tombstone(StoredRow.ABSENT.entry());
     }
     return versioning.deletions() == Deletions.PURGE ? stored : writtenBack(stored);
   }
 
   /** The update is a part of a transaction whose first attempt may have run. */
-  VersionedUpdate<T> asRepetition() {
-    isRepetition = true;
+  VersionedUpdate<T> asRetry() {
+    isRetry = true;
     return this;
   }
 
@@ -161,17 +161,17 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     return this;
   }
 
-  /** Lets the update fail with a {@link MarkedException}. */
-  VersionedUpdate<T> stoppingAtMark(boolean stops) {
-    stopsAtMark = stops;
+  /** Lets the update fail with a {@link WriteIntentException}. */
+  VersionedUpdate<T> stoppingAtIntent(boolean stops) {
+    stopsAtIntent = stops;
     return this;
   }
 
-  private void requireUnmarked(@Nullable Entry stored) {
-    MarkedException marked =
-        stopsAtMark ? MarkedException.at(key, Entry.clockOf(stored), permit::decides) : null;
-    if (marked != null) {
-      throw marked;
+  private void requireUnwithIntent(@Nullable Entry stored) {
+    WriteIntentException blocked =
+        stopsAtIntent ? WriteIntentException.at(key, Entry.clockOf(stored), permit::decides) : null;
+    if (blocked != null) {
+      throw blocked;
     }
   }
 
@@ -216,7 +216,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
 
   @Override
   @Nullable Outcome<T> computeOutcomeFromHead(Entry head) {
-    requireUnmarked(head);
+    requireUnwithIntent(head);
     Entry view = head.isLive(nowMillis) ? HeadFields.view(head, update.fields()) : null;
     if (view == null) {
       return null;
@@ -262,8 +262,8 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
 
   private Outcome<T> outcome(@Nullable Entry stored, @Nullable Entry current, Change<T> change) {
     Change.Effect effect = change.effect();
-    if (effect instanceof Change.SetMark set) {
-      return marked(stored, set, change.result());
+    if (effect instanceof Change.SetIntent set) {
+      return withIntent(stored, set, change.result());
     }
     if (effect instanceof Change.Concurrent late) {
       if (stored != null && yieldsToDeletion(stored, late.effect())) {
@@ -412,15 +412,15 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   private Outcome<T> keep(@Nullable Entry stored, T result) {
     boolean needsWriteBack =
         permit.needsWriteBack(key, Entry.clockOf(stored))
-            || (isRepetition && Entry.versionOf(stored).isForeignTo(versioning.actor()));
-    if (stored == null && isRepetition && permit.isLeased()) {
+            || (isRetry && Entry.versionOf(stored).isForeignTo(versioning.actor()));
+    if (stored == null && isRetry && permit.isLeased()) {
       // the first attempt may be a failed write, which must not take effect after this reply
       writesBack = true;
       return Outcome.put(result, tombstone(StoredRow.ABSENT.entry()));
     } else if (!needsWriteBack) {
       return Outcome.keep(result);
     } else if (stored == null) {
-      return marked(null, new Change.SetMark(null, permit.flushedUpTo(key)), result);
+      return withIntent(null, new Change.SetIntent(null, permit.flushedUpTo(key)), result);
     }
     writesBack = true;
     return Outcome.put(result, writtenBack(stored));
@@ -428,17 +428,17 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
 
   private Entry writtenBack(Entry stored) {
     VectorClock next = stored.version().writtenBack(versioning.actor(), timeAfter(stored));
-    boolean ends = stored.isExpired(nowMillis) && !stored.isMarked();
+    boolean ends = stored.isExpired(nowMillis) && !stored.hasIntent();
     return (ends ? stored.asTombstone() : stored).with(next);
   }
 
-  private Outcome<T> marked(@Nullable Entry stored, Change.SetMark set, T result) {
+  private Outcome<T> withIntent(@Nullable Entry stored, Change.SetIntent set, T result) {
     effective = false;
     writesBack = true;
     return Outcome.put(result, withIntent(stored, set));
   }
 
-  private Entry withIntent(@Nullable Entry stored, Change.SetMark set) {
+  private Entry withIntent(@Nullable Entry stored, Change.SetIntent set) {
     Entry row = stored == null ? StoredRow.ABSENT.entry() : stored;
     VectorClock seen = row.clock();
     if (stored == null) {
@@ -447,7 +447,8 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     }
     VectorClock next =
         seen.version()
-            .withIntent(versioning.actor(), timeAfter(row.with(seen)), set.mark(), permit::decides);
+            .withIntent(
+                versioning.actor(), timeAfter(row.with(seen)), set.intent(), permit::decides);
     return (row.isExpired(nowMillis) ? row.asTombstone() : row).with(next);
   }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The row of a write that asks a replica to fetch an {@link OfferedClone} from the sender; see
  * {@code cluster/PROTOCOL.md}, "Clones".
  *
- * @param number names the clone as a number names a snapshot
+ * @param number the id under which the sender serves this copy
  * @param version of the new entry
  */
 public record CloneOffer(long number, Entry version) {

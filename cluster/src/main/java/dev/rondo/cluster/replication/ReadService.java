@@ -71,7 +71,7 @@ public final class ReadService {
     return new ReadMessages.ReadReply(id, Status.OK, row, term == SlotLeases.NO_TERM ? 0 : term);
   }
 
-  /** A completion that answers a read of the holder with an entry. */
+  /** A completion that answers a read of the leaseholder with an entry. */
   public Completion<@Nullable Entry> replying(ReadMessages.ReadConfirmed read, ReplyTo replyTo) {
     return replying(
         read.id(),

@@ -96,7 +96,7 @@ public final class ReplicaClient {
   }
 
   /**
-   * As the other method.
+   * Reads a replica's copy of a key.
    *
    * @param slow runs if the reply takes long
    * @param term receives another node's {@link SlotLeases#promisedTerm} before the entry
@@ -132,12 +132,16 @@ public final class ReplicaClient {
         new ReplyCallback<>(ReadMessages.ReadReply.class, decoding, () -> false, slow));
   }
 
-  /** Reads the entry that the holder of the slot's lease would show to its own clients. */
+  /** Reads the entry that the slot's leaseholder would show to its own clients. */
   public void readConfirmed(
-      NodeId holder, Key key, ReadKind kind, long deadlineNanos, Completion<Optional<Entry>> done) {
+      NodeId leaseholder,
+      Key key,
+      ReadKind kind,
+      long deadlineNanos,
+      Completion<Optional<Entry>> done) {
     requests.send(
-        holder,
-        state.addressOf(holder),
+        leaseholder,
+        state.addressOf(leaseholder),
         ConnectionClass.DATA,
         deadlineNanos,
         id -> new ReadMessages.ReadConfirmed(id, state.epoch(), key, kind),
@@ -335,8 +339,8 @@ public final class ReplicaClient {
 
   /**
    * Compares versions, and sends the changes that are missing. A client's write is sent in any
-   * case, so that its lease is checked: the next holder's version may cover it without containing
-   * it.
+   * case, so that its lease is checked: the next leaseholder's version may cover it without
+   * containing it.
    */
   private void writeMissed(Destination to, Key key, Consumer<Written> result) {
     Runnable isCovered =

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keys whose entry this node has written under a lease, and that may not have reached a majority of
  * the replicas: the write is in flight, or it has failed. No reply must be based on such an entry,
- * because the next holder may replace it.
+ * because the next leaseholder may replace it.
  *
  * <p>Versions are compared by the latest event in their vector clock, which is a hybrid time and
  * grows with each write of this node. The number of keys is bounded: open writes are, and above

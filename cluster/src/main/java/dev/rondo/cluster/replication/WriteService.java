@@ -316,14 +316,15 @@ public final class WriteService {
       }
     }
 
-    /** Checked again after the merge: the next holder may have read the row before it. */
+    /** Checked again after the merge: the next leaseholder may have read the row before it. */
     private Status statusOfLeases() {
       for (IncomingRow row : record.rows()) {
         int slot = row.key().slot();
         if (isSuperseded(slot)) {
           return Status.SUPERSEDED;
         }
-        if (record.lease() == WriteMessages.Write.WITHOUT_LEASE && leases.holder(slot) == null) {
+        if (record.lease() == WriteMessages.Write.WITHOUT_LEASE
+            && leases.leaseholder(slot) == null) {
           leases.writtenWithoutLease(slot);
         }
       }

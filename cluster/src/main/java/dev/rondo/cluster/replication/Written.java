@@ -37,7 +37,7 @@ public enum Written {
           UNREADABLE,
           TOO_LONG,
           SLOW,
-          OK_HOLDER,
+          OK_LEASEHOLDER,
           OK_LEASED ->
           FAILED;
     };

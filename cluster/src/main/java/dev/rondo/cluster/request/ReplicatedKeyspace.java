@@ -9,22 +9,22 @@ import dev.rondo.cluster.coordinator.CoordinatedWrites;
 import dev.rondo.cluster.coordinator.CoordinatorTakeover;
 import dev.rondo.cluster.coordinator.Exports;
 import dev.rondo.cluster.coordinator.Replication;
-import dev.rondo.cluster.coordinator.Restatement;
+import dev.rondo.cluster.coordinator.WeakRewrite;
 import dev.rondo.cluster.coordinator.WriteAdmission;
 import dev.rondo.cluster.coordinator.WriteRetries;
 import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.forward.MovedException;
-import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Copies;
 import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.KeyLocks;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.LargeValues;
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.keyspace.MarkedException;
 import dev.rondo.cluster.keyspace.NewCollection;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.keyspace.WriteIntentException;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.peer.SlotLeases;
@@ -32,7 +32,7 @@ import dev.rondo.cluster.quorum.ReplicaAvailability;
 import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.quorum.WaitPolicy;
 import dev.rondo.cluster.read.CopyCount;
-import dev.rondo.cluster.read.HolderReads;
+import dev.rondo.cluster.read.LeaseholderReads;
 import dev.rondo.cluster.read.Reads;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.Hints;
@@ -122,7 +122,8 @@ public final class ReplicatedKeyspace implements Keyspace {
             client,
             availability,
             leases,
-            new HolderReads(state, local, leases, unconfirmed, this::writeBack, this::awaitMark),
+            new LeaseholderReads(
+                state, local, leases, unconfirmed, this::writeBack, this::awaitIntent),
             settings,
             waitPolicy);
     this.writes = new WriteAdmission(state, availability, leases, waitPolicy);
@@ -133,7 +134,7 @@ public final class ReplicatedKeyspace implements Keyspace {
             waitPolicy,
             writes,
             new CoordinatorTakeover(state, local, requests, leases, client, reads::merged),
-            this::awaitMark);
+            this::awaitIntent);
     this.replication =
         new Replication(
             state,
@@ -145,7 +146,7 @@ public final class ReplicatedKeyspace implements Keyspace {
             settings,
             availability,
             leases,
-            this::restate);
+            this::rewrite);
     this.coordinated =
         new CoordinatedWrites(state, local, leases, unconfirmed, writes, retries, replication);
     this.cloneDelivery = new CloneDelivery(state, timers, client, availability, waitPolicy);
@@ -199,10 +200,10 @@ public final class ReplicatedKeyspace implements Keyspace {
     local.store().prefetch(held, withContents);
   }
 
-  /** Reads a key for another node, as the holder of its slot's lease. The result is final. */
+  /** Reads a key for another node, as the key's leaseholder. The result is final. */
   public void readConfirmed(ReadMessages.ReadConfirmed read, Completion<@Nullable Entry> done) {
     boolean needsElements = read.kind() != Message.ReadKind.VERSION;
-    reads.readAsHolder(
+    reads.readAsLeaseholder(
         new Reads.Request(read.key(), needsElements, Level.Named.SERIAL, waitPolicy.deadline()),
         done);
   }
@@ -211,11 +212,12 @@ public final class ReplicatedKeyspace implements Keyspace {
     coordinated.writeBack(key, level, deadlineNanos, done);
   }
 
-  private void awaitMark(MarkedException marked, long deadlineNanos, Completion<Done> done) {
-    transactions.await(marked, deadlineNanos, done);
+  private void awaitIntent(
+      WriteIntentException blocked, long deadlineNanos, Completion<Done> done) {
+    transactions.await(blocked, deadlineNanos, done);
   }
 
-  private void restate(Restatement sloppy) {
+  private void rewrite(WeakRewrite sloppy) {
     coordinated.transact(sloppy.request(), sloppy, sloppy.done());
   }
 
@@ -260,14 +262,14 @@ public final class ReplicatedKeyspace implements Keyspace {
     } else if (isOneWrite(named, consistency.write(), work.kind())) {
       transactAsCoordinator(named, consistency, work, done);
     } else {
-      transactions.run(this, named, consistency, Claims.Kind.COMMAND, work, done);
+      transactions.run(this, named, consistency, KeyLocks.Kind.COMMAND, work, done);
     }
   }
 
   private <T extends @Nullable Object> void readAll(
       List<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
     Runnable anywhere =
-        () -> transactions.run(this, keys, consistency, Claims.Kind.COMMAND, work, done);
+        () -> transactions.run(this, keys, consistency, KeyLocks.Kind.COMMAND, work, done);
     if (transactions.haveOneCoordinator(keys)) {
       transactAsCoordinator(
           keys,
@@ -280,8 +282,8 @@ public final class ReplicatedKeyspace implements Keyspace {
   }
 
   /**
-   * Whether work needs no marks. A failed write of several keys could be replaced in one and come
-   * back in another, so only a weak write is a single one.
+   * Whether work needs no write intents. A failed write of several keys could be replaced in one
+   * and come back in another, so only a weak write is a single one.
    */
   private boolean isOneWrite(List<Key> keys, Level level, Transaction.Kind kind) {
     int slot = keys.get(0).slot();
@@ -344,7 +346,7 @@ public final class ReplicatedKeyspace implements Keyspace {
             ? otherCoordinator(keys.get(0).slot(), consistency.write())
             : null;
     if (other == null) {
-      transactions.run(this, distinct(keys), consistency, Claims.Kind.CLONE, work, done);
+      transactions.run(this, distinct(keys), consistency, KeyLocks.Kind.CLONE, work, done);
     } else {
       done.failure(new MovedException(other));
     }
@@ -371,7 +373,7 @@ public final class ReplicatedKeyspace implements Keyspace {
   }
 
   /**
-   * Renews and ends claims, and sends deferred records; to be called every 10 to 50 ms, by one
+   * Renews and ends locks, and sends deferred records; to be called every 10 to 50 ms, by one
    * thread.
    */
   public void tick(long nowNanos) {

@@ -78,9 +78,7 @@ public final class ClusterMerge {
   /** The keys whose late deletions are in flight. These must not wait for their own handover. */
   private final Set<Key> deleting = ConcurrentHashMap.newKeySet();
 
-  /**
-   * The keys whose late deletions a request has caused. A repetition could wait for that request.
-   */
+  /** The keys whose late deletions a request has caused. A retry could wait for that request. */
   private final Set<Key> deletedOnDemand = ConcurrentHashMap.newKeySet();
 
   // Changed with this object's lock.

@@ -1,8 +1,8 @@
 package dev.rondo.cluster.scratch;
 
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.KeyLocks;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.replica.Replica;
@@ -37,7 +37,7 @@ public final class LocalTransaction implements OpenTransaction {
   private int conflicts;
 
   /** The keys of all attempts, from the second attempt on. */
-  private Claims.@Nullable Claim claim;
+  private KeyLocks.@Nullable KeyLock lock;
 
   private LocalTransaction(
       Replica replica,
@@ -63,7 +63,7 @@ public final class LocalTransaction implements OpenTransaction {
   @Override
   public void begin(Completion<Done> done) {
     endAttempt();
-    claim(declared);
+    lock(declared);
     hasReadMore = false;
     Transaction<Done> read =
         locked -> {
@@ -88,7 +88,7 @@ public final class LocalTransaction implements OpenTransaction {
       return known;
     }
     hasReadMore = true;
-    claim(List.of(key));
+    lock(List.of(key));
     return host.await(done -> keyspace.hold(key, consistency, done));
   }
 
@@ -102,9 +102,9 @@ public final class LocalTransaction implements OpenTransaction {
     Transaction<Boolean> changes =
         locked -> {
           host.committing();
-          return scratch.apply(locked, claim != null);
+          return scratch.apply(locked, lock != null);
         };
-    Transaction<Boolean> apply = changes.by(work.origin(), null, work.turn()).under(claim);
+    Transaction<Boolean> apply = changes.by(work.origin(), null, work.turn()).under(lock);
     Completion<Boolean> applied =
         Completions.then(done, isApplied -> ended(isApplied, scratch.keys(), done));
     if (scratch.isExclusive()) {
@@ -120,8 +120,8 @@ public final class LocalTransaction implements OpenTransaction {
       return;
     }
     if (!isApplied) {
-      claim = claim == null ? replica.claims().open() : claim;
-      claim(used);
+      lock = lock == null ? replica.locks().open() : lock;
+      lock(used);
     }
     done.success(isApplied ? Outcome.ENDED : Outcome.RUN_AGAIN);
   }
@@ -132,9 +132,9 @@ public final class LocalTransaction implements OpenTransaction {
     done.success(Outcome.ENDED);
   }
 
-  private void claim(Collection<Key> more) {
-    if (claim != null) {
-      claim.add(more);
+  private void lock(Collection<Key> more) {
+    if (lock != null) {
+      lock.add(more);
     }
   }
 
@@ -158,8 +158,8 @@ public final class LocalTransaction implements OpenTransaction {
   @Override
   public void close() {
     endAttempt();
-    if (claim != null) {
-      claim.close();
+    if (lock != null) {
+      lock.close();
     }
   }
 }

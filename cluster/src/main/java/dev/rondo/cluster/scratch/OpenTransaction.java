@@ -13,11 +13,13 @@ import java.util.function.Consumer;
 
 /**
  * Work that may find its keys as it runs, with all its attempts. Each is {@link #begin}, the work
- * on a {@link #newView}, and {@link #commit}. After a conflict, the next attempt claims its keys,
- * so that other writes wait. One step runs at a time, on any thread.
+ * on a {@link #newView}, and {@link #commit}. After a conflict, the next attempt locks its keys, so
+ * that other writes wait. One step runs at a time, on any thread.
  */
 public interface OpenTransaction extends AutoCloseable {
-  /** Conflicts with claims come only from other claims, failures and weak writes. */
+  /**
+   * An attempt that locks its keys conflicts only with other lock owners, failures and weak writes.
+   */
   int MAX_CONFLICTS = 100;
 
   /** How an attempt has ended. */

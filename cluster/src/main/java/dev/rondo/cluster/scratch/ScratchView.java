@@ -9,8 +9,8 @@ import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.replica.RecordedEvents;
-import dev.rondo.cluster.replica.RepeatedTransaction;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replica.RetriedTransaction;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanChunk;
@@ -86,7 +86,7 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
   private final @Nullable RecordedEvents events;
 
   /** Null unless another attempt of the transaction may have run. */
-  private @Nullable RepeatedTransaction repeated;
+  private @Nullable RetriedTransaction retried;
 
   /**
    * @param versions creates entries from changes
@@ -111,8 +111,8 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
   }
 
   /** Another attempt of the work may have run; to be called before the work begins. */
-  public void repeats(RetryGuard other) {
-    repeated = new RepeatedTransaction(key -> versions.writes().forKey(other, key), this::compared);
+  public void retries(RetryGuard other) {
+    retried = new RetriedTransaction(key -> versions.writes().forKey(other, key), this::compared);
   }
 
   /** An edited tree does not know its changes here, so it counts as different from any other. */
@@ -122,11 +122,11 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
     return stored != null && stored.mayBeTree() && copy.isChanged() ? null : stored;
   }
 
-  /** Does the work. Throws if it {@link #repeats}, and could undo what others wrote. */
+  /** Does the work. Throws if it {@link #retries}, and could undo what others wrote. */
   public <T extends @Nullable Object> T run(Transaction<T> work) {
     T result = work.run(this);
-    if (repeated != null) {
-      repeated.check(nowMillis, versions.hybridClock().now());
+    if (retried != null) {
+      retried.check(nowMillis, versions.hybridClock().now());
     }
     return result;
   }
@@ -179,14 +179,14 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
   /**
    * Applies the changes, unless one of the keys has changed since; returns false then.
    *
-   * @param claimed whether the keys were protected from clients' writes. A missing key can then
-   *     only have expired, and still exists for the work, as in Redis
+   * @param locked whether the keys were protected from clients' writes. A missing key can then only
+   *     have expired, and still exists for the work, as in Redis
    */
-  public boolean apply(Transaction.View view, boolean claimed) {
+  public boolean apply(Transaction.View view, boolean locked) {
     for (Map.Entry<Key, ScratchKey> each : keys.entrySet()) {
       Entry now = view.read(each.getKey());
       ScratchKey copy = each.getValue();
-      if (claimed && now == null && copy.hasExpired(view.nowMillis())) {
+      if (locked && now == null && copy.hasExpired(view.nowMillis())) {
         copy.replaceAll();
       } else if (copy.isTouched(now)) {
         return false;
@@ -283,8 +283,8 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
               versions.notesDeletions(),
               versions.undoWindow().isOpen(key.database()));
       keys.put(key, copy);
-      if (repeated != null) {
-        repeated.uses(key);
+      if (retried != null) {
+        retried.uses(key);
       }
       memory.take(KEY_BYTES + key.bytes().length);
       noteRead(copy);
@@ -300,9 +300,9 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
 
   /** The copy of a key for an update. A new expiry keeps the contents, so it needs them. */
   private ScratchKey copyFor(Key key, Update<?> update) {
-    ScratchKey copy = copy(key, update.needsElements() || repeated != null);
-    if (repeated != null) {
-      repeated.updates(key);
+    ScratchKey copy = copy(key, update.needsElements() || retried != null);
+    if (retried != null) {
+      retried.updates(key);
     }
     return copy.isUnloaded()
             && update.apply(copy.entry(), nowMillis).effect() instanceof Change.Expire

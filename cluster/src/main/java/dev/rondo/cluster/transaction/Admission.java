@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how many keys the commands of this node's clients claim at once. With more, they would
- * mostly give way to each other, and claims would end before their writes arrive. A command that
- * waits here has claimed nothing, and its deadline has not begun. The limits of the connections
+ * Limits how many keys the commands of this node's clients lock at once. With more, they would
+ * mostly give way to each other, and locks would end before their writes arrive. A command that
+ * waits here has locked nothing, and its deadline has not begun. The limits of the connections
  * bound the queue. Thread-safe.
  */
 public final class Admission {

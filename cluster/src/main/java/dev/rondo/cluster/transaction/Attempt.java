@@ -7,7 +7,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.transaction.HolderRequest.Claimant;
+import dev.rondo.cluster.transaction.LeaseholderRequest.LockOwner;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
@@ -18,20 +18,20 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * One attempt of a transaction towards the holders: it knows where it has keys, and renews and
+ * One attempt of a transaction towards the leaseholders: it knows where it has keys, and renews and
  * releases them. Thread-safe.
  */
 final class Attempt implements AutoCloseable {
   private static final long RENEWAL_MILLIS = Holdings.LIFE_MILLIS / 5;
 
-  final Claimant claimant;
-  final Client client;
+  final LockOwner lockOwner;
+  final TransactionClient client;
 
   private final Timers timers;
-  private final Holders holders;
+  private final Leaseholders leaseholders;
   private final Runnable closed;
 
-  /** The keys that it may have claimed, marked or exported on each node. */
+  /** The keys on each node for which it may have locks, write intents or exported trees. */
   @GuardedBy("this")
   private final Map<NodeId, Set<Key>> holdings = new TreeMap<>();
 
@@ -47,61 +47,72 @@ final class Attempt implements AutoCloseable {
   /**
    * @param closed runs when it has released its keys
    */
-  Attempt(Timers timers, Holders holders, Claimant claimant, Client client, Runnable closed) {
+  Attempt(
+      Timers timers,
+      Leaseholders leaseholders,
+      LockOwner lockOwner,
+      TransactionClient client,
+      Runnable closed) {
     this.closed = closed;
     this.timers = timers;
-    this.holders = holders;
-    this.claimant = claimant;
+    this.leaseholders = leaseholders;
+    this.lockOwner = lockOwner;
     this.client = client;
     this.renewalNanos = timers.deadlineIn(RENEWAL_MILLIS);
   }
 
   /** A node has some keys for this attempt, or is about to. */
-  void holds(NodeId holder, List<Key> keys) {
+  void holds(NodeId leaseholder, List<Key> keys) {
     synchronized (this) {
       if (!isClosed) {
-        holdings.computeIfAbsent(holder, first -> new HashSet<>()).addAll(keys);
+        holdings.computeIfAbsent(leaseholder, first -> new HashSet<>()).addAll(keys);
         return;
       }
     }
-    holders.tell(holder, new HolderRequest.Release(claimant)); // the first one came too early
+    leaseholders.tell(
+        leaseholder, new LeaseholderRequest.Release(lockOwner)); // the first one came too early
   }
 
   /** Sends a request that releases its keys if it is done. */
-  void finish(NodeId holder, List<Key> keys, HolderRequest request, Completion<Done> done) {
-    finish(holder, keys, request, Fence.NONE, done);
+  void finish(
+      NodeId leaseholder, List<Key> keys, LeaseholderRequest request, Completion<Done> done) {
+    finish(leaseholder, keys, request, Fence.NONE, done);
   }
 
   /** The same behind a fence, which only this node can check. */
   void finish(
-      NodeId holder, List<Key> keys, HolderRequest request, Fence fence, Completion<Done> done) {
-    if (!fence.equals(Fence.NONE) && !holders.isSelf(holder)) {
+      NodeId leaseholder,
+      List<Key> keys,
+      LeaseholderRequest request,
+      Fence fence,
+      Completion<Done> done) {
+    if (!fence.equals(Fence.NONE) && !leaseholders.isSelf(leaseholder)) {
       done.failure(ClusterException.unavailable("another node has the slot's lease"));
       return;
     }
-    holders.ask(
-        holder,
+    leaseholders.ask(
+        leaseholder,
         request,
         client.behind(fence),
-        HolderReply.required(Completions.map(done, isDone -> released(holder, keys))));
+        LeaseholderReply.required(Completions.map(done, isDone -> released(leaseholder, keys))));
   }
 
-  /** Sends the write of one key to its holder. */
-  void write(Key key, Level level, HolderRequest write, Completion<Done> done) {
-    holders.<Key>atEach(
+  /** Sends the write of one key to its leaseholder. */
+  void write(Key key, Level level, LeaseholderRequest write, Completion<Done> done) {
+    leaseholders.<Key>atEach(
         List.of(key),
         same -> same,
         level,
-        (holder, one, ended) -> finish(holder, one, write, ended),
+        (leaseholder, one, ended) -> finish(leaseholder, one, write, ended),
         done);
   }
 
-  private synchronized Done released(NodeId holder, List<Key> keys) {
-    Set<Key> left = holdings.get(holder);
+  private synchronized Done released(NodeId leaseholder, List<Key> keys) {
+    Set<Key> left = holdings.get(leaseholder);
     if (left != null) {
       keys.forEach(left::remove);
       if (left.isEmpty()) {
-        holdings.remove(holder);
+        holdings.remove(leaseholder);
       }
     }
     return Done.DONE;
@@ -119,7 +130,9 @@ final class Attempt implements AutoCloseable {
       }
       renewalNanos = timers.deadlineIn(RENEWAL_MILLIS);
     }
-    nodes().forEach(holder -> holders.tell(holder, new HolderRequest.Renew(claimant)));
+    nodes()
+        .forEach(
+            leaseholder -> leaseholders.tell(leaseholder, new LeaseholderRequest.Renew(lockOwner)));
   }
 
   /** Keeps it open for one more {@link #close}. */
@@ -140,6 +153,7 @@ final class Attempt implements AutoCloseable {
       holdings.clear();
     }
     closed.run();
-    left.forEach(holder -> holders.tell(holder, new HolderRequest.Release(claimant)));
+    left.forEach(
+        leaseholder -> leaseholders.tell(leaseholder, new LeaseholderRequest.Release(lockOwner)));
   }
 }

@@ -10,11 +10,13 @@ import java.util.function.LongSupplier;
 /**
  * The time at which the work of an attempt runs. Usually that is the present, and the attempt fails
  * if one of its keys expires before the commit. With many keys that could happen to every attempt.
- * So the next one runs at a time in the near future, sets its marks before that time, and waits for
- * it. It then takes effect exactly at its time.
+ * So the next one runs at a time in the near future, sets its write intents before that time, and
+ * waits for it. It then takes effect exactly at its time.
  */
 final class AttemptTime {
-  /** Readers wait at the marks for this long at most, if the attempt is as fast as the last one. */
+  /**
+   * Readers wait at the intents for this long at most, if the attempt is as fast as the last one.
+   */
   private static final long MAX_SLACK_MILLIS = 1000;
 
   private final Timers timers;

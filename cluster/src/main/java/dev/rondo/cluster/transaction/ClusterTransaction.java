@@ -2,8 +2,8 @@ package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Timers;
-import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Fence;
+import dev.rondo.cluster.keyspace.KeyLocks;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.cluster.keyspace.Transaction;
@@ -30,10 +30,10 @@ final class ClusterTransaction implements OpenTransaction {
   private final Committer committer;
   private final Retries retries;
   private final Keyspace keyspace;
-  private final Plan plan;
+  private final TransactionSpec spec;
   private final Host host;
-  private final Client client;
-  private final Claims.Age age;
+  private final TransactionClient client;
+  private final KeyLocks.Age age;
 
   private volatile @Nullable Current current;
 
@@ -62,7 +62,7 @@ final class ClusterTransaction implements OpenTransaction {
       Committer committer,
       Retries retries,
       Keyspace keyspace,
-      Plan plan,
+      TransactionSpec spec,
       Host host) {
     this.local = local;
     this.timers = timers;
@@ -70,16 +70,16 @@ final class ClusterTransaction implements OpenTransaction {
     this.committer = committer;
     this.retries = retries;
     this.keyspace = keyspace;
-    this.plan = plan;
+    this.spec = spec;
     this.host = host;
-    this.client = new Client(plan.work().origin(), plan.work().turn(), Fence.NONE);
-    this.age = attempts.newAge(plan);
+    this.client = new TransactionClient(spec.work().origin(), spec.work().turn(), Fence.NONE);
+    this.age = attempts.newAge(spec);
   }
 
   @Override
   public void begin(Completion<Done> done) {
-    Attempt attempt = attempts.begin(plan, age, client);
-    Inputs.Way way = new Inputs.Way(retries.claims(), plan.asWriter(), !plan.isScript());
+    Attempt attempt = attempts.begin(spec, age, client);
+    Inputs.Way way = new Inputs.Way(retries.locks(), spec.asWriter(), !spec.isScript());
     Current next = new Current(attempt, attempts.inputsOf(attempt, way, host));
     current = next;
     if (isClosed) {
@@ -88,18 +88,17 @@ final class ClusterTransaction implements OpenTransaction {
     }
     retries.beginReading();
     Completion<Done> read =
-        Completions.of(
-            rows -> hasRead(next, done), cause -> repeat(cause, () -> begin(done), done));
+        Completions.of(rows -> hasRead(next, done), cause -> retry(cause, () -> begin(done), done));
     next.inputs.fetch(
         retries.first(),
-        Completions.then(read, claimed -> next.inputs.fetch(retries.known(), read)));
+        Completions.then(read, locked -> next.inputs.fetch(retries.known(), read)));
   }
 
   private void hasRead(Current attempt, Completion<Done> done) {
-    if (attempt.inputs.areClaimed() && attempt.inputs.areLeased()) {
+    if (attempt.inputs.areLocked() && attempt.inputs.areLeased()) {
       retries.hasQueued();
     }
-    if (plan.asWriter() && !plan.isScript() && !retries.hasTime()) {
+    if (spec.asWriter() && !spec.isScript() && !retries.hasTime()) {
       done.failure(new ConflictException(null)); // its client may have got TIMEOUT
       return;
     }
@@ -123,7 +122,7 @@ final class ClusterTransaction implements OpenTransaction {
     if (attempt.view != null) {
       attempt.view.close();
     }
-    if (plan.kind() == Claims.Kind.CLONE) {
+    if (spec.kind() == KeyLocks.Kind.CLONE) {
       local.observe(local.nextHybridTime() + ClonedRanges.RESERVED_DOTS);
     }
     ScratchView view =
@@ -135,9 +134,9 @@ final class ClusterTransaction implements OpenTransaction {
             host,
             Objects.requireNonNull(attempt.time).millis());
     attempt.view = view;
-    RetryGuard other = attempts.otherAttempt(plan.work(), plan.keys());
+    RetryGuard other = attempts.otherAttempt(spec.work(), spec.keys());
     if (other != null) {
-      view.repeats(other);
+      view.retries(other);
     }
     return view;
   }
@@ -148,7 +147,7 @@ final class ClusterTransaction implements OpenTransaction {
     Inputs inputs = attempt.inputs;
     if (timers.nowNanos() - attempt.checkNanos >= 0
         && inputs.moments() > attempt.checkedMoments
-        && !inputs.areClaimed()) {
+        && !inputs.areLocked()) {
       attempt.checkedMoments = inputs.moments();
       attempt.checkNanos = timers.deadlineIn(CHECK_MILLIS * (1L + attempt.checkedMoments / 16));
       inputs.validate(
@@ -181,7 +180,7 @@ final class ClusterTransaction implements OpenTransaction {
               }
               done.success(Outcome.ENDED);
             },
-            cause -> repeat(cause, () -> done.success(Outcome.RUN_AGAIN), done));
+            cause -> retry(cause, () -> done.success(Outcome.RUN_AGAIN), done));
     RuntimeException obstacle = attempt.inputs.obstacle();
     if (obstacle != null) {
       ended.failure(obstacle);
@@ -198,7 +197,7 @@ final class ClusterTransaction implements OpenTransaction {
     AttemptTime time = Objects.requireNonNull(attempt.time);
     var result =
         new Committer.Result(
-            plan, attempt.attempt, attempt.inputs, view, time, keyspace.replicas());
+            spec, attempt.attempt, attempt.inputs, view, time, keyspace.replicas());
     if (commits && view.isExclusive()) {
       time.whenDue(() -> writeExclusively(attempt, view, ended));
     } else if (commits && view.isChanged()) {
@@ -209,17 +208,17 @@ final class ClusterTransaction implements OpenTransaction {
   }
 
   private Fence fence() {
-    return host.fence(plan.work().fence());
+    return host.fence(spec.work().fence());
   }
 
-  /** Needs one coordinator of all keys. The write would wait for the attempt's own claims. */
+  /** Needs one coordinator of all keys. The write would wait for the attempt's own locks. */
   private void writeExclusively(Current attempt, ScratchView view, Completion<Done> done) {
     attempt.attempt.close();
-    Transaction<HolderReply> work = locked -> HolderReply.of(view.apply(locked, false));
+    Transaction<LeaseholderReply> work = locked -> LeaseholderReply.of(view.apply(locked, false));
     keyspace.transactExclusively(
         work.by(client.origin(), null, client.turn()).behind(fence()),
         Completions.of(
-            HolderReply.required(done)::success, cause -> done.failure(new Final(cause))));
+            LeaseholderReply.required(done)::success, cause -> done.failure(new Final(cause))));
   }
 
   /** A failure that is the transaction's result, whatever its kind. */
@@ -232,7 +231,7 @@ final class ClusterTransaction implements OpenTransaction {
   }
 
   /** An attempt has failed: ends it, and lets another follow if that may succeed. */
-  private void repeat(Throwable cause, Runnable again, Completion<?> done) {
+  private void retry(Throwable cause, Runnable again, Completion<?> done) {
     Current failed = current;
     if (failed == null) {
       done.failure(cause);

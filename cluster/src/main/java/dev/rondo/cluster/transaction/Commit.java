@@ -7,29 +7,32 @@ import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.cluster.transaction.HolderRequest.Claimant;
+import dev.rondo.cluster.transaction.LeaseholderRequest.LockOwner;
 import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
-import dev.rondo.storage.version.Mark;
+import dev.rondo.storage.version.WriteIntent;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Steps 3 to 7 of one attempt: it marks, validates, enters the ledger, and applies. */
+/**
+ * Steps 3 to 7 of one attempt: it sets write intents, validates, writes its transaction record, and
+ * applies.
+ */
 final class Commit {
   private final ClusterState state;
   private final Replica local;
-  private final Holders holders;
+  private final Leaseholders leaseholders;
   private final Resolver resolver;
   private final Attempt attempt;
   private final Inputs inputs;
   private final AttemptTime time;
-  private final Claimant claimant;
-  private final LedgerEntry entry;
+  private final LockOwner lockOwner;
+  private final TransactionRecord entry;
   private final List<UsedKey> onlyRead;
-  private final Mark mark;
+  private final WriteIntent intent;
 
   /**
    * @param level a majority at least
@@ -37,35 +40,35 @@ final class Commit {
   Commit(
       ClusterState state,
       Replica local,
-      Holders holders,
-      LedgerChoice ledgers,
+      Leaseholders leaseholders,
+      TransactionTableChoice tables,
       Resolver resolver,
       Committer.Result result,
       Level level,
       List<UsedKey> used) {
     this.state = state;
     this.local = local;
-    this.holders = holders;
+    this.leaseholders = leaseholders;
     this.resolver = resolver;
     this.attempt = result.attempt();
     this.inputs = result.inputs();
     this.time = result.time();
-    this.claimant = attempt.claimant.at(level);
-    Predicate<UsedKey> getsMark = toMark(used);
+    this.lockOwner = attempt.lockOwner.at(level);
+    Predicate<UsedKey> getsIntent = needingIntent(used);
     this.entry =
-        new LedgerEntry(result.view().nowMillis(), used.stream().filter(getsMark).toList());
-    this.onlyRead = used.stream().filter(getsMark.negate()).toList();
-    int ledgerSlot = ledgers.slotFor(entry.keys(), onlyRead, level);
-    this.mark =
-        Mark.of(local.nextHybridTime(), state.self().actor(), ledgerSlot).in(state.region());
+        new TransactionRecord(result.view().nowMillis(), used.stream().filter(getsIntent).toList());
+    this.onlyRead = used.stream().filter(getsIntent.negate()).toList();
+    int recordSlot = tables.slotFor(entry.keys(), onlyRead, level);
+    this.intent =
+        WriteIntent.of(local.nextHybridTime(), state.self().actor(), recordSlot).in(state.region());
   }
 
   /**
-   * The changed keys, and the claimed ones that share a slot of another node with them. Their marks
-   * are part of the same write, whereas their validation would take a round trip.
+   * The changed keys, and the locked ones that share a slot of another node with them. Their
+   * intents are part of the same write, whereas their validation would take a round trip.
    */
-  private Predicate<UsedKey> toMark(List<UsedKey> used) {
-    if (!inputs.areClaimed() || used.stream().allMatch(UsedKey::isChanged)) {
+  private Predicate<UsedKey> needingIntent(List<UsedKey> used) {
+    if (!inputs.areLocked() || used.stream().allMatch(UsedKey::isChanged)) {
       return UsedKey::isChanged;
     }
     Set<Integer> slots =
@@ -78,30 +81,31 @@ final class Commit {
   }
 
   private boolean isOwn(int slot) {
-    return state.self().equals(holders.holderOf(slot, claimant.level()));
+    return state.self().equals(leaseholders.leaseholderOf(slot, lockOwner.level()));
   }
 
   /**
    * Steps 3 to 5. If they succeed, no later write can come before this transaction, and {@link
    * #apply} must follow.
    *
-   * @param fence must be open after the last mark. A client that gets TIMEOUT later finds the marks
+   * @param fence must be open after the last intent. A client that gets TIMEOUT later finds the
+   *     intents
    * @param done fails with an {@link UnknownOutcomeException} unless nothing was done
    */
   void decide(Fence fence, Completion<Done> done) {
     Completion<Done> awaited = Completions.of(all -> enter(done), cause -> abort(cause, done));
     Completion<Done> valid = Completions.then(awaited, all -> fence.await(awaited));
-    // only after all marks: a reader could see a later write of a validated key, and then an
-    // unmarked one
-    holders.<UsedKey>atEach(
+    // only after all intents: a reader could see a later write of a validated key, and then a
+    // key without its intent
+    leaseholders.<UsedKey>atEach(
         entry.keys(),
         UsedKey::key,
-        claimant.level(),
-        this::setMarks,
-        Completions.then(valid, marked -> validate(valid)));
+        lockOwner.level(),
+        this::setIntents,
+        Completions.then(valid, set -> validate(valid)));
   }
 
-  /** The transaction takes effect with its last mark, so the keys before must have lasted. */
+  /** The transaction takes effect with its last intent, so the keys before must have lasted. */
   private void validate(Completion<Done> done) {
     long nowMillis = local.nowMillis();
     if (entry.keys().stream().anyMatch(used -> nowMillis > used.validUntilMillis())) {
@@ -111,21 +115,21 @@ final class Commit {
     }
   }
 
-  private void setMarks(NodeId holder, List<UsedKey> keys, Completion<Done> done) {
-    attempt.holds(holder, UsedKey.keysOf(keys));
+  private void setIntents(NodeId leaseholder, List<UsedKey> keys, Completion<Done> done) {
+    attempt.holds(leaseholder, UsedKey.keysOf(keys));
     boolean addsData = keys.stream().anyMatch(UsedKey::addsData);
-    holders.ask(
-        holder,
-        new HolderRequest.SetMarks(
-            claimant, mark, entry.nowMillis(), withoutEffects(keys), addsData),
-        Client.NONE,
-        HolderReply.required(done));
+    leaseholders.ask(
+        leaseholder,
+        new LeaseholderRequest.SetIntents(
+            lockOwner, intent, entry.nowMillis(), withoutEffects(keys), addsData),
+        TransactionClient.NONE,
+        LeaseholderReply.required(done));
   }
 
   private void enter(Completion<Done> done) {
-    holders.atLedger(
-        mark,
-        new HolderRequest.Enter(claimant, mark, entry.encode()),
+    leaseholders.atTable(
+        intent,
+        new LeaseholderRequest.Enter(lockOwner, intent, entry.encode()),
         Completions.of(
             reply -> {
               if (reply.isDone()) {
@@ -144,47 +148,47 @@ final class Commit {
             }));
   }
 
-  /** If the entry is missing, a resolver may have finished it. So it never runs again. */
+  /** If the record is missing, a resolver may have finished it. So it never runs again. */
   private void findOut(Throwable cause, Completion<Done> done) {
     Throwable unknown = new UnknownOutcomeException("the transaction may have run", cause);
     resolver.decide(
-        mark,
+        intent,
         Completions.of(
             found ->
                 found.ifPresentOrElse(same -> done.success(Done.DONE), () -> abort(unknown, done)),
             undecided -> done.failure(unknown)));
   }
 
-  /** A mark that stays is resolved when the attempt is closed. */
+  /** An intent that stays is resolved when the attempt is closed. */
   private void abort(Throwable cause, Completion<Done> done) {
-    endMarks(
-        claimant.at(Level.Named.QUORUM),
+    endIntents(
+        lockOwner.at(Level.Named.QUORUM),
         withoutEffects(entry.keys()),
         Completions.always(() -> done.failure(cause)));
   }
 
   /** Whether the level asks for more copies of the effects than readers at a majority need. */
   boolean needsMoreThanAMajority() {
-    int replicas = state.replicas(mark.ledgerSlot()).size();
-    return claimant.level() == Level.Named.EACH_QUORUM
-        || claimant.level().required(replicas) > replicas / 2 + 1;
+    int replicas = state.replicas(intent.recordSlot()).size();
+    return lockOwner.level() == Level.Named.EACH_QUORUM
+        || lockOwner.level().required(replicas) > replicas / 2 + 1;
   }
 
   /**
-   * Readers at a majority wait at the marks, so a late end takes nothing from what that level
+   * Readers at a majority wait at the intents, so a late end takes nothing from what that level
    * promises.
    */
   void apply(Completion<Done> done) {
-    endMarks(
-        claimant,
+    endIntents(
+        lockOwner,
         entry.keys(),
         Completions.of(
             all -> {
-              resolver.forget(mark);
+              resolver.forget(intent);
               done.success(Done.DONE);
             },
             cause -> {
-              resolver.finish(mark, entry);
+              resolver.finish(intent, entry);
               if (needsMoreThanAMajority()) {
                 done.failure(
                     new UnknownOutcomeException("the transaction has too few copies", cause));
@@ -194,16 +198,16 @@ final class Commit {
             }));
   }
 
-  private void endMarks(Claimant by, List<UsedKey> keys, Completion<Done> done) {
-    holders.<UsedKey>atEach(
+  private void endIntents(LockOwner by, List<UsedKey> keys, Completion<Done> done) {
+    leaseholders.<UsedKey>atEach(
         keys,
         UsedKey::key,
         by.level(),
-        (holder, some, ended) ->
+        (leaseholder, some, ended) ->
             attempt.finish(
-                holder,
+                leaseholder,
                 UsedKey.keysOf(some),
-                new HolderRequest.EndMarks(by, mark, entry.nowMillis(), some),
+                new LeaseholderRequest.EndIntents(by, intent, entry.nowMillis(), some),
                 ended),
         done);
   }

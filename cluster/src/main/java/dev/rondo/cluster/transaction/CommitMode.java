@@ -4,13 +4,13 @@ package dev.rondo.cluster.transaction;
 enum CommitMode {
   /** One write, which checks the key's version. */
   SINGLE_KEY,
-  /** Marks, and an entry in a ledger. */
+  /** Write intents, and a transaction record. */
   TWO_PHASE,
   /** One write of all keys, which each replica takes whole. */
   ONE_BATCH,
-  /** Claims, and one write for each key. A failure may leave some keys unchanged. */
+  /** Key locks, and one write for each key. A failure may leave some keys unchanged. */
   NON_ATOMIC,
-  /** Rejected: the work must be atomic, and its changes do not fit a ledger. */
+  /** Rejected: the work must be atomic, and its changes do not fit a transaction record. */
   TOO_LARGE,
   /** Rejected: the work must be atomic, and a slot has no majority. */
   NO_MAJORITY;
@@ -49,14 +49,14 @@ enum CommitMode {
     ISOLATED_LOCALLY
   }
 
-  static CommitMode choose(Work work, Spread spread, Leases leases, boolean fitsLedger) {
+  static CommitMode choose(Work work, Spread spread, Leases leases, boolean fitsRecord) {
     if (work == Work.CLONE) {
       return NON_ATOMIC;
     }
     if (spread == Spread.ONE_KEY) {
       return SINGLE_KEY;
     }
-    if (leases == Leases.HELD && fitsLedger) {
+    if (leases == Leases.HELD && fitsRecord) {
       return TWO_PHASE;
     }
     if (spread == Spread.ONE_KEY_BEYOND_FENCE) {
@@ -66,7 +66,7 @@ enum CommitMode {
     if (spread == Spread.ONE_COORDINATOR && !(work == Work.MOVE && leases == Leases.HELD)) {
       return ONE_BATCH;
     }
-    if (!fitsLedger && (work == Work.ISOLATED || work == Work.ISOLATED_LOCALLY)) {
+    if (!fitsRecord && (work == Work.ISOLATED || work == Work.ISOLATED_LOCALLY)) {
       return TOO_LARGE;
     }
     return work == Work.ISOLATED ? NO_MAJORITY : NON_ATOMIC;

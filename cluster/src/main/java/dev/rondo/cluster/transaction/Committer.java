@@ -3,8 +3,8 @@ package dev.rondo.cluster.transaction;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.clone.CloneDelivery;
-import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Fence;
+import dev.rondo.cluster.keyspace.KeyLocks;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.OpenCommits;
 import dev.rondo.cluster.keyspace.Transaction;
@@ -21,12 +21,14 @@ import java.util.List;
 
 /** Ends the attempts whose work has run, each in its {@link CommitMode}. Thread-safe. */
 final class Committer {
-  /** The ledger has the values in memory several times. Larger ones are written directly. */
-  private static final long MAX_LEDGER_BYTES =
+  /**
+   * A transaction record has the values in memory several times. Larger ones are written directly.
+   */
+  private static final long MAX_RECORD_BYTES =
       Math.min(256L << 20, MapElements.MAX_COPIED_BYTES / 2);
 
   // Larger work is answered after its effects: its memory stays counted, and the client's next
-  // command does not wait long at its marks.
+  // command does not wait long at its write intents.
   private static final long MAX_PENDING_BYTES = 64 << 10;
   private static final int MAX_PENDING_KEYS = KeyGroups.KEYS_AT_ONCE;
 
@@ -36,7 +38,7 @@ final class Committer {
    * @param replicas the replication factor
    */
   record Result(
-      Plan plan,
+      TransactionSpec spec,
       Attempt attempt,
       Inputs inputs,
       ScratchView view,
@@ -46,8 +48,8 @@ final class Committer {
   private final ClusterState state;
   private final Replica local;
   private final Deadlines deadlines;
-  private final Holders holders;
-  private final LedgerChoice ledgers;
+  private final Leaseholders leaseholders;
+  private final TransactionTableChoice tables;
   private final Resolver resolver;
   private final CloneDelivery clones;
   private final TransactionCounts counts;
@@ -58,8 +60,8 @@ final class Committer {
       ClusterState state,
       Replica local,
       Deadlines deadlines,
-      Holders holders,
-      LedgerChoice ledgers,
+      Leaseholders leaseholders,
+      TransactionTableChoice tables,
       Resolver resolver,
       CloneDelivery clones,
       TransactionCounts counts,
@@ -69,8 +71,8 @@ final class Committer {
     this.state = state;
     this.local = local;
     this.deadlines = deadlines;
-    this.holders = holders;
-    this.ledgers = ledgers;
+    this.leaseholders = leaseholders;
+    this.tables = tables;
     this.resolver = resolver;
     this.clones = clones;
     this.counts = counts;
@@ -84,7 +86,7 @@ final class Committer {
   /** Checks that the keys are as they were read, and changes nothing. */
   void validate(Result result, Completion<Done> done) {
     if (result.inputs().isSnapshotAt(result.view().nowMillis())
-        || !result.plan().validatesReads()) {
+        || !result.spec().validatesReads()) {
       result.time().whenDue(() -> done.success(Done.DONE));
       return;
     }
@@ -93,17 +95,17 @@ final class Committer {
   }
 
   private void validate(Result result, List<UsedKey> used, Completion<Done> done) {
-    Plan plan = result.plan();
+    TransactionSpec spec = result.spec();
     if (used.isEmpty()) {
       done.success(Done.DONE);
-    } else if (!plan.asWriter()
+    } else if (!spec.asWriter()
         || leasesOf(result, used, levelOf(result, used)) == CommitMode.Leases.HELD) {
       result.inputs().validate(used, true, done);
     } else if (spreadOf(used) != CommitMode.Spread.SEVERAL_COORDINATORS) {
-      directWrites(result, plan.level()).together(used, false, Fence.NONE, done);
-    } else if (plan.needs(state) == CommitMode.Work.ISOLATED) {
+      directWrites(result, spec.level()).together(used, false, Fence.NONE, done);
+    } else if (spec.needs(state) == CommitMode.Work.ISOLATED) {
       done.failure(noMajority());
-    } else if (result.inputs().areClaimed()) {
+    } else if (result.inputs().areLocked()) {
       done.success(Done.DONE);
     } else {
       done.failure(new ConflictException(null));
@@ -112,7 +114,7 @@ final class Committer {
 
   /** Makes the changes. Fails with an {@link UnknownOutcomeException} unless nothing was done. */
   void commit(Result result, Fence fence, Completion<Done> done) {
-    // abandoned work sets no marks, at which readers would wait
+    // abandoned work sets no intents, at which readers would wait
     fence.await(Completions.then(done, isOpen -> write(result, fence, done)));
   }
 
@@ -120,14 +122,14 @@ final class Committer {
     List<UsedKey> used = result.view().usedKeys();
     Level level = levelOf(result, used);
     CommitMode.Leases leases = leasesOf(result, used, level);
-    boolean fitsLedger = UsedKey.bytesOf(used) <= MAX_LEDGER_BYTES;
+    boolean fitsRecord = UsedKey.bytesOf(used) <= MAX_RECORD_BYTES;
     CommitMode.Spread spread = spreadOf(used);
     if (spread == CommitMode.Spread.ONE_KEY
         && !fence.equals(Fence.NONE)
-        && !state.self().equals(holders.holderOf(used.get(0).key().slot(), level))) {
+        && !state.self().equals(leaseholders.leaseholderOf(used.get(0).key().slot(), level))) {
       spread = CommitMode.Spread.ONE_KEY_BEYOND_FENCE;
     }
-    CommitMode mode = CommitMode.choose(result.plan().needs(state), spread, leases, fitsLedger);
+    CommitMode mode = CommitMode.choose(result.spec().needs(state), spread, leases, fitsRecord);
     Fence ofSingleKey = spread == CommitMode.Spread.ONE_KEY ? fence : Fence.NONE;
 
     switch (mode) {
@@ -144,7 +146,7 @@ final class Committer {
                       directWrites(result, level)
                           .together(
                               used,
-                              leases == CommitMode.Leases.MISSING && fitsLedger,
+                              leases == CommitMode.Leases.MISSING && fitsRecord,
                               Fence.NONE,
                               done));
       case NON_ATOMIC -> result.time().whenDue(() -> writeOneByOne(result, used, level, done));
@@ -152,7 +154,7 @@ final class Committer {
           done.failure(
               StoreException.tooLarge(
                   "a transaction over several slots can change at most "
-                      + (MAX_LEDGER_BYTES >> 20)
+                      + (MAX_RECORD_BYTES >> 20)
                       + " MB"));
       case NO_MAJORITY -> done.failure(noMajority());
     }
@@ -163,7 +165,8 @@ final class Committer {
     Completion<Done> ended = Completions.after(open::end, done);
     open.begin(
         () -> {
-          Commit commit = new Commit(state, local, holders, ledgers, resolver, result, level, used);
+          Commit commit =
+              new Commit(state, local, leaseholders, tables, resolver, result, level, used);
           commit.decide(
               fence,
               Completions.then(
@@ -186,14 +189,14 @@ final class Committer {
    * reply to a client with NOLOOP has to name the new versions.
    */
   private boolean mayReplyAtCommit(Result result, List<UsedKey> used) {
-    return !result.plan().isScript()
-        && !KeyGroups.haveOneCoordinator(state, result.plan().keys())
+    return !result.spec().isScript()
+        && !KeyGroups.haveOneCoordinator(state, result.spec().keys())
         && result.attempt().client.origin() == 0
         && used.size() <= MAX_PENDING_KEYS
         && UsedKey.bytesOf(used) <= MAX_PENDING_BYTES;
   }
 
-  /** A flush still waits for the commit, and the attempt keeps its claims. */
+  /** A flush still waits for the commit, and the attempt keeps its locks. */
   private void applyInBackground(Attempt attempt, Commit commit) {
     long number = effects.begin();
     attempt.retain();
@@ -208,16 +211,16 @@ final class Committer {
 
   private void writeOneByOne(
       Result result, List<UsedKey> used, Level level, Completion<Done> done) {
-    if (!result.inputs().areClaimed()) {
-      done.failure(new ConflictException(null)); // the next attempt claims its keys
+    if (!result.inputs().areLocked()) {
+      done.failure(new ConflictException(null)); // the next attempt locks its keys
       return;
     }
-    Plan plan = result.plan();
+    TransactionSpec spec = result.spec();
     DirectWrites writes = directWrites(result, level);
     List<UsedKey> changed = used.stream().filter(UsedKey::isChanged).toList();
     List<UsedKey> onlyRead = used.stream().filter(key -> !key.isChanged()).toList();
-    Key source = plan.work().kind() == Transaction.Kind.MOVES ? plan.keys().get(0) : null;
-    // a claim may have ended before a later one was granted; a write notices that by its version
+    Key source = spec.work().kind() == Transaction.Kind.MOVES ? spec.keys().get(0) : null;
+    // a lock may have ended before a later one was granted; a write notices that by its version
     result
         .inputs()
         .validate(
@@ -228,7 +231,7 @@ final class Committer {
             Completions.then(
                 done,
                 valid -> {
-                  if (plan.kind() == Claims.Kind.CLONE) {
+                  if (spec.kind() == KeyLocks.Kind.CLONE) {
                     // the source of COPY is read from a snapshot, so its writers need not wait
                     onlyRead.forEach(key -> writes.release(key.key()));
                   }
@@ -237,7 +240,7 @@ final class Committer {
   }
 
   private DirectWrites directWrites(Result result, Level level) {
-    return new DirectWrites(deadlines, holders, clones, result.attempt(), level);
+    return new DirectWrites(deadlines, leaseholders, clones, result.attempt(), level);
   }
 
   private static ClusterException noMajority() {
@@ -255,7 +258,7 @@ final class Committer {
 
   /** Keys without one coordinator need majorities at least, if only of one data centre. */
   private Level levelOf(Result result, List<UsedKey> used) {
-    Level level = result.plan().level();
+    Level level = result.spec().level();
     return spreadOf(used) == CommitMode.Spread.SEVERAL_COORDINATORS
         ? level.orMajority(result.replicas())
         : level;

@@ -11,7 +11,7 @@ final class ConflictException extends ClusterException {
   private final transient @Nullable Key awaited;
 
   /**
-   * @param awaited the key of an older claim to which it gives way; null if a key has changed
+   * @param awaited the key of an older lock to which it gives way; null if a key has changed
    */
   ConflictException(@Nullable Key awaited) {
     super(Kind.OVERLOADED, "other commands have claimed the keys");

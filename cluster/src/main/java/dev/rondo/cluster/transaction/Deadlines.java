@@ -2,7 +2,7 @@ package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.forward.UnansweredException;
-import dev.rondo.cluster.keyspace.Claims;
+import dev.rondo.cluster.keyspace.KeyLocks;
 import dev.rondo.cluster.quorum.WaitPolicy;
 
 /** The deadlines of a transaction's steps, and the pause between their retries. Thread-safe. */
@@ -32,10 +32,10 @@ final class Deadlines {
   }
 
   /** For a wait in the queue of a key that begins now. */
-  Claims.Patience inQueue(int keys) {
+  KeyLocks.Patience inQueue(int keys) {
     long deadlineNanos = of(keys, 0);
     long turnNanos = of(0, 0) - nowNanos();
-    return new Claims.Patience(
+    return new KeyLocks.Patience(
         deadlineNanos, turnNanos, deadlineNanos + (TIMEOUTS_IN_QUEUE - 1) * turnNanos);
   }
 

@@ -9,7 +9,7 @@ import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.scratch.ScratchView;
-import dev.rondo.cluster.transaction.HolderRequest.Claimant;
+import dev.rondo.cluster.transaction.LeaseholderRequest.LockOwner;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
@@ -20,38 +20,44 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The end of an attempt without marks: for one key, for weak writes, and for a large collection
- * that a key adopts. It fails with an {@link UnknownOutcomeException} unless nothing was done.
+ * The end of an attempt without write intents: for one key, for weak writes, and for a large
+ * collection that a key adopts. It fails with an {@link UnknownOutcomeException} unless nothing was
+ * done.
  */
 final class DirectWrites {
   private final Deadlines deadlines;
   private final CloneDelivery clones;
-  private final Holders holders;
+  private final Leaseholders leaseholders;
   private final Attempt attempt;
-  private final Claimant claimant;
+  private final LockOwner lockOwner;
 
   DirectWrites(
-      Deadlines deadlines, Holders holders, CloneDelivery clones, Attempt attempt, Level level) {
+      Deadlines deadlines,
+      Leaseholders leaseholders,
+      CloneDelivery clones,
+      Attempt attempt,
+      Level level) {
     this.deadlines = deadlines;
-    this.holders = holders;
+    this.leaseholders = leaseholders;
     this.clones = clones;
     this.attempt = attempt;
-    this.claimant = attempt.claimant.at(level);
+    this.lockOwner = attempt.lockOwner.at(level);
   }
 
   /**
    * Checks and changes keys with one coordinator in one write.
    *
-   * @param lacksLease see {@link HolderRequest.WriteAll}
+   * @param lacksLease see {@link LeaseholderRequest.WriteAll}
    */
   void together(List<UsedKey> used, boolean lacksLease, Fence fence, Completion<Done> done) {
     boolean changes = used.stream().anyMatch(UsedKey::isChanged);
-    HolderRequest write = new HolderRequest.WriteAll(claimant, used, lacksLease);
-    holders.<UsedKey>atEach(
+    LeaseholderRequest write = new LeaseholderRequest.WriteAll(lockOwner, used, lacksLease);
+    leaseholders.<UsedKey>atEach(
         used.subList(0, 1),
         UsedKey::key,
-        claimant.level(),
-        (holder, first, ended) -> attempt.finish(holder, UsedKey.keysOf(used), write, fence, ended),
+        lockOwner.level(),
+        (leaseholder, first, ended) ->
+            attempt.finish(leaseholder, UsedKey.keysOf(used), write, fence, ended),
         Completions.of(
             done::success,
             cause -> {
@@ -70,7 +76,7 @@ final class DirectWrites {
   }
 
   /**
-   * Changes claimed keys one by one, so a failure may leave some unchanged.
+   * Changes locked keys one by one, so a failure may leave some unchanged.
    *
    * @param source of a move; it changes last, once a majority has the target. Null for none
    */
@@ -94,35 +100,36 @@ final class DirectWrites {
 
   /** Lets the writers of a key continue that was only read. */
   void release(Key key) {
-    HolderRequest release =
-        new HolderRequest.Write(claimant, key, VectorClock.EMPTY, List.of(), false);
+    LeaseholderRequest release =
+        new LeaseholderRequest.Write(lockOwner, key, VectorClock.EMPTY, List.of(), false);
     send(key, release, deadlines.of(0, 0), Completions.always(() -> {}));
   }
 
   private void write(UsedKey used, ScratchView view, boolean isTarget, Completion<Done> done) {
     Key key = used.key();
     if (!(used.effects().get(used.effects().size() - 1) instanceof Change.Adopt adopt)) {
-      HolderRequest write =
-          new HolderRequest.Write(claimant, key, used.version(), used.effects(), isTarget);
+      LeaseholderRequest write =
+          new LeaseholderRequest.Write(lockOwner, key, used.version(), used.effects(), isTarget);
       send(key, write, deadlines.of(0, 0), done);
       return;
     }
     // the replicas fetch the elements, and a write of the coordinator confirms them
     Entry copy = Objects.requireNonNull(view.peek(key));
     List<Change.Effect> touch = List.of(new Change.Expire(copy.expireAtMillis()));
-    HolderRequest confirm = new HolderRequest.Write(claimant, key, copy.clock(), touch, isTarget);
+    LeaseholderRequest confirm =
+        new LeaseholderRequest.Write(lockOwner, key, copy.clock(), touch, isTarget);
     clones.deliver(
         key,
         copy,
         adopt.source(),
-        claimant.level(),
+        lockOwner.level(),
         Completions.then(done, delivered -> send(key, confirm, deadlines.of(0, 0), done)));
   }
 
-  private void send(Key key, HolderRequest write, long deadlineNanos, Completion<Done> done) {
+  private void send(Key key, LeaseholderRequest write, long deadlineNanos, Completion<Done> done) {
     attempt.write(
         key,
-        claimant.level(),
+        lockOwner.level(),
         write,
         Completions.of(
             done::success,

@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
 final class GroupCommit {
   private static final int MAX_MEMBERS = 64;
 
-  /** Far below what a ledger takes, so that a group commits in the same mode as its members. */
+  /**
+   * Far below the limit of a transaction record, so that a group commits in the same mode as its
+   * members.
+   */
   private static final long MAX_BYTES = 1 << 20;
 
   /** After this time a group starts anyway, and waits for the keys under the usual deadlines. */

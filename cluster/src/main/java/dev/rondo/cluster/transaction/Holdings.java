@@ -3,14 +3,14 @@ package dev.rondo.cluster.transaction;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
-import dev.rondo.cluster.keyspace.Claims;
+import dev.rondo.cluster.keyspace.KeyLocks;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.cluster.transaction.HolderRequest.Claimant;
+import dev.rondo.cluster.transaction.LeaseholderRequest.LockOwner;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.StoreTransaction.Held;
 import dev.rondo.storage.tree.PageExport;
-import dev.rondo.storage.version.Mark;
+import dev.rondo.storage.version.WriteIntent;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -22,16 +22,16 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the attempts of transactions have on this node: claims, marks and exported trees. They end
- * when their executor releases them, is suspected, or does not renew them. Thread-safe.
+ * What the attempts of transactions have on this node: locks, write intents and exported trees.
+ * They end when their executor releases them, is suspected, or does not renew them. Thread-safe.
  */
 final class Holdings {
   /** A holding ends after so long without a request. */
   static final long LIFE_MILLIS = 1000;
 
   private record Id(long executor, long attempt) {
-    static Id of(Claimant claimant) {
-      return new Id(claimant.age().node(), claimant.attempt());
+    static Id of(LockOwner lockOwner) {
+      return new Id(lockOwner.age().node(), lockOwner.attempt());
     }
   }
 
@@ -40,13 +40,14 @@ final class Holdings {
   private final ClusterState state;
   private final Replica local;
   private final Timers timers;
-  private final BiConsumer<Key, Mark> abandoned;
+  private final BiConsumer<Key, WriteIntent> abandoned;
   private final Map<Id, Holding> holdings = new ConcurrentHashMap<>();
 
   /**
-   * @param abandoned receives the marks that a holding has when it ends
+   * @param abandoned receives the intents that a holding has when it ends
    */
-  Holdings(ClusterState state, Replica local, Timers timers, BiConsumer<Key, Mark> abandoned) {
+  Holdings(
+      ClusterState state, Replica local, Timers timers, BiConsumer<Key, WriteIntent> abandoned) {
     this.state = state;
     this.local = local;
     this.timers = timers;
@@ -55,7 +56,7 @@ final class Holdings {
 
   /** What one attempt has. */
   final class Holding {
-    final Claims.Claim claim;
+    final KeyLocks.KeyLock lock;
 
     /** The deadline of a read that has done without a lease; null if there was none. */
     volatile @Nullable Long unleasedDeadlineNanos;
@@ -70,14 +71,14 @@ final class Holdings {
     private final Map<Key, Export> exports = new HashMap<>(0);
 
     @GuardedBy("this")
-    private final Map<Key, Mark> marks = new LinkedHashMap<>(0);
+    private final Map<Key, WriteIntent> intents = new LinkedHashMap<>(0);
 
     @GuardedBy("this")
     private boolean isClosed;
 
-    private Holding(Claimant claimant) {
-      this.id = Id.of(claimant);
-      this.claim = local.claims().open(claimant.kind(), claimant.age());
+    private Holding(LockOwner lockOwner) {
+      this.id = Id.of(lockOwner);
+      this.lock = local.locks().open(lockOwner.kind(), lockOwner.age());
       renew();
     }
 
@@ -98,17 +99,17 @@ final class Holdings {
       return export == null ? null : export.pages();
     }
 
-    /** Some keys are about to be marked; false if it is too late for that. */
-    synchronized boolean marking(List<Key> some, Mark mark) {
+    /** Some keys are about to get intents; false if it is too late for that. */
+    synchronized boolean expectIntents(List<Key> some, WriteIntent intent) {
       if (!isClosed) {
-        some.forEach(key -> marks.put(key, mark));
+        some.forEach(key -> intents.put(key, intent));
       }
       return !isClosed;
     }
 
-    /** The marks of some keys are about to end. */
+    /** The intents of some keys are about to end. */
     synchronized void ending(List<Key> some) {
-      some.forEach(marks::remove);
+      some.forEach(intents::remove);
     }
 
     /** Releases some keys; the last one ends the holding. */
@@ -127,28 +128,28 @@ final class Holdings {
       if (isEmpty) {
         close();
       } else {
-        some.forEach(claim::release);
+        some.forEach(lock::release);
       }
     }
 
     void close() {
-      Map<Key, Mark> open;
+      Map<Key, WriteIntent> open;
       synchronized (this) {
         isClosed = true;
         exports.values().forEach(export -> export.row().close());
         exports.clear();
-        open = new LinkedHashMap<>(marks);
-        marks.clear();
+        open = new LinkedHashMap<>(intents);
+        intents.clear();
       }
       holdings.remove(id, this);
       open.forEach(abandoned);
-      claim.close();
+      lock.close();
     }
   }
 
   /** The holding of an attempt, which lasts until these keys are released. */
-  Holding open(Claimant claimant, List<Key> keys) {
-    Holding holding = holdings.computeIfAbsent(Id.of(claimant), id -> new Holding(claimant));
+  Holding open(LockOwner lockOwner, List<Key> keys) {
+    Holding holding = holdings.computeIfAbsent(Id.of(lockOwner), id -> new Holding(lockOwner));
     synchronized (holding) {
       holding.keys.addAll(keys);
     }
@@ -157,41 +158,41 @@ final class Holdings {
   }
 
   /** Finds and renews the holding of an attempt; null if it has none. */
-  @Nullable Holding find(Claimant claimant) {
-    Holding holding = holdings.get(Id.of(claimant));
+  @Nullable Holding find(LockOwner lockOwner) {
+    Holding holding = holdings.get(Id.of(lockOwner));
     if (holding != null) {
       holding.renew();
     }
     return holding;
   }
 
-  /** The claim of an attempt; null if it has none. */
-  Claims.@Nullable Claim claimOf(Claimant claimant) {
-    Holding holding = find(claimant);
-    return holding == null ? null : holding.claim;
+  /** The lock of an attempt; null if it has none. */
+  KeyLocks.@Nullable KeyLock lockOf(LockOwner lockOwner) {
+    Holding holding = find(lockOwner);
+    return holding == null ? null : holding.lock;
   }
 
-  void release(Claimant claimant, List<Key> keys) {
-    Holding holding = find(claimant);
+  void release(LockOwner lockOwner, List<Key> keys) {
+    Holding holding = find(lockOwner);
     if (holding != null) {
       holding.release(keys);
     }
   }
 
-  void close(Claimant claimant) {
-    Holding holding = find(claimant);
+  void close(LockOwner lockOwner) {
+    Holding holding = find(lockOwner);
     if (holding != null) {
       holding.close();
     }
   }
 
-  /** Ends the holdings of silent executors, and the waits for claims that take too long. */
+  /** Ends the holdings of silent executors, and the waits for locks that take too long. */
   void tick(long nowNanos) {
     for (Holding holding : holdings.values()) {
       if (nowNanos - holding.endNanos >= 0 || !state.isLive(new NodeId(holding.id.executor()))) {
         holding.close();
       }
     }
-    local.claims().tick(nowNanos);
+    local.locks().tick(nowNanos);
   }
 }

@@ -9,8 +9,8 @@ import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.cluster.scratch.ScratchView;
-import dev.rondo.cluster.transaction.HolderRequest.Claimant;
-import dev.rondo.cluster.transaction.HolderRequest.Claiming;
+import dev.rondo.cluster.transaction.LeaseholderRequest.LockMode;
+import dev.rondo.cluster.transaction.LeaseholderRequest.LockOwner;
 import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
@@ -34,20 +34,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rows on which one attempt's work runs: steps 1 and 4 of the commit. They come from the
- * holders; a large collection comes in the pages that the work uses. Thread-safe.
+ * leaseholders; a large collection comes in the pages that the work uses. Thread-safe.
  */
 final class Inputs implements ScratchView.Source, AutoCloseable {
   /**
    * How the keys are read.
    *
-   * @param asWriter see {@link HolderRequest.Read}
+   * @param asWriter see {@link LeaseholderRequest.Read}
    * @param keepsRows whether the work may run again on them; if not, its view takes them
    */
-  record Way(boolean claims, boolean asWriter, boolean keepsRows) {}
+  record Way(boolean locks, boolean asWriter, boolean keepsRows) {}
 
   private final Replica local;
   private final SlotLeases leases;
-  private final Holders holders;
+  private final Leaseholders leaseholders;
   private final Attempt attempt;
   private final Way way;
   private final OpenTransaction.Host host;
@@ -92,13 +92,13 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   Inputs(
       Replica local,
       SlotLeases leases,
-      Holders holders,
+      Leaseholders leaseholders,
       Attempt attempt,
       Way way,
       OpenTransaction.Host host) {
     this.local = local;
     this.leases = leases;
-    this.holders = holders;
+    this.leaseholders = leaseholders;
     this.attempt = attempt;
     this.way = way;
     this.host = host;
@@ -121,12 +121,12 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
     } else if (keys.size() == 1 && mayUseOwnCopy(keys.get(0).slot())) {
       fetchOwn(keys, done);
     } else {
-      fetchFromHolders(keys, needsElements, done);
+      fetchFromLeaseholders(keys, needsElements, done);
     }
   }
 
   private boolean mayUseOwnCopy(int slot) {
-    return way.asWriter() && !way.claims() && leases.held(slot) != null && leases.isUpToDate(slot);
+    return way.asWriter() && !way.locks() && leases.held(slot) != null && leases.isUpToDate(slot);
   }
 
   /**
@@ -140,8 +140,8 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
         Completions.<@Nullable Entry>then(
             done,
             stored -> {
-              if (stored != null && stored.isMarked()) {
-                fetchFromHolders(one, true, done);
+              if (stored != null && stored.hasIntent()) {
+                fetchFromLeaseholders(one, true, done);
               } else {
                 synchronized (this) {
                   isConfirmed = false;
@@ -151,88 +151,97 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
             }));
   }
 
-  private void fetchFromHolders(List<Key> keys, boolean needsElements, Completion<Done> done) {
+  private void fetchFromLeaseholders(List<Key> keys, boolean needsElements, Completion<Done> done) {
     boolean isFirst;
     synchronized (this) {
       isFirst = !hasAsked;
       hasAsked = true;
     }
-    holders.<Key>atEach(
+    leaseholders.<Key>atEach(
         keys,
         key -> key,
-        attempt.claimant.level(),
-        (holder, some, ended) -> {
-          Claiming claiming =
-              isFirst && some.size() == keys.size() ? Claiming.FIRST : Claiming.FURTHER;
-          HolderRequest.Read read =
-              new HolderRequest.Read(
-                  attempt.claimant,
+        attempt.lockOwner.level(),
+        (leaseholder, some, ended) -> {
+          LockMode lockMode =
+              isFirst && some.size() == keys.size() ? LockMode.FIRST : LockMode.FURTHER;
+          LeaseholderRequest.Read read =
+              new LeaseholderRequest.Read(
+                  attempt.lockOwner,
                   some,
-                  way.claims() ? claiming : Claiming.NO,
+                  way.locks() ? lockMode : LockMode.NO,
                   way.asWriter(),
                   needsElements);
-          read(holder, read, Completions.attempt(ended, found -> add(some, found)));
+          read(leaseholder, read, Completions.attempt(ended, found -> add(some, found)));
         },
         done);
   }
 
-  private void read(NodeId holder, HolderRequest.Read read, Completion<Rows> done) {
-    if (way.claims()) {
-      attempt.holds(holder, read.keys());
-      readAt(holder, read, Completions.after(() -> attempt.holds(holder, read.keys()), done));
-    } else if (way.asWriter() || holders.isSelf(holder)) {
-      readAt(holder, read, done);
+  private void read(NodeId leaseholder, LeaseholderRequest.Read read, Completion<Rows> done) {
+    if (way.locks()) {
+      attempt.holds(leaseholder, read.keys());
+      readAt(
+          leaseholder,
+          read,
+          Completions.after(() -> attempt.holds(leaseholder, read.keys()), done));
+    } else if (way.asWriter() || leaseholders.isSelf(leaseholder)) {
+      readAt(leaseholder, read, done);
     } else {
-      Hedge<Rows> first = new Hedge<>(done, Rows::close, here -> holders.own().read(read, here));
-      holders.askToRead(
-          holder, read, read.keys().size(), first::askOther, decoding(holder, read, first));
+      Hedge<Rows> first =
+          new Hedge<>(done, Rows::close, here -> leaseholders.own().read(read, here));
+      leaseholders.askToRead(
+          leaseholder,
+          read,
+          read.keys().size(),
+          first::askOther,
+          decoding(leaseholder, read, first));
     }
   }
 
   /** The level of reads beside a write, which may need more replicas or fewer. */
-  private Claimant atMajority() {
-    Claimant claimant = attempt.claimant;
-    Level majority = claimant.level().isLocal() ? Level.Named.LOCAL_QUORUM : Level.Named.QUORUM;
-    return way.asWriter() ? claimant.at(majority) : claimant;
+  private LockOwner atMajority() {
+    LockOwner lockOwner = attempt.lockOwner;
+    Level majority = lockOwner.level().isLocal() ? Level.Named.LOCAL_QUORUM : Level.Named.QUORUM;
+    return way.asWriter() ? lockOwner.at(majority) : lockOwner;
   }
 
-  private void readAt(NodeId holder, HolderRequest.Read read, Completion<Rows> done) {
-    if (holders.isSelf(holder)) {
-      holders.own().read(read, done);
+  private void readAt(NodeId leaseholder, LeaseholderRequest.Read read, Completion<Rows> done) {
+    if (leaseholders.isSelf(leaseholder)) {
+      leaseholders.own().read(read, done);
     } else {
-      holders.ask(holder, read, Client.NONE, decoding(holder, read, done));
+      leaseholders.ask(
+          leaseholder, read, TransactionClient.NONE, decoding(leaseholder, read, done));
     }
   }
 
-  private Completion<HolderReply> decoding(
-      NodeId holder, HolderRequest.Read read, Completion<Rows> done) {
+  private Completion<LeaseholderReply> decoding(
+      NodeId leaseholder, LeaseholderRequest.Read read, Completion<Rows> done) {
     return Completions.attempt(
         done,
         reply -> {
           if (!reply.isDone()) {
-            throw new ConflictException(HolderCodec.key(new FieldReader(reply.bytes())));
+            throw new ConflictException(LeaseholderCodec.key(new FieldReader(reply.bytes())));
           }
-          return Rows.decode(reply.bytes(), read.keys(), key -> importOf(holder, key));
+          return Rows.decode(reply.bytes(), read.keys(), key -> importOf(leaseholder, key));
         });
   }
 
-  private PageImport importOf(NodeId holder, Key key) {
-    attempt.holds(holder, List.of(key));
+  private PageImport importOf(NodeId leaseholder, Key key) {
+    attempt.holds(leaseholder, List.of(key));
     return new PageImport(
         (id, more, into) -> {
           MapElements.requireFitsMemory(into.bytes());
           host.awaitPages(
               stopping(
                   done ->
-                      holders.ask(
-                          holder,
-                          new HolderRequest.Pages(attempt.claimant, key, id, more),
-                          Client.NONE,
+                      leaseholders.ask(
+                          leaseholder,
+                          new LeaseholderRequest.Pages(attempt.lockOwner, key, id, more),
+                          TransactionClient.NONE,
                           Completions.attempt(done, reply -> addPages(reply, into)))));
         });
   }
 
-  private static Done addPages(HolderReply reply, PageImport into) {
+  private static Done addPages(LeaseholderReply reply, PageImport into) {
     if (!reply.isDone()) {
       throw new ConflictException(null);
     }
@@ -340,20 +349,22 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
 
   /** Checks that keys are as they were read; fails with a {@link ConflictException} if not. */
   void validate(List<UsedKey> used, boolean releases, Completion<Done> done) {
-    holders.<UsedKey>atEach(
+    leaseholders.<UsedKey>atEach(
         used,
         UsedKey::key,
-        attempt.claimant.level(),
-        (holder, some, ended) -> {
-          HolderRequest request = new HolderRequest.Validate(atMajority(), some, releases);
-          Consumer<Completion<HolderReply>> here =
-              reply -> holders.own().run(request, Client.NONE, reply);
+        attempt.lockOwner.level(),
+        (leaseholder, some, ended) -> {
+          LeaseholderRequest request =
+              new LeaseholderRequest.Validate(atMajority(), some, releases);
+          Consumer<Completion<LeaseholderReply>> here =
+              reply -> leaseholders.own().run(request, TransactionClient.NONE, reply);
           List<Key> released = releases ? UsedKey.keysOf(some) : List.of();
-          if (way.claims() || way.asWriter() || holders.isSelf(holder)) {
-            attempt.finish(holder, released, request, ended);
+          if (way.locks() || way.asWriter() || leaseholders.isSelf(leaseholder)) {
+            attempt.finish(leaseholder, released, request, ended);
           } else {
-            Hedge<HolderReply> first = new Hedge<>(HolderReply.required(ended), late -> {}, here);
-            holders.askToRead(holder, request, some.size(), first::askOther, first);
+            Hedge<LeaseholderReply> first =
+                new Hedge<>(LeaseholderReply.required(ended), late -> {}, here);
+            leaseholders.askToRead(leaseholder, request, some.size(), first::askOther, first);
           }
         },
         done);
@@ -366,8 +377,8 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
         .toList();
   }
 
-  boolean areClaimed() {
-    return way.claims();
+  boolean areLocked() {
+    return way.locks();
   }
 
   synchronized int moments() {

@@ -7,16 +7,16 @@ import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.coordinator.CoordinatedWrites;
 import dev.rondo.cluster.coordinator.WriteAdmission;
-import dev.rondo.cluster.keyspace.Claims;
+import dev.rondo.cluster.keyspace.KeyLocks;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.read.Reads;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.cluster.transaction.HolderRequest.Claimant;
-import dev.rondo.cluster.transaction.HolderRequest.Claiming;
 import dev.rondo.cluster.transaction.Holdings.Holding;
+import dev.rondo.cluster.transaction.LeaseholderRequest.LockMode;
+import dev.rondo.cluster.transaction.LeaseholderRequest.LockOwner;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.DataType;
@@ -34,8 +34,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps of transactions at a holder that need no marks: reads, validation and direct writes.
- * Thread-safe.
+ * The steps of transactions at a leaseholder that need no write intents: reads, validation and
+ * direct writes. Thread-safe.
  */
 final class KeyService {
   private final ClusterState state;
@@ -61,41 +61,41 @@ final class KeyService {
   }
 
   /**
-   * Claims and reads keys; fails with a {@link ConflictException} if the attempt has to give way.
+   * Locks and reads keys; fails with a {@link ConflictException} if the attempt has to give way.
    */
-  void read(HolderRequest.Read read, Completion<Rows> done) {
-    if (read.claiming() == Claiming.NO) {
+  void read(LeaseholderRequest.Read read, Completion<Rows> done) {
+    if (read.lockMode() == LockMode.NO) {
       new Reading(read).start(done);
     } else {
-      claim(
-          read.claimant(),
+      lock(
+          read.lockOwner(),
           read.keys(),
-          read.claiming(),
+          read.lockMode(),
           Completions.then(done, all -> new Reading(read).start(done)));
     }
   }
 
-  private void claim(Claimant claimant, List<Key> keys, Claiming claiming, Completion<Done> done) {
-    Claims.Claim claim = holdings.open(claimant, keys).claim;
+  private void lock(LockOwner lockOwner, List<Key> keys, LockMode lockMode, Completion<Done> done) {
+    KeyLocks.KeyLock lock = holdings.open(lockOwner, keys).lock;
     // Only an attempt without keys may wait for an older one. It then joins the other queues at
     // once: one by one, it would wait for the present owner of each key in turn.
     int alone = Math.min(1, keys.size());
     acquire(
-        claim,
+        lock,
         keys.subList(0, alone),
-        claiming == Claiming.FURTHER,
+        lockMode == LockMode.FURTHER,
         Completions.then(
-            done, first -> acquire(claim, keys.subList(alone, keys.size()), true, done)));
+            done, first -> acquire(lock, keys.subList(alone, keys.size()), true, done)));
   }
 
   private void acquire(
-      Claims.Claim claim, List<Key> keys, boolean hasOtherKeys, Completion<Done> done) {
-    Claims.Patience patience = deadlines.inQueue(keys.size());
+      KeyLocks.KeyLock lock, List<Key> keys, boolean hasOtherKeys, Completion<Done> done) {
+    KeyLocks.Patience patience = deadlines.inQueue(keys.size());
     Loop.forEach(
         keys,
         KeyGroups.KEYS_AT_ONCE,
         (key, next) ->
-            claim.acquire(
+            lock.acquire(
                 key,
                 hasOtherKeys,
                 patience,
@@ -113,7 +113,7 @@ final class KeyService {
 
   /** The reads of one request. */
   private final class Reading {
-    private final HolderRequest.Read read;
+    private final LeaseholderRequest.Read read;
     private final long deadlineNanos;
 
     @GuardedBy("this")
@@ -125,7 +125,7 @@ final class KeyService {
     @GuardedBy("this")
     private boolean hasFailed;
 
-    Reading(HolderRequest.Read read) {
+    Reading(LeaseholderRequest.Read read) {
       this.read = read;
       this.rows = new HashMap<>(2 * read.keys().size());
       this.deadlineNanos = deadlines.of(read.keys().size(), 0);
@@ -160,7 +160,7 @@ final class KeyService {
     private void asWriter(List<Key> keys, Completion<Done> done) {
 
       coordinated.transact(
-          WriteAdmission.Request.of(keys, read.claimant().level(), deadlineNanos),
+          WriteAdmission.Request.of(keys, read.lockOwner().level(), deadlineNanos),
           null,
           hasLease ->
               Transaction.of(
@@ -181,7 +181,7 @@ final class KeyService {
     }
 
     private void asReader(Key key, Completion<Done> done) {
-      Level level = read.claimant().level();
+      Level level = read.lockOwner().level();
       reads.read(
           read.needsElements()
               ? new Reads.Request(key, true, level, deadlineNanos)
@@ -191,7 +191,7 @@ final class KeyService {
 
     private synchronized Done noteLease(boolean hasLease) {
       isLeased &= hasLease;
-      Holding holding = hasLease ? null : holdings.find(read.claimant());
+      Holding holding = hasLease ? null : holdings.find(read.lockOwner());
       if (holding != null) {
         holding.unleasedDeadlineNanos = deadlineNanos;
       }
@@ -243,12 +243,12 @@ final class KeyService {
   }
 
   /** Encodes what was read for another node, and keeps the trees for it. */
-  void encode(HolderRequest.Read read, Rows rows, Completion<HolderReply> done) {
+  void encode(LeaseholderRequest.Read read, Rows rows, Completion<LeaseholderReply> done) {
     Rows.Exports exports =
-        (key, row, pages) -> holdings.open(read.claimant(), List.of(key)).export(key, row, pages);
-    Supplier<HolderReply> reply =
-        () -> HolderReply.of(rows.encode(read, local.encoding(), exports));
-    Completion<HolderReply> closing =
+        (key, row, pages) -> holdings.open(read.lockOwner(), List.of(key)).export(key, row, pages);
+    Supplier<LeaseholderReply> reply =
+        () -> LeaseholderReply.of(rows.encode(read, local.encoding(), exports));
+    Completion<LeaseholderReply> closing =
         Completions.of(
             done::success,
             cause -> {
@@ -258,33 +258,39 @@ final class KeyService {
     if (rows.isHeavy()) {
       local.store().execute(reply, closing);
     } else {
-      Completions.<Done, HolderReply>attempt(closing, now -> reply.get()).success(Done.DONE);
+      Completions.<Done, LeaseholderReply>attempt(closing, now -> reply.get()).success(Done.DONE);
     }
   }
 
-  void pages(HolderRequest.Pages asked, Completion<HolderReply> done) {
-    Holding holding = holdings.find(asked.claimant());
+  void pages(LeaseholderRequest.Pages asked, Completion<LeaseholderReply> done) {
+    Holding holding = holdings.find(asked.lockOwner());
     PageExport export = holding == null ? null : holding.exportOf(asked.key());
     if (export == null) {
-      done.success(HolderReply.CONFLICT);
+      done.success(LeaseholderReply.CONFLICT);
     } else {
-      local.store().execute(() -> HolderReply.of(export.pages(asked.id(), asked.more())), done);
+      local
+          .store()
+          .execute(() -> LeaseholderReply.of(export.pages(asked.id(), asked.more())), done);
     }
   }
 
-  /** It never waits at a mark: two transactions may each have marked what the other has read. */
-  void validate(HolderRequest.Validate asked, Completion<HolderReply> done) {
+  /**
+   * It never waits at an intent: two transactions may each have an intent on what the other has
+   * read.
+   */
+  void validate(LeaseholderRequest.Validate asked, Completion<LeaseholderReply> done) {
     long deadlineNanos = deadlines.of(asked.keys().size(), 0);
     Loop.forEach(
         asked.keys(),
         KeyGroups.KEYS_AT_ONCE,
         (used, valid) ->
             reads.read(
-                Reads.Request.ofVersionOrMark(used.key(), asked.claimant().level(), deadlineNanos),
-                Completions.<@Nullable Entry, HolderReply>map(
-                    HolderReply.required(valid),
+                Reads.Request.ofVersionOrIntent(
+                    used.key(), asked.lockOwner().level(), deadlineNanos),
+                Completions.<@Nullable Entry, LeaseholderReply>map(
+                    LeaseholderReply.required(valid),
                     stored ->
-                        HolderReply.of(
+                        LeaseholderReply.of(
                             state.intentOf(Entry.clockOf(stored)) == null
                                 && used.isCurrent(stored, local.nowMillis())))),
         Completions.orElseOn(
@@ -293,85 +299,88 @@ final class KeyService {
                 done,
                 all -> {
                   holdings.release(
-                      asked.claimant(),
+                      asked.lockOwner(),
                       asked.releases() ? UsedKey.keysOf(asked.keys()) : List.of());
-                  return HolderReply.DONE;
+                  return LeaseholderReply.DONE;
                 }),
-            conflict -> done.success(HolderReply.CONFLICT)));
+            conflict -> done.success(LeaseholderReply.CONFLICT)));
   }
 
-  void writeAll(HolderRequest.WriteAll write, Client client, Completion<HolderReply> done) {
-    Transaction<HolderReply> work =
+  void writeAll(
+      LeaseholderRequest.WriteAll write,
+      TransactionClient client,
+      Completion<LeaseholderReply> done) {
+    Transaction<LeaseholderReply> work =
         view -> {
           if (!write.keys().stream()
               .allMatch(used -> used.isCurrent(view.stored(used.key()), view.nowMillis()))) {
-            return HolderReply.CONFLICT;
+            return LeaseholderReply.CONFLICT;
           }
           write.keys().forEach(used -> used.applyTo(view));
-          return HolderReply.DONE;
+          return LeaseholderReply.DONE;
         };
     write(
-        write.claimant(),
+        write.lockOwner(),
         write.keys(),
         WriteAdmission.Mode.SLOPPY,
         client,
-        hasLease -> hasLease && write.lacksLease() ? view -> HolderReply.CONFLICT : work,
+        hasLease -> hasLease && write.lacksLease() ? view -> LeaseholderReply.CONFLICT : work,
         done);
   }
 
-  /** A write whose claim has ended is protected by its version. Without a lease, changes merge. */
-  void write(HolderRequest.Write write, Completion<HolderReply> done) {
+  /** A write whose lock has ended is protected by its version. Without a lease, changes merge. */
+  void write(LeaseholderRequest.Write write, Completion<LeaseholderReply> done) {
     UsedKey used = write.used();
     if (!used.isChanged()) {
-      holdings.release(write.claimant(), List.of(used.key()));
-      done.success(HolderReply.DONE);
+      holdings.release(write.lockOwner(), List.of(used.key()));
+      done.success(LeaseholderReply.DONE);
       return;
     }
-    Claims.Claim claim = holdings.claimOf(write.claimant());
+    KeyLocks.KeyLock lock = holdings.lockOf(write.lockOwner());
     write(
-        write.claimant(),
+        write.lockOwner(),
         List.of(used),
         write.isTarget() ? WriteAdmission.Mode.STRICT : WriteAdmission.Mode.SLOPPY,
-        Client.NONE,
+        TransactionClient.NONE,
         hasLease ->
             view -> {
               Entry stored = view.stored(used.key()); // a key without a row was flushed, or is new
-              boolean merges = !hasLease && claim != null && claim.has(used.key());
+              boolean merges = !hasLease && lock != null && lock.has(used.key());
               if (stored != null && !merges && !used.isCurrent(stored, view.nowMillis())) {
                 throw ClusterException.timeout("a key has changed since the command read it");
               }
               used.applyTo(view);
-              return HolderReply.DONE;
+              return LeaseholderReply.DONE;
             },
         done);
   }
 
-  /** Runs a write under the attempt's claim, and releases its keys as soon as it is applied. */
+  /** Runs a write under the attempt's lock, and releases its keys as soon as it is applied. */
   private void write(
-      Claimant claimant,
+      LockOwner lockOwner,
       List<UsedKey> used,
       WriteAdmission.Mode mode,
-      Client client,
-      CoordinatedWrites.Work<HolderReply> work,
-      Completion<HolderReply> done) {
+      TransactionClient client,
+      CoordinatedWrites.Work<LeaseholderReply> work,
+      Completion<LeaseholderReply> done) {
     List<Key> keys = UsedKey.keysOf(used);
-    long deadlineNanos = deadlineOfWrite(claimant, used);
-    Runnable release = () -> holdings.release(claimant, keys);
+    long deadlineNanos = deadlineOfWrite(lockOwner, used);
+    Runnable release = () -> holdings.release(lockOwner, keys);
     coordinated.transact(
-        WriteAdmission.Request.of(keys, claimant.level(), deadlineNanos).in(mode),
+        WriteAdmission.Request.of(keys, lockOwner.level(), deadlineNanos).in(mode),
         client.turn(),
         hasLease ->
             work.choose(hasLease)
                 .by(client.origin(), null, null)
-                .under(holdings.claimOf(claimant))
+                .under(holdings.lockOf(lockOwner))
                 .behind(client.fence()),
         release,
         Completions.after(release, done));
   }
 
   /** If the attempt has waited in vain for a majority, it does not wait again. */
-  private long deadlineOfWrite(Claimant claimant, List<UsedKey> used) {
-    Holding holding = holdings.find(claimant);
+  private long deadlineOfWrite(LockOwner lockOwner, List<UsedKey> used) {
+    Holding holding = holdings.find(lockOwner);
     Long ofRead = holding == null ? null : holding.unleasedDeadlineNanos;
     return ofRead == null
         ? deadlines.of(used.size(), UsedKey.bytesOf(used))

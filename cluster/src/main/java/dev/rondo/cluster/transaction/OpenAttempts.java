@@ -1,7 +1,7 @@
 package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.Timers;
-import dev.rondo.cluster.keyspace.Claims;
+import dev.rondo.cluster.keyspace.KeyLocks;
 import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.peer.ClusterState;
@@ -24,47 +24,52 @@ final class OpenAttempts {
   private final Replica local;
   private final Timers timers;
   private final SlotLeases leases;
-  private final Holders holders;
+  private final Leaseholders leaseholders;
 
   /** By their hybrid times, so that renewals have the same order in each run of a simulation. */
   private final Map<Long, Attempt> attempts = new ConcurrentHashMap<>();
 
   OpenAttempts(
-      ClusterState state, Replica local, Timers timers, SlotLeases leases, Holders holders) {
+      ClusterState state,
+      Replica local,
+      Timers timers,
+      SlotLeases leases,
+      Leaseholders leaseholders) {
     this.state = state;
     this.local = local;
     this.timers = timers;
     this.leases = leases;
-    this.holders = holders;
+    this.leaseholders = leaseholders;
   }
 
   /**
    * The age of a transaction that begins now. A reader starts older than the writers, or it would
-   * give way to one after the other. It cannot starve them, because it claims keys only after
-   * writes have succeeded.
+   * give way to one after the other. It cannot starve them, because it locks keys only after writes
+   * have succeeded.
    */
-  Claims.Age newAge(Plan plan) {
-    long seniorityMillis = plan.asWriter() ? 0 : READER_SENIORITY_MILLIS;
-    return new Claims.Age(
+  KeyLocks.Age newAge(TransactionSpec spec) {
+    long seniorityMillis = spec.asWriter() ? 0 : READER_SENIORITY_MILLIS;
+    return new KeyLocks.Age(
         HybridClock.plusMillis(local.nextHybridTime(), -seniorityMillis), state.self().actor());
   }
 
-  Attempt begin(Plan plan, Claims.Age age, Client client) {
-    var claimant =
-        new HolderRequest.Claimant(plan.kind(), age, local.nextHybridTime(), plan.level());
+  Attempt begin(TransactionSpec spec, KeyLocks.Age age, TransactionClient client) {
+    var lockOwner =
+        new LeaseholderRequest.LockOwner(spec.kind(), age, local.nextHybridTime(), spec.level());
     Attempt attempt =
-        new Attempt(timers, holders, claimant, client, () -> attempts.remove(claimant.attempt()));
-    attempts.put(claimant.attempt(), attempt);
+        new Attempt(
+            timers, leaseholders, lockOwner, client, () -> attempts.remove(lockOwner.attempt()));
+    attempts.put(lockOwner.attempt(), attempt);
     return attempt;
   }
 
   Inputs inputsOf(Attempt attempt, Inputs.Way way, OpenTransaction.Host host) {
-    return new Inputs(local, leases, holders, attempt, way, host);
+    return new Inputs(local, leases, leaseholders, attempt, way, host);
   }
 
   /**
-   * The other attempt of a forwarded command; null if that cannot have run. Each goes to the holder
-   * of its first key.
+   * The other attempt of a forwarded command; null if that cannot have run. Each goes to the
+   * leaseholder of its first key.
    */
   @Nullable RetryGuard otherAttempt(Transaction<?> work, List<Key> keys) {
     int slot = keys.isEmpty() ? 0 : keys.get(0).slot();
@@ -72,7 +77,7 @@ final class OpenAttempts {
     return local.writes().toCheck(work.retryGuard(), heldSince);
   }
 
-  /** Renews their claims. */
+  /** Renews their locks. */
   void tick(long nowNanos) {
     attempts.values().forEach(attempt -> attempt.tick(nowNanos));
   }

@@ -8,15 +8,15 @@ import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.cluster.transaction.HolderRequest.Claimant;
+import dev.rondo.cluster.transaction.LeaseholderRequest.LockOwner;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.version.HybridInstant;
-import dev.rondo.storage.version.Mark;
 import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.WriteIntent;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,19 +32,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the transactions that their executors have left open. The ledger decides each: this node's
- * own copies only say where to look. Thread-safe.
+ * Ends the transactions that their executors have left open. The transaction table decides each:
+ * this node's own copies only say where to look. Thread-safe.
  */
 final class Resolver {
   private static final Logger LOG = LoggerFactory.getLogger(Resolver.class);
 
-  /** An older entry of a ledger has probably lost its executor. */
+  /** An older record of a transaction table has probably lost its executor. */
   private static final long OLD_MILLIS = 5000;
 
-  /** With four sweeps a second, all ledgers are seen in half a minute. */
+  /** With four sweeps a second, all transaction tables are seen in half a minute. */
   private static final int SLOTS_PER_SWEEP = 128;
 
-  /** Longer than the time between two sweeps of a ledger. */
+  /** Longer than the time between two sweeps of a transaction table. */
   private static final long STUCK_MILLIS = 60_000;
 
   private record Failure(StuckTransaction what, long forgetNanos) {}
@@ -54,15 +54,19 @@ final class Resolver {
   private final Timers timers;
   private final Deadlines deadlines;
   private final SlotLeases leases;
-  private final Holders holders;
+  private final Leaseholders leaseholders;
   private final TransactionCounts counts;
 
   /** The committed transactions that this node is finishing. */
-  private final Set<Mark> finishing = ConcurrentHashMap.newKeySet();
+  private final Set<WriteIntent> finishing = ConcurrentHashMap.newKeySet();
 
-  /** The marks whose ledgers are being asked, with those that wait for the answer. */
+  /**
+   * The write intents whose transaction tables are being asked, with those that wait for the
+   * answer.
+   */
   @GuardedBy("this")
-  private final Map<Mark, List<Completion<Optional<LedgerEntry>>>> deciding = new HashMap<>();
+  private final Map<WriteIntent, List<Completion<Optional<TransactionRecord>>>> deciding =
+      new HashMap<>();
 
   private final AtomicReference<@Nullable Failure> lastFailure = new AtomicReference<>();
 
@@ -75,132 +79,139 @@ final class Resolver {
       Timers timers,
       Deadlines deadlines,
       SlotLeases leases,
-      Holders holders,
+      Leaseholders leaseholders,
       TransactionCounts counts) {
     this.state = state;
     this.local = local;
     this.timers = timers;
     this.deadlines = deadlines;
     this.leases = leases;
-    this.holders = holders;
+    this.leaseholders = leaseholders;
     this.counts = counts;
   }
 
   /**
-   * Ends a mark if this node's copy of a key has it. Those of the transaction's other keys follow.
+   * Ends an intent if this node's copy of a key has it. Those of the transaction's other keys
+   * follow.
    */
-  void resolve(Key key, Mark mark, Completion<Done> done) {
+  void resolve(Key key, WriteIntent intent, Completion<Done> done) {
     local.stored(
         key,
         false,
         Completions.<@Nullable Entry>then(
             done,
             own -> {
-              if (mark.equals(state.intentOf(Entry.clockOf(own)))) {
-                decide(mark, Completions.then(done, found -> end(key, mark, found, done)));
+              if (intent.equals(state.intentOf(Entry.clockOf(own)))) {
+                decide(intent, Completions.then(done, found -> end(key, intent, found, done)));
               } else {
                 done.success(Done.DONE);
               }
             }));
   }
 
-  private void end(Key key, Mark mark, Optional<LedgerEntry> committed, Completion<Done> done) {
+  private void end(
+      Key key, WriteIntent intent, Optional<TransactionRecord> committed, Completion<Done> done) {
     counts.resolved.increment();
     UsedKey unchanged = new UsedKey(key, VectorClock.EMPTY, Entry.NO_EXPIRY, List.of());
-    LedgerEntry entry = committed.orElse(new LedgerEntry(0, List.of(unchanged)));
+    TransactionRecord entry = committed.orElse(new TransactionRecord(0, List.of(unchanged)));
     List<UsedKey> together =
         entry.keys().stream()
             .filter(used -> state.keepsTogether() || used.key().slot() == key.slot())
             .toList();
-    endMarks(
-        mark,
-        new LedgerEntry(entry.nowMillis(), together),
-        Completions.after(() -> committed.ifPresent(all -> finish(mark, all)), done));
+    endIntents(
+        intent,
+        new TransactionRecord(entry.nowMillis(), together),
+        Completions.after(() -> committed.ifPresent(all -> finish(intent, all)), done));
   }
 
   /**
    * Finds out whether a transaction is committed and not finished. If not, it can commit no longer.
    */
-  void decide(Mark mark, Completion<Optional<LedgerEntry>> done) {
+  void decide(WriteIntent intent, Completion<Optional<TransactionRecord>> done) {
     synchronized (this) {
-      List<Completion<Optional<LedgerEntry>>> waiting =
-          deciding.computeIfAbsent(mark, first -> new ArrayList<>(1));
+      List<Completion<Optional<TransactionRecord>>> waiting =
+          deciding.computeIfAbsent(intent, first -> new ArrayList<>(1));
       waiting.add(done);
       if (waiting.size() > 1) {
         return;
       }
     }
-    Completion<Optional<LedgerEntry>> all =
+    Completion<Optional<TransactionRecord>> all =
         Completions.of(
-            found -> takeWaiting(mark).forEach(each -> each.success(found)),
-            cause -> takeWaiting(mark).forEach(each -> each.failure(cause)));
-    this.<HolderReply>insist(
-        mark,
-        reply -> holders.atLedger(mark, new HolderRequest.Decide(claimant(), mark), reply),
+            found -> takeWaiting(intent).forEach(each -> each.success(found)),
+            cause -> takeWaiting(intent).forEach(each -> each.failure(cause)));
+    this.<LeaseholderReply>insist(
+        intent,
+        reply ->
+            leaseholders.atTable(intent, new LeaseholderRequest.Decide(lockOwner(), intent), reply),
         deadlines.of(0, 0),
         Completions.attempt(
             all,
             reply ->
                 reply.isDone()
-                    ? Optional.of(LedgerEntry.decode(reply.bytes()))
+                    ? Optional.of(TransactionRecord.decode(reply.bytes()))
                     : Optional.empty()));
   }
 
-  private synchronized List<Completion<Optional<LedgerEntry>>> takeWaiting(Mark mark) {
-    return Objects.requireNonNull(deciding.remove(mark));
+  private synchronized List<Completion<Optional<TransactionRecord>>> takeWaiting(
+      WriteIntent intent) {
+    return Objects.requireNonNull(deciding.remove(intent));
   }
 
   /** Applies a committed transaction to all its keys. After a failure, a sweep tries again. */
-  void finish(Mark mark, LedgerEntry entry) {
-    if (finishing.add(mark)) {
+  void finish(WriteIntent intent, TransactionRecord entry) {
+    if (finishing.add(intent)) {
       this.<Done>insist(
-          mark,
-          done -> endMarks(mark, entry, done),
+          intent,
+          done -> endIntents(intent, entry, done),
           deadlines.of(entry.keys().size(), 0),
           Completions.after(
-              () -> finishing.remove(mark),
+              () -> finishing.remove(intent),
               Completions.of(
-                  all -> forget(mark),
+                  all -> forget(intent),
                   cause -> LOG.debug("a committed transaction stays open", cause))));
     }
   }
 
-  /** Lets a transaction leave its ledger. A majority of each key must have the end of its mark. */
-  void forget(Mark mark) {
-    holders.atLedger(
-        mark, new HolderRequest.Forget(claimant(), mark), Completions.always(() -> {}));
+  /**
+   * Lets a transaction leave its transaction table. A majority of each key must have the end of its
+   * intent.
+   */
+  void forget(WriteIntent intent) {
+    leaseholders.atTable(
+        intent, new LeaseholderRequest.Forget(lockOwner(), intent), Completions.always(() -> {}));
   }
 
-  private void endMarks(Mark mark, LedgerEntry entry, Completion<Done> done) {
-    holders.<UsedKey>atEach(
+  private void endIntents(WriteIntent intent, TransactionRecord entry, Completion<Done> done) {
+    leaseholders.<UsedKey>atEach(
         entry.keys(),
         UsedKey::key,
         Level.Named.QUORUM,
-        (holder, some, ended) ->
-            holders.ask(
-                holder,
-                new HolderRequest.EndMarks(claimant(), mark, entry.nowMillis(), some),
-                Client.NONE,
-                HolderReply.required(ended)),
+        (leaseholder, some, ended) ->
+            leaseholders.ask(
+                leaseholder,
+                new LeaseholderRequest.EndIntents(lockOwner(), intent, entry.nowMillis(), some),
+                TransactionClient.NONE,
+                LeaseholderReply.required(ended)),
         done);
   }
 
   private <T> void insist(
-      Mark mark, Consumer<Completion<T>> step, long deadlineNanos, Completion<T> done) {
+      WriteIntent intent, Consumer<Completion<T>> step, long deadlineNanos, Completion<T> done) {
     step.accept(
         Completions.of(
             result -> {
               lastFailure.updateAndGet(
-                  last -> last != null && last.what().mark().equals(mark) ? null : last);
+                  last -> last != null && last.what().intent().equals(intent) ? null : last);
               done.success(result);
             },
             cause -> {
               if (deadlines.hasTime(deadlineNanos)) {
-                deadlines.afterPause(() -> insist(mark, step, deadlineNanos, done));
+                deadlines.afterPause(() -> insist(intent, step, deadlineNanos, done));
                 return;
               }
               StuckTransaction what =
-                  new StuckTransaction(mark, String.valueOf(cause.getMessage()));
+                  new StuckTransaction(intent, String.valueOf(cause.getMessage()));
               lastFailure.set(new Failure(what, timers.deadlineIn(STUCK_MILLIS)));
               done.failure(cause);
             }));
@@ -212,11 +223,11 @@ final class Resolver {
     return last != null && timers.nowNanos() - last.forgetNanos() < 0 ? last.what() : null;
   }
 
-  private Claimant claimant() {
-    return Claimant.of(state.self());
+  private LockOwner lockOwner() {
+    return LockOwner.of(state.self());
   }
 
-  /** Looks for old entries in some of this node's ledgers; called by one thread. */
+  /** Looks for old records in some of this node's transaction tables; called by one thread. */
   void sweep() {
     if (local.store().size(Key.HIDDEN_DATABASE) == 0) {
       return;
@@ -226,24 +237,24 @@ final class Resolver {
       nextSlot = (slot + 1) % Slots.COUNT;
       if (leases.held(slot) != null) {
         local.stored(
-            Ledger.keyOf(slot, state.region()),
+            TransactionTable.keyOf(slot, state.region()),
             true,
             Completions.<@Nullable Entry>of(
                 this::finishOld,
-                cause -> LOG.warn("the ledger of slot {} cannot be read", slot, cause)));
+                cause -> LOG.warn("the transaction table of slot {} cannot be read", slot, cause)));
       }
     }
   }
 
   private void finishOld(@Nullable Entry own) {
     HybridInstant now = local.hybridClock().now();
-    for (Mark mark : new Ledger(local.visible(own)).marks(state.region())) {
-      if (Math.abs(now.millisSince(mark.time())) > OLD_MILLIS) {
+    for (WriteIntent intent : new TransactionTable(local.visible(own)).intents(state.region())) {
+      if (Math.abs(now.millisSince(intent.time())) > OLD_MILLIS) {
         decide(
-            mark,
+            intent,
             Completions.of(
-                found -> found.ifPresent(entry -> finish(mark, entry)),
-                cause -> LOG.debug("a ledger did not answer", cause)));
+                found -> found.ifPresent(entry -> finish(intent, entry)),
+                cause -> LOG.debug("a transaction table did not answer", cause)));
       }
     }
   }

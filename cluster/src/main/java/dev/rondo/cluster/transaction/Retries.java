@@ -2,8 +2,8 @@ package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.forward.MovedException;
-import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Fence;
+import dev.rondo.cluster.keyspace.KeyLocks;
 import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
@@ -12,30 +12,30 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether a transaction gets another attempt, and what that reads and claims first. */
+/** Decides whether a transaction gets another attempt, and what that reads and locks first. */
 final class Retries {
   /** A reader disturbs no writer at first. */
-  private static final int CONFLICTS_BEFORE_A_READER_CLAIMS = 2;
+  private static final int CONFLICTS_BEFORE_A_READER_LOCKS = 2;
 
   /** Whether a slot is available to a transaction, or is likely to be before a deadline. */
   interface Outlook {
-    boolean maySucceed(Plan plan, int slot, long deadlineNanos);
+    boolean maySucceed(TransactionSpec spec, int slot, long deadlineNanos);
   }
 
   private final Deadlines deadlines;
   private final Outlook outlook;
   private final TransactionCounts counts;
-  private final Plan plan;
+  private final TransactionSpec spec;
 
   /** The keys that an attempt reads first; those of earlier attempts are added. */
   private final Set<Key> known;
 
-  private boolean claims;
+  private boolean locks;
   private int conflicts;
   private long leadMillis;
 
   /**
-   * The key that ended the last attempt. It is claimed first: only an attempt without keys can wait
+   * The key that ended the last attempt. It is locked first: only an attempt without keys can wait
    * for an older one.
    */
   private @Nullable Key awaited;
@@ -51,19 +51,19 @@ final class Retries {
   /** Whether the open attempt follows one that gave way, so that it begins in a queue. */
   private boolean hasGivenWay;
 
-  Retries(Deadlines deadlines, Outlook outlook, TransactionCounts counts, Plan plan) {
+  Retries(Deadlines deadlines, Outlook outlook, TransactionCounts counts, TransactionSpec spec) {
     this.deadlines = deadlines;
     this.outlook = outlook;
     this.counts = counts;
-    this.plan = plan;
-    this.known = new LinkedHashSet<>(plan.keys());
-    this.claims = plan.asWriter() && !plan.isScript();
-    Claims.Patience patience = deadlines.inQueue(known.size());
-    this.deadlineNanos = plan.isScript() ? null : patience.deadlineNanos();
+    this.spec = spec;
+    this.known = new LinkedHashSet<>(spec.keys());
+    this.locks = spec.asWriter() && !spec.isScript();
+    KeyLocks.Patience patience = deadlines.inQueue(known.size());
+    this.deadlineNanos = spec.isScript() ? null : patience.deadlineNanos();
     this.limitNanos = patience.limitNanos();
   }
 
-  /** An attempt begins to claim and read its keys. */
+  /** An attempt begins to lock and read its keys. */
   void beginReading() {
     readingSinceNanos = deadlines.nowNanos();
   }
@@ -71,7 +71,7 @@ final class Retries {
   /** The attempt has spent its time in queues that advanced, so the deadline moves by as much. */
   void hasQueued() {
     long nowNanos = deadlines.nowNanos();
-    if (!plan.isScript()) {
+    if (!spec.isScript()) {
       long leftNanos = Math.max(0, limitNanos - deadline());
       deadlineNanos = deadline() + Math.min(nowNanos - readingSinceNanos, leftNanos);
     }
@@ -79,9 +79,9 @@ final class Retries {
     hasGivenWay = false;
   }
 
-  /** Whether the next attempt claims its keys. */
-  boolean claims() {
-    return claims;
+  /** Whether the next attempt locks its keys. */
+  boolean locks() {
+    return locks;
   }
 
   /** The keys that the next attempt reads before the {@link #known} ones. */
@@ -113,7 +113,7 @@ final class Retries {
    */
   void after(Throwable cause, List<Key> read, Runnable again, Completion<?> done) {
     known.addAll(read);
-    claims |= plan.asWriter();
+    locks |= spec.asWriter();
     boolean givesWay = cause instanceof ConflictException conflict && conflict.awaited() != null;
     if (givesWay || hasGivenWay || cause instanceof MovedException) {
       hasQueued();
@@ -128,11 +128,11 @@ final class Retries {
         || failure.kind() == ClusterException.Kind.TOO_FEW_REPLICAS) {
       done.failure(cause);
     } else if (hasTime()
-        && known.stream().allMatch(key -> outlook.maySucceed(plan, key.slot(), deadline()))) {
-      counts.repetitions.increment();
+        && known.stream().allMatch(key -> outlook.maySucceed(spec, key.slot(), deadline()))) {
+      counts.retries.increment();
       deadlines.afterPause(again);
     } else {
-      // also after a holder's timeout: nothing was changed
+      // also after a leaseholder's timeout: nothing was changed
       done.failure(ClusterException.unavailable(String.valueOf(failure.getMessage())));
     }
   }
@@ -142,11 +142,11 @@ final class Retries {
     counts.conflicts.increment();
     awaited = conflict.awaited();
     conflicts += awaited == null ? 1 : 0;
-    claims |= conflicts >= CONFLICTS_BEFORE_A_READER_CLAIMS;
-    if (conflicts == OpenTransaction.MAX_CONFLICTS || (!plan.isScript() && !hasTime())) {
-      done.failure(plan.isScript() ? OpenTransaction.tooManyConflicts() : conflict);
+    locks |= conflicts >= CONFLICTS_BEFORE_A_READER_LOCKS;
+    if (conflicts == OpenTransaction.MAX_CONFLICTS || (!spec.isScript() && !hasTime())) {
+      done.failure(spec.isScript() ? OpenTransaction.tooManyConflicts() : conflict);
     } else {
-      counts.repetitions.increment();
+      counts.retries.increment();
       again.run();
     }
   }

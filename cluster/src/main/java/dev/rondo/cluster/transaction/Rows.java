@@ -20,7 +20,7 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /**
- * The result of a {@link HolderRequest.Read}. Its receiver closes the rows.
+ * The result of a {@link LeaseholderRequest.Read}. Its receiver closes the rows.
  *
  * @param rows in the order of the keys, with tombstones
  * @param isLeased whether a writer's keys were all read under their leases
@@ -55,7 +55,7 @@ record Rows(List<Held> rows, boolean isLeased, boolean isSnapshot, long ageNanos
   }
 
   /** Encodes the rows for another node, and closes those that it does not export. */
-  byte[] encode(HolderRequest.Read read, RowEncoding encoding, Exports exports) {
+  byte[] encode(LeaseholderRequest.Read read, RowEncoding encoding, Exports exports) {
     FieldWriter out = new FieldWriter().flag(isLeased).flag(isSnapshot);
     long bytes = 0;
     for (int i = 0; i < rows.size(); i++) {
@@ -79,7 +79,7 @@ record Rows(List<Held> rows, boolean isLeased, boolean isSnapshot, long ageNanos
   }
 
   private static byte[] encode(
-      Entry entry, HolderRequest.Read read, boolean hasRoom, RowEncoding encoding) {
+      Entry entry, LeaseholderRequest.Read read, boolean hasRoom, RowEncoding encoding) {
     boolean isWanted = read.needsElements() || entry.elements().weightBytes() <= SMALL_BYTES;
     return entry.isLoaded() && (entry.isTombstone() || (hasRoom && isWanted))
         ? encoding.encode(entry)

@@ -5,7 +5,7 @@ import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.replica.DetachedRow;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.Mark;
+import dev.rondo.storage.version.WriteIntent;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finishes the transactions that were in flight when a snapshot of a cluster was taken. As in a
- * running cluster, the ledger decides each of them. Not thread-safe.
+ * running cluster, the transaction table decides each of them. Not thread-safe.
  */
 public final class SavedTransactions {
   /**
@@ -27,7 +27,7 @@ public final class SavedTransactions {
   private final Function<Key, Optional<Entry>> rows;
 
   /** At most the transactions that were in flight. */
-  private final Map<Mark, Committed> known = new HashMap<>();
+  private final Map<WriteIntent, Committed> known = new HashMap<>();
 
   /**
    * @param rows finds a row of the snapshot, merged from all replicas
@@ -37,23 +37,23 @@ public final class SavedTransactions {
   }
 
   /**
-   * A row of the snapshot with the effects of the transaction that has marked it, if that was
-   * committed. To be called once for each key.
+   * A row of the snapshot with the effects of the transaction whose write intent it has, if that
+   * was committed. To be called once for each key.
    */
   public Entry finished(Key key, Entry row) {
     Entry result = row;
-    Set<Integer> ended = new HashSet<>(); // each scope may have a mark
-    for (Mark mark = row.version().intent();
-        mark != null;
-        mark = row.version().intent(region -> !ended.contains(region))) {
-      ended.add(mark.region());
-      result = finished(key, result, mark);
+    Set<Integer> ended = new HashSet<>(); // each scope may have an intent
+    for (WriteIntent intent = row.version().intent();
+        intent != null;
+        intent = row.version().intent(region -> !ended.contains(region))) {
+      ended.add(intent.region());
+      result = finished(key, result, intent);
     }
     return result;
   }
 
-  private Entry finished(Key key, Entry row, Mark mark) {
-    Committed committed = known.computeIfAbsent(mark, this::read);
+  private Entry finished(Key key, Entry row, WriteIntent intent) {
+    Committed committed = known.computeIfAbsent(intent, this::read);
     UsedKey used = committed.remaining().remove(key);
     if (used == null) {
       return row;
@@ -66,15 +66,15 @@ public final class SavedTransactions {
   }
 
   /** A transaction that was not committed changes no key. */
-  private Committed read(Mark mark) {
-    @Nullable Entry ledger =
-        rows.apply(Ledger.keyOf(mark)).filter(row -> !row.isTombstone()).orElse(null);
-    byte[] encoded = new Ledger(ledger).entryOf(mark);
+  private Committed read(WriteIntent intent) {
+    @Nullable Entry table =
+        rows.apply(TransactionTable.keyOf(intent)).filter(row -> !row.isTombstone()).orElse(null);
+    byte[] encoded = new TransactionTable(table).entryOf(intent);
     Map<Key, UsedKey> keys = new HashMap<>();
     if (encoded.length == 0) {
       return new Committed(0, keys);
     }
-    LedgerEntry entry = LedgerEntry.decode(encoded);
+    TransactionRecord entry = TransactionRecord.decode(encoded);
     entry.keys().forEach(used -> keys.put(used.key(), used));
     return new Committed(entry.nowMillis(), keys);
   }

@@ -1,10 +1,10 @@
 package dev.rondo.cluster.transaction;
 
-import dev.rondo.storage.version.Mark;
+import dev.rondo.storage.version.WriteIntent;
 
 /**
  * A transaction that a resolver could not end.
  *
  * @param reason the last failure
  */
-public record StuckTransaction(Mark mark, String reason) {}
+public record StuckTransaction(WriteIntent intent, String reason) {}

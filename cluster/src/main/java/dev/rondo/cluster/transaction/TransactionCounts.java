@@ -6,10 +6,10 @@ import java.util.concurrent.atomic.LongAdder;
 public final class TransactionCounts {
   final LongAdder commits = new LongAdder();
   final LongAdder conflicts = new LongAdder();
-  final LongAdder repetitions = new LongAdder();
+  final LongAdder retries = new LongAdder();
   final LongAdder resolved = new LongAdder();
 
-  /** The transactions that were committed with marks. */
+  /** The transactions that were committed with write intents. */
   public long commits() {
     return commits.sum();
   }
@@ -20,11 +20,11 @@ public final class TransactionCounts {
   }
 
   /** The attempts after the first, because of conflicts or failures. */
-  public long repetitions() {
-    return repetitions.sum();
+  public long retries() {
+    return retries.sum();
   }
 
-  /** The marks that were ended without their executor. */
+  /** The intents that were ended without their executor. */
   public long resolved() {
     return resolved.sum();
   }

@@ -69,11 +69,11 @@ final class TransactionRun<T extends @Nullable Object> implements OpenTransactio
     Runnable end;
     try {
       T result = open.newView().run(work);
-      end = () -> open.commit(unlessRepeated(() -> done.success(result)));
+      end = () -> open.commit(unlessRetried(() -> done.success(result)));
     } catch (Suspended suspended) {
       end = this::runSoon;
     } catch (RuntimeException failure) {
-      end = () -> open.validate(unlessRepeated(() -> done.failure(failure)));
+      end = () -> open.validate(unlessRetried(() -> done.failure(failure)));
     }
     if (missing.isEmpty()) {
       end.run();
@@ -84,7 +84,7 @@ final class TransactionRun<T extends @Nullable Object> implements OpenTransactio
     }
   }
 
-  private Completion<OpenTransaction.Outcome> unlessRepeated(Runnable reply) {
+  private Completion<OpenTransaction.Outcome> unlessRetried(Runnable reply) {
     return Completions.then(
         done,
         outcome ->

@@ -8,14 +8,14 @@ import dev.rondo.cluster.clone.CloneDelivery;
 import dev.rondo.cluster.coordinator.CoordinatedWrites;
 import dev.rondo.cluster.coordinator.WriteAdmission;
 import dev.rondo.cluster.forward.Forwarder;
-import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Fence;
+import dev.rondo.cluster.keyspace.KeyLocks;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.keyspace.MarkedException;
 import dev.rondo.cluster.keyspace.OpenCommits;
 import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.keyspace.WriteIntentException;
 import dev.rondo.cluster.keyspace.WriteOrder;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.SlotLeases;
@@ -36,12 +36,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node's part in transactions over any keys: as executor, holder and resolver. Thread-safe. */
+/**
+ * A node's part in transactions over any keys: as executor, leaseholder and resolver. Thread-safe.
+ */
 public final class Transactions implements OpenTransaction.Factory {
   private static final Logger LOG = LoggerFactory.getLogger(Transactions.class);
 
   /** About a tenth of a second of work for a small cluster. */
-  private static final int MAX_CLAIMED_KEYS = 512;
+  private static final int MAX_LOCKED_KEYS = 512;
 
   /** What the scopes of a node have in common. */
   public record Shared(TransactionCounts counts, OpenCommits commits) {
@@ -58,18 +60,18 @@ public final class Transactions implements OpenTransaction.Factory {
   private final SlotLeases leases;
   private final Reads reads;
   private final Deadlines deadlines;
-  private final Holders holders;
+  private final Leaseholders leaseholders;
   private final Resolver resolver;
   private final OpenAttempts attempts;
   private final Committer committer;
   private final TransactionCounts counts;
 
-  private final OpenMarks marks;
+  private final OpenIntents intents;
   private final Holdings holdings;
-  private final LedgerService ledgers;
-  private final HolderService service;
+  private final TransactionTableService tables;
+  private final LeaseholderService service;
   private final GroupCommit groups;
-  private final Admission admission = new Admission(MAX_CLAIMED_KEYS);
+  private final Admission admission = new Admission(MAX_LOCKED_KEYS);
 
   public Transactions(
       ClusterState state,
@@ -95,37 +97,37 @@ public final class Transactions implements OpenTransaction.Factory {
     this.leases = leases;
     this.reads = reads;
     this.deadlines = new Deadlines(timers, waitPolicy);
-    this.holders = new Holders(state, forwarder, settings.retryPercent(), this::service);
+    this.leaseholders = new Leaseholders(state, forwarder, settings.retryPercent(), this::service);
     PendingEffects effects = new PendingEffects();
-    this.resolver = new Resolver(state, local, timers, deadlines, leases, holders, counts);
-    this.attempts = new OpenAttempts(state, local, timers, leases, holders);
+    this.resolver = new Resolver(state, local, timers, deadlines, leases, leaseholders, counts);
+    this.attempts = new OpenAttempts(state, local, timers, leases, leaseholders);
     this.committer =
         new Committer(
             state,
             local,
             deadlines,
-            holders,
-            new LedgerChoice(state, timers, holders),
+            leaseholders,
+            new TransactionTableChoice(state, timers, leaseholders),
             resolver,
             clones,
             counts,
             effects,
             shared.commits());
     this.groups = new GroupCommit(timers, iterations::execute);
-    this.marks = new OpenMarks(timers, deadlines, resolver::resolve);
-    this.holdings = new Holdings(state, local, timers, marks::abandoned);
-    this.ledgers = new LedgerService(timers, iterations, deadlines, coordinated);
+    this.intents = new OpenIntents(timers, deadlines, resolver::resolve);
+    this.holdings = new Holdings(state, local, timers, intents::abandoned);
+    this.tables = new TransactionTableService(timers, iterations, deadlines, coordinated);
     this.service =
-        new HolderService(
+        new LeaseholderService(
             local,
             holdings,
             new KeyService(state, local, deadlines, reads, coordinated, holdings),
-            new MarkService(state, local, deadlines, writes, coordinated, holdings, marks),
-            ledgers,
+            new IntentService(state, local, deadlines, writes, coordinated, holdings, intents),
+            tables,
             effects);
   }
 
-  private HolderService service() {
+  private LeaseholderService service() {
     return service;
   }
 
@@ -145,7 +147,7 @@ public final class Transactions implements OpenTransaction.Factory {
       Keyspace keyspace,
       List<Key> keys,
       Consistency consistency,
-      Claims.Kind kind,
+      KeyLocks.Kind kind,
       Transaction<T> work,
       Completion<T> done) {
     WriteOrder.Turn turn = work.turn();
@@ -161,8 +163,8 @@ public final class Transactions implements OpenTransaction.Factory {
         new GroupCommit.Runner() {
           @Override
           public <R extends @Nullable Object> void run(Transaction<R> some, Completion<R> ended) {
-            Plan plan = planOf(keys, consistency, kind, some, keyspace.replicas());
-            new TransactionRun<>(local, host -> open(keyspace, plan, host), some, ended).start();
+            TransactionSpec spec = planOf(keys, consistency, kind, some, keyspace.replicas());
+            new TransactionRun<>(local, host -> open(keyspace, spec, host), some, ended).start();
           }
 
           @Override
@@ -170,7 +172,7 @@ public final class Transactions implements OpenTransaction.Factory {
             return attempts.otherAttempt(some, keys) != null;
           }
         };
-    if (isSpread && work.kind() == Transaction.Kind.WRITES && kind == Claims.Kind.COMMAND) {
+    if (isSpread && work.kind() == Transaction.Kind.WRITES && kind == KeyLocks.Kind.COMMAND) {
       admission.run(keys.size(), done, ended -> runner.run(work, ended));
     } else if (!isSpread && work.kind() == Transaction.Kind.ISOLATED && work.origin() == 0) {
       groups.run(keys, consistency.write(), runner, work, done);
@@ -179,23 +181,23 @@ public final class Transactions implements OpenTransaction.Factory {
     }
   }
 
-  private Plan planOf(
+  private TransactionSpec planOf(
       List<Key> keys,
       Consistency consistency,
-      Claims.Kind kind,
+      KeyLocks.Kind kind,
       Transaction<?> work,
       int replicas) {
     boolean isSpread = !haveOneCoordinator(keys);
     if (!work.kind().onlyReads()) {
       Level write = consistency.write();
-      boolean needsMajority = isSpread || kind == Claims.Kind.CLONE;
-      return new Plan(
+      boolean needsMajority = isSpread || kind == KeyLocks.Kind.CLONE;
+      return new TransactionSpec(
           keys, needsMajority ? write.orMajority(replicas) : write, true, true, kind, work);
     }
     boolean asWriter = work.kind() == Transaction.Kind.READS_AS_WRITER;
     Level read = asWriter ? consistency.write() : consistency.read();
     boolean validates = asWriter || !isSpread || state.isLeased(read, state.replicas(0));
-    return new Plan(keys, read.orMajority(replicas), false, validates, kind, work);
+    return new TransactionSpec(keys, read.orMajority(replicas), false, validates, kind, work);
   }
 
   /** Opens a transaction for a thread that may wait. */
@@ -209,46 +211,48 @@ public final class Transactions implements OpenTransaction.Factory {
     List<Key> distinct = List.copyOf(new LinkedHashSet<>(keys));
     boolean asReader = work.kind() == Transaction.Kind.READS && state.readsAtOwnLevel(consistency);
     Level level = asReader ? consistency.read() : consistency.write();
-    Plan plan = new Plan(distinct, level, !asReader, true, Claims.Kind.OPTIMISTIC, work);
-    return open(keyspace, plan, host);
+    TransactionSpec spec =
+        new TransactionSpec(distinct, level, !asReader, true, KeyLocks.Kind.OPTIMISTIC, work);
+    return open(keyspace, spec, host);
   }
 
-  private ClusterTransaction open(Keyspace keyspace, Plan plan, OpenTransaction.Host host) {
-    Retries retries = new Retries(deadlines, this::maySucceed, counts, plan);
+  private ClusterTransaction open(
+      Keyspace keyspace, TransactionSpec spec, OpenTransaction.Host host) {
+    Retries retries = new Retries(deadlines, this::maySucceed, counts, spec);
     return new ClusterTransaction(
-        local, timers, attempts, committer, retries, keyspace, plan, host);
+        local, timers, attempts, committer, retries, keyspace, spec, host);
   }
 
-  private boolean maySucceed(Plan plan, int slot, long deadlineNanos) {
+  private boolean maySucceed(TransactionSpec spec, int slot, long deadlineNanos) {
     List<NodeId> replicas = state.replicas(slot);
     ClusterException refusal =
-        plan.asWriter()
-            ? availability.writers(slot, plan.level())
-            : availability.readers(plan.level(), state.replicasOfLevel(plan.level(), replicas));
+        spec.asWriter()
+            ? availability.writers(slot, spec.level())
+            : availability.readers(spec.level(), state.replicasOfLevel(spec.level(), replicas));
     return refusal == null || waitPolicy.isWorthWaiting(refusal, replicas, deadlineNanos);
   }
 
   /**
    * Waits until the transactions that a node has answered have their effects. A read that does not
-   * wait at marks needs this to see them.
+   * wait at write intents needs this to see them.
    */
   public void awaitEffects(NodeId executor, Completion<Done> done) {
     if (state.isLive(executor)) {
-      HolderRequest request =
-          new HolderRequest.AwaitEffects(HolderRequest.Claimant.of(state.self()));
-      holders.ask(executor, request, Client.NONE, HolderReply.required(done));
+      LeaseholderRequest request =
+          new LeaseholderRequest.AwaitEffects(LeaseholderRequest.LockOwner.of(state.self()));
+      leaseholders.ask(executor, request, TransactionClient.NONE, LeaseholderReply.required(done));
     } else {
       done.success(Done.DONE);
     }
   }
 
-  // As holder.
+  // As leaseholder.
 
   /** Whether a forwarded request is for {@link #answer}. */
   public boolean isRequest(byte[] forwarded) {
     return state.region() != 0
-        ? HolderCodec.isRequestInRegion(forwarded)
-        : HolderCodec.isRequest(forwarded);
+        ? LeaseholderCodec.isRequestInRegion(forwarded)
+        : LeaseholderCodec.isRequest(forwarded);
   }
 
   /** Runs the request of another node, as a {@link ForwardHandler} does. */
@@ -256,18 +260,18 @@ public final class Transactions implements OpenTransaction.Factory {
     service.answer(forwarded, fence, done);
   }
 
-  /** As {@link MarkedException.Waiting#await}. */
-  public void await(MarkedException marked, long deadlineNanos, Completion<Done> done) {
-    marks.await(marked, deadlineNanos, done);
+  /** As {@link WriteIntentException.Waiting#await}. */
+  public void await(WriteIntentException blocked, long deadlineNanos, Completion<Done> done) {
+    intents.await(blocked, deadlineNanos, done);
   }
 
-  /** Ends the mark that this node's copy of a key has, if this node holds its lease. */
+  /** Ends the intent that this node's copy of a key has, if this node holds its lease. */
   public void resolve(Key key) {
     if (leases.held(key.slot()) != null) {
-      reads.readAsHolder(
+      reads.readAsLeaseholder(
           new Reads.Request(key, false, state.majority(), deadlines.of(0, 0)),
           Completions.<@Nullable Entry>of(
-              unmarked -> {}, cause -> LOG.debug("a mark stays", cause)));
+              ended -> {}, cause -> LOG.debug("a write intent stays", cause)));
     }
   }
 
@@ -284,12 +288,12 @@ public final class Transactions implements OpenTransaction.Factory {
     return counts;
   }
 
-  /** Renews and ends claims and waits; to be called every 10 to 50 ms, by one thread. */
+  /** Renews and ends locks and waits; to be called every 10 to 50 ms, by one thread. */
   public void tick(long nowNanos) {
     attempts.tick(nowNanos);
     holdings.tick(nowNanos);
-    marks.tick(nowNanos);
-    ledgers.tick(nowNanos);
+    intents.tick(nowNanos);
+    tables.tick(nowNanos);
     groups.tick(nowNanos);
   }
 

@@ -4,8 +4,8 @@
  * <ul>
  *   <li>The <i>executor</i> runs the work: a {@code ClusterTransaction} reads its {@code Inputs},
  *       and the {@code Committer} ends each attempt in its {@code CommitMode}.
- *   <li>The <i>holders</i> of the keys answer it: {@code HolderService} passes its requests to
- *       {@code KeyService}, {@code MarkService} and {@code LedgerService}.
+ *   <li>The <i>leaseholders</i> of the keys answer it: {@code LeaseholderService} passes its
+ *       requests to {@code KeyService}, {@code IntentService} and {@code TransactionTableService}.
  *   <li>The {@code Resolver} ends what an executor has left open.
  *   <li>{@code SavedTransactions} does the same for the rows of a backup.
  * </ul>

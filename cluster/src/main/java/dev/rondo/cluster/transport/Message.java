@@ -140,7 +140,7 @@ public sealed interface Message
     /** Not used; it keeps its number. */
     OK_LEASED,
     /** Not used; it keeps its number. */
-    OK_HOLDER,
+    OK_LEASEHOLDER,
     /** The reply to a forwarded read does not fit one message; nothing was done. */
     TOO_LONG,
     /** A record of a batch takes longer than the others; it may be merged later. */

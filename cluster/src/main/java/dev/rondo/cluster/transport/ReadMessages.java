@@ -30,7 +30,7 @@ public interface ReadMessages {
   }
 
   /**
-   * Asks the holder of a slot's lease for the entry that it would show to its own clients.
+   * Asks a slot's leaseholder for the entry that it would show to its own clients.
    *
    * @param epoch the sender's ring
    */
@@ -74,7 +74,7 @@ public interface ReadMessages {
    */
   record ReadReply(long id, Status status, byte @Nullable [] row, long term) implements Reply {
     private static final int HAS_ROW = 1;
-    private static final int HAS_HOLDER = 2;
+    private static final int HAS_LEASEHOLDER = 2;
     private static final int HAS_TERM = 4;
 
     static final Kind<ReadReply, MessageReader> KIND =
@@ -102,8 +102,8 @@ public interface ReadMessages {
     private static ReadReply read(MessageReader in) {
       long id = in.varint();
       Status status = in.status();
-      int parts = in.below(HAS_TERM + HAS_HOLDER);
-      if ((parts & HAS_HOLDER) != 0) {
+      int parts = in.below(HAS_TERM + HAS_LEASEHOLDER);
+      if ((parts & HAS_LEASEHOLDER) != 0) {
         var unused = in.node(); // release 0.1.0 sends it to readers that gossip has not named yet
       }
       long term = (parts & HAS_TERM) == 0 ? 0 : in.hybridTime();

@@ -142,7 +142,7 @@ final class KeyUndo {
             done,
             saved -> {
               Completion<Done> next = Completions.after(() -> later.add(saved), done);
-              if (saved.isMarked()) {
+              if (saved.hasIntent()) {
                 count(UndoOutcome.IN_TRANSACTION);
               }
               if (!saved.isTombstone()) {

@@ -55,7 +55,7 @@ public record Versioning(
     }
     long number = Math.max(seen.counterOf(actor) + 1, hybridTime);
     VectorClock next = seen.advance(actor, number);
-    // the next holder's version would not cover the floor of a failed write
+    // the next leaseholder's version would not cover the floor of a failed write
     return ReservedActors.isLease(actor) ? next : pruning.prune(next, nowMillis);
   }
 

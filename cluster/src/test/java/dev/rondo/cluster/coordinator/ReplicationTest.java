@@ -259,7 +259,7 @@ final class ReplicationTest {
   void malformedReplyConfirmsNothing() {
     set("a");
 
-    commit().forEach(batch -> confirmExcept(batch, 1, Status.OK_HOLDER));
+    commit().forEach(batch -> confirmExcept(batch, 1, Status.OK_LEASEHOLDER));
 
     assertThat(answers).containsExactly("a failed");
   }

@@ -51,7 +51,7 @@ final class WriteGroupTest {
             RequestSettings.DEFAULT.withSloppy(false).withBusyWrites(0),
             new ReplicaAvailability(peers, peers.requests, false),
             supersededFor(TestPeers.key("lost")),
-            restatement -> answers.add("restated"));
+            weakRewrite -> answers.add("rewritten"));
     replicate("held");
     replicate("lost");
     loop.commit();

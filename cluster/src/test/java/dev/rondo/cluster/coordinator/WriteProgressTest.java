@@ -127,14 +127,14 @@ final class WriteProgressTest {
           PAUSED B: send B 7; YES B: close true, acknowledge []
         ACKNOWLEDGED CONFIRMED AWAITED
 
-      a leased write that only fallback nodes have is restated
+      a leased write that only fallback nodes have is rewritten
         W2 leased sloppy
         suspect BC; START; KEPT B; KEPT C; left 500; PAUSED B; PAUSED C
         START: sendToFallback E B, pause B, sendToFallback F C, pause C;
-          PAUSED C: close false, delivered, restate
-        RESTATED HANDED_OFF HANDED_OFF
+          PAUSED C: close false, delivered, rewrite
+        REWRITTEN HANDED_OFF HANDED_OFF
 
-      it is not restated if a replica knows of another holder
+      it is not rewritten if a replica knows of another leaseholder
         W2 leased sloppy
         suspect B; START; KEPT B; SUPERSEDED C; lose; suspect BC; PAUSED C
         START: sendToFallback E B; SUPERSEDED C: pause C;

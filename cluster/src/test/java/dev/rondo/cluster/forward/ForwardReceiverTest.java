@@ -24,7 +24,7 @@ final class ForwardReceiverTest {
   private static final int TIMEOUT_MILLIS = 2000;
   private static final long ID = 77;
 
-  private static final NodeId HOLDER = new NodeId(2);
+  private static final NodeId LEASEHOLDER = new NodeId(2);
   private static final byte[] REPLY = {1};
 
   private final SteppedIterations loop = new SteppedIterations();
@@ -54,7 +54,7 @@ final class ForwardReceiverTest {
     started.add(command);
     switch (command) {
       case "slow" -> waiting.add(done);
-      case "moved" -> done.failure(new MovedException(HOLDER));
+      case "moved" -> done.failure(new MovedException(LEASEHOLDER));
       case "large" -> done.success(new byte[20_000]);
       case "pause" -> {
         peers.pass(TIMEOUT_MILLIS);

@@ -62,7 +62,7 @@ final class GrantedLeasesTest {
   void grantsSlotToOneNodeAtATime() {
     assertThat(ask(A, 1, START, 1, 2).slots()).isEqualTo(slots(1, 2));
     assertThat(ask(B, 1, START + 1, 2, 3).slots()).isEqualTo(slots(3));
-    assertThat(leases.holder(2, nanos(START + 1))).isEqualTo(A);
+    assertThat(leases.leaseholder(2, nanos(START + 1))).isEqualTo(A);
   }
 
   @Test
@@ -79,7 +79,7 @@ final class GrantedLeasesTest {
   }
 
   @Test
-  void holderLearnsThatAnotherNodeHadTheLeaseWhenItGetsItBack() {
+  void leaseholderLearnsThatAnotherNodeHadTheLeaseWhenItGetsItBack() {
     long changed = ask(A, 1, START, 1, 2).changed();
     assertThat(ask(A, 1, START + 600, 1, 2).changed()).isEqualTo(changed);
 
@@ -90,7 +90,7 @@ final class GrantedLeasesTest {
   }
 
   @Test
-  void promiseIsTheHoldersTermOrElseTheNumberOfTheLastRequest() {
+  void promiseIsTheLeaseholdersTermOrElseTheNumberOfTheLastRequest() {
     assertThat(leases.promisedTerm(1)).isEqualTo(SlotLeases.NO_TERM);
     Terms terms = Terms.NONE.with(number(5), slots(1));
 
@@ -140,9 +140,11 @@ final class GrantedLeasesTest {
     assertThat(ask(A, 1, START + 3 * LeaseTimes.GRANTED_MILLIS, 5).slots()).isEqualTo(slots());
   }
 
-  /** Otherwise a write that the former holder made could win over one of the new holder. */
+  /**
+   * Otherwise a write that the former leaseholder made could win over one of the new leaseholder.
+   */
   @Test
-  void nextHolderNeedsHigherNumberThanAllWritesOfLastOne() {
+  void nextLeaseholderNeedsHigherNumberThanAllWritesOfLastOne() {
     ask(A, 1, START, 1);
     long free = nanos(START + LeaseTimes.GRANTED_MILLIS + 10);
     long lastTime = LeaseTimes.lastTime(number(START));
@@ -168,7 +170,7 @@ final class GrantedLeasesTest {
     assertThat(tooLow.after()).isEqualTo(LeaseTimes.lastTime(number(START)));
   }
 
-  /** The clock of the former holder may be ahead. */
+  /** The clock of the former leaseholder may be ahead. */
   @Test
   void numberAfterReturnedLeaseIsReported() {
     ask(A, 1, START, 1);
@@ -180,7 +182,7 @@ final class GrantedLeasesTest {
   }
 
   @Test
-  void lateWriteOfFormerHolderIsRecognized() {
+  void lateWriteOfFormerLeaseholderIsRecognized() {
     long later = START + 5 * LeaseTimes.GRANTED_MILLIS;
     ask(A, 1, START, 1);
     ask(B, 1, later, 1);
@@ -201,7 +203,7 @@ final class GrantedLeasesTest {
 
   /** A request that was in flight for long does not show that its sender still holds the lease. */
   @Test
-  void leaseIsTrustedOnlyOnceItsHolderHasHeardFromThisRun() {
+  void leaseIsTrustedOnlyOnceItsLeaseholderHasHeardFromThisRun() {
     NodeId old = new NodeId(3);
     assertThat(leases.isSuperseded(1, old, number(START), () -> true)).isTrue();
     assertThat(leases.isSuperseded(1, old, number(START), () -> false)).isFalse();
@@ -215,7 +217,9 @@ final class GrantedLeasesTest {
     assertThat(leases.isSuperseded(1, old, number(START + 20), () -> true)).isFalse();
   }
 
-  /** A holder whose requests arrive, but which receives no answer, must not block the others. */
+  /**
+   * A leaseholder whose requests arrive, but which receives no answer, must not block the others.
+   */
   @Test
   void deafNodeLosesItsLeases() {
     BitSet last = slots(1);
@@ -247,6 +251,6 @@ final class GrantedLeasesTest {
   void overtakenRequestChangesNothing() {
     ask(A, 1, START + 100, 1, 2);
     assertThat(ask(A, 1, START, 1, 3).slots()).isEqualTo(slots(1));
-    assertThat(leases.holder(2, nanos(START + 101))).isEqualTo(A);
+    assertThat(leases.leaseholder(2, nanos(START + 101))).isEqualTo(A);
   }
 }

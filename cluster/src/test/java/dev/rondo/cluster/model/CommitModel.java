@@ -8,15 +8,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commit of {@code cluster/TRANSACTIONS.md} over linearizable keys and ledgers, without claims.
+ * The commit of {@code cluster/TRANSACTIONS.md} over linearizable keys and transaction tables,
+ * without locks.
  *
  * <p>A request that was sent may run at any later time or never, and its sender may stop waiting.
  * That includes lost answers, and failed writes that take effect later. An executor that takes no
  * more steps has crashed. A resolver may begin at any time, and act on its answer at any later one.
  *
- * <p>A row has a part for each scope, with that scope's changes and its mark. The keys x, y and r
- * are the parts of the cluster's scope, and X, Y and R those of a region in the same rows. One
- * order must explain what each scope sees of its own writes.
+ * <p>A row has a part for each scope, with that scope's changes and its write intent. The keys x, y
+ * and r are the parts of the cluster's scope, and X, Y and R those of a region in the same rows.
+ * One order must explain what each scope sees of its own writes.
  *
  * @param works one attempt of each is made
  * @param plainRequests how many reads and writes of any one key run beside them
@@ -30,39 +31,46 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
 
   /** The conditions that the model can run without. */
   enum Cure {
-    MARK_NEEDS_ITS_VERSION,
-    MARK_SPARES_OTHER_MARKS,
+    INTENT_NEEDS_ITS_VERSION,
+    INTENT_SPARES_OTHER_INTENTS,
     VALIDATION,
-    VALIDATION_FOLLOWS_MARKS,
-    VALIDATION_FAILS_AT_A_MARK,
+    VALIDATION_FOLLOWS_INTENTS,
+    VALIDATION_FAILS_AT_AN_INTENT,
     READS_WAIT,
     WRITES_WAIT,
     RESOLVER_CLOSES_THE_ID,
-    /** Without it, an executor removes its marks when the answer to its commit is lost. */
-    EXECUTOR_ASKS_THE_LEDGER,
-    /** Without it, an executor that finds no entry says that nothing was done. */
+    /** Without it, an executor removes its intents when the answer to its commit is lost. */
+    EXECUTOR_ASKS_THE_TABLE,
+    /** Without it, an executor that finds no record says that nothing was done. */
     MISSING_ENTRY_MAY_BE_FINISHED,
-    END_NEEDS_ITS_MARK,
-    ENTRY_OUTLASTS_ITS_MARKS,
+    END_NEEDS_ITS_INTENT,
+    RECORD_OUTLASTS_ITS_INTENTS,
     /** Without it, an executor replies as soon as it has sent its commit. */
     REPLY_FOLLOWS_THE_COMMIT,
-    /** Without it, a client may scan before the executor has seen all its marks end. */
+    /** Without it, a client may scan before the executor has seen all its intents end. */
     SCAN_AWAITS_THE_EFFECTS,
     /**
-     * Without it, keys of one slot commit in one write. Each row names the others, and a new holder
-     * completes the write where it can. As with any failed write, the rows may return one by one.
+     * Without it, keys of one slot commit in one write. Each row names the others, and a new
+     * leaseholder completes the write where it can. As with any failed write, the rows may return
+     * one by one.
      */
-    EFFECTS_FOLLOW_THE_MARKS,
-    /** Without it, one write has the marks and the entry. */
-    COMMIT_FOLLOWS_THE_MARKS,
-    /** Without it, one write has the entry and the effects. */
+    EFFECTS_FOLLOW_THE_INTENTS,
+    /** Without it, one write has the intents and the record. */
+    COMMIT_FOLLOWS_THE_INTENTS,
+    /** Without it, one write has the record and the effects. */
     EFFECTS_FOLLOW_THE_COMMIT,
     /** Without it, a reader skips its validation even if a row has changed since it began. */
     SNAPSHOT_NEEDS_OLD_ROWS,
-    /** Without it, a mark replaces that of the other scope, which its holder need not have seen. */
-    SCOPE_HAS_ITS_OWN_MARK,
-    WRITE_KEEPS_FOREIGN_MARK,
-    /** Without it, a holder resolves a mark of the other scope, whose entry it need not have. */
+    /**
+     * Without it, an intent replaces that of the other scope, which its leaseholder need not have
+     * seen.
+     */
+    SCOPE_HAS_ITS_OWN_INTENT,
+    WRITE_KEEPS_FOREIGN_INTENT,
+    /**
+     * Without it, a leaseholder resolves an intent of the other scope, whose record it need not
+     * have.
+     */
     RESOLVER_STAYS_IN_ITS_SCOPE,
     /** Without it, the effects replace what the other scope has written since the read. */
     EFFECTS_SPARE_FOREIGN_WRITES
@@ -72,32 +80,32 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
    * The keys of a transaction; a letter for each.
    *
    * @param read only read, and validated
-   * @param guarded only read, and marked instead
+   * @param guarded only read, with an intent in place of validation
    */
   record Work(String changed, String read, String guarded) {
-    String marked() {
+    String intentKeys() {
       return changed + guarded;
     }
 
     String used() {
-      return marked() + read;
+      return intentKeys() + read;
     }
   }
 
   private enum Phase {
     READING,
-    MARKING,
+    SETTING_INTENTS,
     COMMITTING,
     /** The answer to the commit is lost. */
     ASKING,
-    /** It replies at any time, before its marks have ended or after. */
+    /** It replies at any time, before its intents have ended or after. */
     COMMITTED,
     SUCCEEDED,
     DID_NOTHING,
     UNKNOWN
   }
 
-  /** A transaction with its part of the ledger. Sets of keys are bits. */
+  /** A transaction with its part of the transaction table. Sets of keys are bits. */
   private static final class Attempt {
     Phase phase = Phase.READING;
     int reads;
@@ -110,15 +118,15 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
     /** All values when it began, if they matter. */
     long[] atStart = {};
 
-    int marksUnderWay;
-    int marked;
+    int intentsInFlight;
+    int intentKeys;
     int validated;
     int applied;
     boolean isCommitUnderWay;
     boolean isEntered;
     boolean isClosed;
 
-    /** Whether some node sends the ends of its marks, with its effects or without. */
+    /** Whether some node sends the ends of its intents, with its effects or without. */
     boolean isApplied;
 
     boolean isRemoved;
@@ -130,8 +138,8 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
       copy.follows = follows;
       copy.seen = seen.clone();
       copy.atStart = atStart;
-      copy.marksUnderWay = marksUnderWay;
-      copy.marked = marked;
+      copy.intentsInFlight = intentsInFlight;
+      copy.intentKeys = intentKeys;
       copy.validated = validated;
       copy.applied = applied;
       copy.isCommitUnderWay = isCommitUnderWay;
@@ -148,7 +156,7 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
         flags = 2 * flags + (flag ? 1 : 0);
       }
       long progress =
-          hash(phase.name().hashCode(), reads, marksUnderWay, marked, validated, applied);
+          hash(phase.name().hashCode(), reads, intentsInFlight, intentKeys, validated, applied);
       return hash(progress, flags, follows, hash(seen), hash(atStart));
     }
   }
@@ -159,7 +167,7 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
   /** A value is the hash of all changes that made it, so it is a version, too. */
   static final class State {
     private long[] values = new long[KEYS.length()];
-    private int[] marks = {NONE, NONE, NONE, NONE, NONE, NONE};
+    private int[] intents = {NONE, NONE, NONE, NONE, NONE, NONE};
     private final List<Attempt> attempts = new ArrayList<>();
     private final List<Plain> plain = new ArrayList<>();
     private boolean hasMissedOwnWrite;
@@ -167,7 +175,7 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
     private State copy() {
       State copy = new State();
       copy.values = values.clone();
-      copy.marks = marks.clone();
+      copy.intents = intents.clone();
       copy.attempts.addAll(attempts);
       copy.plain.addAll(plain);
       return copy;
@@ -234,12 +242,12 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
     for (int key = 0; key < KEYS.length() && state.plain.size() < plainRequests; key++) {
       for (boolean writes : List.of(false, true)) {
         if (hasPlainRequests(key)
-            && (state.marks[key] == NONE || !has(writes ? Cure.WRITES_WAIT : Cure.READS_WAIT))) {
+            && (state.intents[key] == NONE || !has(writes ? Cure.WRITES_WAIT : Cure.READS_WAIT))) {
           State next = state.copy();
           next.plain.add(new Plain(key, writes, writes ? 0 : state.values[key], state.ended()));
           next.values[key] = writes ? hash(state.values[key]) : state.values[key];
-          if (writes && !has(Cure.WRITE_KEEPS_FOREIGN_MARK)) {
-            next.marks[foreign(key)] = NONE;
+          if (writes && !has(Cure.WRITE_KEEPS_FOREIGN_INTENT)) {
+            next.intents[foreign(key)] = NONE;
           }
           steps.add(next, "a client %s %c", writes ? "writes" : "reads", KEYS.charAt(key));
         }
@@ -280,15 +288,15 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
     }
 
     void addAll() {
-      if (now.phase != Phase.READING && !has(Cure.EFFECTS_FOLLOW_THE_MARKS)) {
+      if (now.phase != Phase.READING && !has(Cure.EFFECTS_FOLLOW_THE_INTENTS)) {
         writeAtOnce();
         return;
       }
       switch (now.phase) {
         case READING -> read();
-        case MARKING -> validateAndCommit();
+        case SETTING_INTENTS -> validateAndCommit();
         case COMMITTING -> add("the executor stops waiting for its commit", this::loseAnswer);
-        case ASKING -> add("the executor asks the ledger", this::findOut);
+        case ASKING -> add("the executor asks for the record", this::findOut);
         case COMMITTED -> add("the executor replies", next -> next.phase = Phase.SUCCEEDED);
         case SUCCEEDED -> scan();
         default -> {}
@@ -296,8 +304,8 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
       if (now.phase == Phase.COMMITTING && !has(Cure.REPLY_FOLLOWS_THE_COMMIT)) {
         add("the executor replies", next -> next.phase = Phase.SUCCEEDED);
       }
-      for (int key : keys(work.marked())) {
-        mark(key);
+      for (int key : keys(work.intentKeys())) {
+        setIntent(key);
         end(key);
       }
       if (now.isCommitUnderWay) {
@@ -306,16 +314,16 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
       if (now.isCommitUnderWay && now.phase == Phase.COMMITTING) {
         add("the commit is answered", this::enterAndAnswer);
       }
-      if (now.isEntered || Arrays.stream(state.marks).anyMatch(mark -> mark == id)) {
-        add("a resolver asks the ledger", this::decide);
+      if (now.isEntered || Arrays.stream(state.intents).anyMatch(intent -> intent == id)) {
+        add("a resolver asks for the record", this::decide);
       }
-      if (now.marked != 0 && !has(Cure.RESOLVER_STAYS_IN_ITS_SCOPE)) {
+      if (now.intentKeys != 0 && !has(Cure.RESOLVER_STAYS_IN_ITS_SCOPE)) {
         add("a resolver of the other scope finds no entry", next -> next.isRemoved = true);
       }
-      int needed = bits(work.marked());
+      int needed = bits(work.intentKeys());
       if (now.isEntered
-          && (has(Cure.ENTRY_OUTLASTS_ITS_MARKS) ? now.applied == needed : now.applied != 0)) {
-        add("the entry leaves the ledger", next -> next.isEntered = false);
+          && (has(Cure.RECORD_OUTLASTS_ITS_INTENTS) ? now.applied == needed : now.applied != 0)) {
+        add("the record is removed", next -> next.isEntered = false);
       }
     }
 
@@ -324,12 +332,12 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
       boolean isOver = true;
       State completed = state.copy();
       for (int key : keys(work.changed)) {
-        completed.marks[key] = state.marks[key] == id ? NONE : state.marks[key];
+        completed.intents[key] = state.intents[key] == id ? NONE : state.intents[key];
         if (state.values[key] == now.seen[key]) {
           isOver = false;
           State next = state.copy();
           next.values[key] = changed(key);
-          next.marks[key] = id;
+          next.intents[key] = id;
           add(next, "a new holder gets the row of", key);
         }
       }
@@ -342,13 +350,13 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
       return hash(state.values[key], id, hash(now.seen));
     }
 
-    /** A scan does not wait at marks. It changes nothing, so only a stale one is a step. */
+    /** A scan does not wait at intents. It changes nothing, so only a stale one is a step. */
     private void scan() {
-      if (now.applied != bits(work.marked()) && has(Cure.SCAN_AWAITS_THE_EFFECTS)) {
+      if (now.applied != bits(work.intentKeys()) && has(Cure.SCAN_AWAITS_THE_EFFECTS)) {
         return;
       }
       for (int key : keys(work.changed)) {
-        if (state.marks[key] == id) {
+        if (state.intents[key] == id) {
           State next = state.copy();
           next.hasMissedOwnWrite = true;
           add(next, "its client scans", key);
@@ -358,59 +366,59 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
 
     private void read() {
       int key = keys(work.used())[now.reads];
-      if (state.marks[key] == NONE) {
+      if (state.intents[key] == NONE) {
         Consumer<Attempt> read =
             next -> {
               next.follows = now.reads == 0 ? state.ended() : now.follows;
               next.seen[key] = state.values[key];
               if (now.reads == 0
-                  && (work.marked().isEmpty() || !has(Cure.EFFECTS_SPARE_FOREIGN_WRITES))) {
+                  && (work.intentKeys().isEmpty() || !has(Cure.EFFECTS_SPARE_FOREIGN_WRITES))) {
                 next.atStart = state.values;
               }
               if (++next.reads == work.used().length()) {
-                next.phase = Phase.MARKING;
-                next.marksUnderWay = bits(work.marked());
+                next.phase = Phase.SETTING_INTENTS;
+                next.intentsInFlight = bits(work.intentKeys());
               }
             };
         add(next(read), "reads", key);
       }
     }
 
-    private void mark(int key) {
-      if ((now.marksUnderWay & 1 << key) != 0
-          && (state.values[key] == now.seen[key] || !has(Cure.MARK_NEEDS_ITS_VERSION))
-          && (state.marks[key] == NONE || !has(Cure.MARK_SPARES_OTHER_MARKS))) {
+    private void setIntent(int key) {
+      if ((now.intentsInFlight & 1 << key) != 0
+          && (state.values[key] == now.seen[key] || !has(Cure.INTENT_NEEDS_ITS_VERSION))
+          && (state.intents[key] == NONE || !has(Cure.INTENT_SPARES_OTHER_INTENTS))) {
         State next =
             next(
                 attempt -> {
-                  attempt.marksUnderWay &= ~(1 << key);
-                  attempt.marked |= 1 << key;
+                  attempt.intentsInFlight &= ~(1 << key);
+                  attempt.intentKeys |= 1 << key;
                 });
-        next.marks[key] = id;
-        if (!has(Cure.SCOPE_HAS_ITS_OWN_MARK)) {
-          next.marks[foreign(key)] = NONE;
+        next.intents[key] = id;
+        if (!has(Cure.SCOPE_HAS_ITS_OWN_INTENT)) {
+          next.intents[foreign(key)] = NONE;
         }
-        add(next, "marks", key);
+        add(next, "sets the intent of", key);
       }
     }
 
-    /** A mark or a validation that fails is one for which the executor stops waiting. */
+    /** An intent or a validation that fails is one for which the executor stops waiting. */
     private void validateAndCommit() {
       add("the executor gives up", next -> abort(next, Phase.DID_NOTHING));
-      boolean hasMarks = now.marked == bits(work.marked());
+      boolean hasIntents = now.intentKeys == bits(work.intentKeys());
       for (int key : keys(work.read)) {
-        if ((hasMarks || !has(Cure.VALIDATION_FOLLOWS_MARKS))
+        if ((hasIntents || !has(Cure.VALIDATION_FOLLOWS_INTENTS))
             && (state.values[key] == now.seen[key] || !has(Cure.VALIDATION))
-            && (state.marks[key] == NONE || !has(Cure.VALIDATION_FAILS_AT_A_MARK))) {
+            && (state.intents[key] == NONE || !has(Cure.VALIDATION_FAILS_AT_AN_INTENT))) {
           add(next(attempt -> attempt.validated |= 1 << key), "validates", key);
         }
       }
       boolean isValid = now.validated == bits(work.read);
-      if (work.marked().isEmpty()) {
+      if (work.intentKeys().isEmpty()) {
         if (isValid || hasOldRows() || !has(Cure.SNAPSHOT_NEEDS_OLD_ROWS)) {
           add("the reader replies", next -> next.phase = Phase.SUCCEEDED);
         }
-      } else if (isValid && (hasMarks || !has(Cure.COMMIT_FOLLOWS_THE_MARKS))) {
+      } else if (isValid && (hasIntents || !has(Cure.COMMIT_FOLLOWS_THE_INTENTS))) {
         add(
             "the executor sends its commit",
             next -> {
@@ -446,7 +454,7 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
     }
 
     private void loseAnswer(Attempt attempt) {
-      if (has(Cure.EXECUTOR_ASKS_THE_LEDGER)) {
+      if (has(Cure.EXECUTOR_ASKS_THE_TABLE)) {
         attempt.phase = Phase.ASKING;
       } else {
         abort(attempt, Phase.UNKNOWN);
@@ -466,11 +474,11 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
     }
 
     private void end(int key) {
-      boolean ends = state.marks[key] == id || !has(Cure.END_NEEDS_ITS_MARK);
+      boolean ends = state.intents[key] == id || !has(Cure.END_NEEDS_ITS_INTENT);
       if (now.isApplied) {
         State next = next(attempt -> attempt.applied |= 1 << key);
         if (ends) {
-          next.marks[key] = NONE;
+          next.intents[key] = NONE;
         }
         if (ends && (bits(work.changed) & 1 << key) != 0) {
           next.values[key] = changed(key);
@@ -482,8 +490,8 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
       }
       if (now.isRemoved && ends) {
         State next = state.copy();
-        next.marks[key] = NONE;
-        add(next, "removes the mark of", key);
+        next.intents[key] = NONE;
+        add(next, "removes the intent of", key);
       }
     }
   }
@@ -499,11 +507,11 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
   }
 
   /**
-   * Whether one server can continue after some requests so that it gives all replies. If no key is
-   * marked, it must also end with their values.
+   * Whether one server can continue after some requests so that it gives all replies. If no key has
+   * an intent, it must also end with their values.
    */
   private boolean hasOrder(State state, int done, long[] values) {
-    boolean isOpen = Arrays.stream(state.marks).anyMatch(mark -> mark != NONE);
+    boolean isOpen = Arrays.stream(state.intents).anyMatch(intent -> intent != NONE);
     if ((state.ended() & ~done) == 0 && (isOpen || Arrays.equals(values, state.values))) {
       return true;
     }
@@ -550,7 +558,7 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
 
   @Override
   public long fingerprint(State state) {
-    long hash = hash(hash(state.values), Arrays.hashCode(state.marks));
+    long hash = hash(hash(state.values), Arrays.hashCode(state.intents));
     hash = hash(hash, state.hasMissedOwnWrite ? 1 : 0);
     for (Attempt attempt : state.attempts) {
       hash = hash(hash, attempt.fingerprint());

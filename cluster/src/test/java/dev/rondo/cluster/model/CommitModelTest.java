@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Each case has its transactions, and the number of plain requests. {@code xy/r} changes x and y,
- * and reads r. {@code x//r} changes x, and marks r in place of validating it. Capital letters are
- * the same keys in the scope of a region.
+ * and reads r. {@code x//r} changes x, and sets a write intent on r in place of validating it.
+ * Capital letters are the same keys in the scope of a region.
  */
 class CommitModelTest {
   @ParameterizedTest
@@ -43,27 +43,27 @@ class CommitModelTest {
 
   @ParameterizedTest
   @CsvSource({
-    "MARK_NEEDS_ITS_VERSION, xy/, 1",
-    "MARK_SPARES_OTHER_MARKS, xy/ yx/, 0",
+    "INTENT_NEEDS_ITS_VERSION, xy/, 1",
+    "INTENT_SPARES_OTHER_INTENTS, xy/ yx/, 0",
     "VALIDATION, x/r r/x, 0",
-    "VALIDATION_FOLLOWS_MARKS, xy/r, 2",
-    "VALIDATION_FAILS_AT_A_MARK, x/r r/x, 0",
+    "VALIDATION_FOLLOWS_INTENTS, xy/r, 2",
+    "VALIDATION_FAILS_AT_AN_INTENT, x/r r/x, 0",
     "READS_WAIT, xy/, 2",
     "WRITES_WAIT, xy/, 1",
     "RESOLVER_CLOSES_THE_ID, xy/, 0",
-    "EXECUTOR_ASKS_THE_LEDGER, xy/, 0",
+    "EXECUTOR_ASKS_THE_TABLE, xy/, 0",
     "MISSING_ENTRY_MAY_BE_FINISHED, xy/, 0",
-    "END_NEEDS_ITS_MARK, xy/, 0",
-    "ENTRY_OUTLASTS_ITS_MARKS, xy/, 0",
+    "END_NEEDS_ITS_INTENT, xy/, 0",
+    "RECORD_OUTLASTS_ITS_INTENTS, xy/, 0",
     "REPLY_FOLLOWS_THE_COMMIT, xy/, 0",
     "SCAN_AWAITS_THE_EFFECTS, xy/, 0",
-    "MARK_NEEDS_ITS_VERSION, x//r r//x, 0",
-    "COMMIT_FOLLOWS_THE_MARKS, xy/, 1",
+    "INTENT_NEEDS_ITS_VERSION, x//r r//x, 0",
+    "COMMIT_FOLLOWS_THE_INTENTS, xy/, 1",
     "EFFECTS_FOLLOW_THE_COMMIT, xy/, 0",
     "SNAPSHOT_NEEDS_OLD_ROWS, /xy, 2",
     "SNAPSHOT_NEEDS_OLD_ROWS, /xy xy/, 0",
-    "SCOPE_HAS_ITS_OWN_MARK, XY/ x/, 0",
-    "WRITE_KEEPS_FOREIGN_MARK, XY/, 1",
+    "SCOPE_HAS_ITS_OWN_INTENT, XY/ x/, 0",
+    "WRITE_KEEPS_FOREIGN_INTENT, XY/, 1",
     "RESOLVER_STAYS_IN_ITS_SCOPE, XY/, 0",
     "EFFECTS_SPARE_FOREIGN_WRITES, XY/, 1",
   })
@@ -73,8 +73,8 @@ class CommitModelTest {
 
   @Test
   void oneWriteOfSeveralKeysIsTornByALaterWriteOfOne() {
-    assertThat(counterexample("xy/", 0, Cure.EFFECTS_FOLLOW_THE_MARKS)).isEmpty();
-    assertThat(counterexample("xy/", 1, Cure.EFFECTS_FOLLOW_THE_MARKS))
+    assertThat(counterexample("xy/", 0, Cure.EFFECTS_FOLLOW_THE_INTENTS)).isEmpty();
+    assertThat(counterexample("xy/", 1, Cure.EFFECTS_FOLLOW_THE_INTENTS))
         .contains("a client writes", "a new holder gets the row of");
   }
 

@@ -84,7 +84,9 @@ final class History {
     }
   }
 
-  /** Whether a later holder has missed a leased write. All other writes may be acknowledged. */
+  /**
+   * Whether a later leaseholder has missed a leased write. All other writes may be acknowledged.
+   */
   boolean hasFailed(Write write) {
     for (Write later : writes.subList(write.number, writes.size())) {
       if (write.writer.isLeased() && later.writer.isLeased() && !covers(later.before, write)) {

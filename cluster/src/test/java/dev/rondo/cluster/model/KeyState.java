@@ -23,18 +23,18 @@ final class KeyState {
   // What a node is.
   static final int OLD_RING = 1;
   static final int NEW_RING = 1 << 1;
-  static final int HOLDER = 1 << 2;
+  static final int LEASEHOLDER = 1 << 2;
   static final int RECOVERING = 1 << 3;
 
-  // What it has answered to: the holder, with any row or with the holder's; a reader; a node
-  // that recovers or joins.
+  // What it has answered to: the leaseholder, with any row or with the leaseholder's; a reader;
+  // a node that recovers or joins.
   static final int HEARD = 1 << 4;
   static final int AGREES = 1 << 5;
   static final int READ = 1 << 6;
   static final int FETCHED = 1 << 7;
 
-  // The write of another scope: the node's row has it; the node imports it as the holder; the node
-  // has confirmed that import.
+  // The write of another scope: the node's row has it; the node imports it as the leaseholder;
+  // the node has confirmed that import.
   static final int HAS_FOREIGN = 1 << 8;
   static final int IMPORTS = 1 << 9;
   static final int IMPORTED = 1 << 10;
@@ -133,7 +133,7 @@ final class KeyState {
   boolean hasLostPower;
   boolean isPastExpiry;
 
-  /** Whether the holder has found the slot clean in its term. */
+  /** Whether the leaseholder has found the slot clean in its term. */
   boolean isClean;
 
   /** The term of the import that is in flight; 0 for none. */

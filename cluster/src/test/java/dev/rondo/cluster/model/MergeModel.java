@@ -59,12 +59,12 @@ record MergeModel(Row absent, Move first, List<Move> moves, int length, Set<Prop
     }
   }
 
-  /** A node has merged other rows into its last write. Each holder may be another node. */
+  /** A node has merged other rows into its last write. Each leaseholder may be another node. */
   private static BitSet rowsOf(Writer writer, History history) {
     BitSet rows = new BitSet();
     rows.set(0, history.rows.size());
     for (Write write : history.writes) {
-      if (write.writer() == writer && writer != Writer.HOLDER) {
+      if (write.writer() == writer && writer != Writer.LEASEHOLDER) {
         int own = history.indexOf(write.after());
         rows = history.successors(own);
         rows.set(own);

@@ -14,7 +14,7 @@ import static dev.rondo.cluster.model.Property.REMOVALS_STAY;
 import static dev.rondo.cluster.model.Property.REPLACING_NEVER_ERASES;
 import static dev.rondo.cluster.model.Property.SHOWN_VALUES_STAY;
 import static dev.rondo.cluster.model.Property.WRITTEN_VALUES_STAY;
-import static dev.rondo.cluster.model.Writer.HOLDER;
+import static dev.rondo.cluster.model.Writer.LEASEHOLDER;
 import static dev.rondo.cluster.model.Writer.WEAK_A;
 import static dev.rondo.cluster.model.Writer.WEAK_B;
 import static dev.rondo.cluster.model.Writer.WEAK_PRUNING;
@@ -40,31 +40,32 @@ class MergeModelTest {
   @SuppressWarnings("ImmutableEnumChecker") // moves and their lists never change
   enum Scenario {
     STRING(
-        new Move(HOLDER, SET),
+        new Move(LEASEHOLDER, SET),
         List.of(
-            by(HOLDER, SET, DEL, EXPIRE, WRITE_BACK),
+            by(LEASEHOLDER, SET, DEL, EXPIRE, WRITE_BACK),
             by(WEAK_A, SET, DEL, EXPIRE),
             by(WEAK_B, SET))),
     HASH(
-        new Move(HOLDER, HSET_ALL),
+        new Move(LEASEHOLDER, HSET_ALL),
         List.of(
-            by(HOLDER, HSET_A, HSET_B, HDEL_A, DEL, WRITE_BACK),
+            by(LEASEHOLDER, HSET_A, HSET_B, HDEL_A, DEL, WRITE_BACK),
             by(WEAK_A, HSET_A, HSET_B, HDEL_A, EXPIRE),
             by(WEAK_B, DEL))),
     TWO_TYPES(
-        new Move(HOLDER, HSET_ALL),
-        List.of(by(HOLDER, SET, HSET_A, WRITE_BACK), by(WEAK_A, SET, HSET_B, EXPIRE))),
+        new Move(LEASEHOLDER, HSET_ALL),
+        List.of(by(LEASEHOLDER, SET, HSET_A, WRITE_BACK), by(WEAK_A, SET, HSET_B, EXPIRE))),
     FLOORS(
         new Move(WEAK_A, HSET_ALL),
         List.of(
-            by(HOLDER, HSET_A, DEL, WRITE_BACK),
+            by(LEASEHOLDER, HSET_A, DEL, WRITE_BACK),
             by(WEAK_A, HSET_B),
             by(WEAK_PRUNING, HSET_A, DEL))),
     FAILED_SETS(
-        new Move(HOLDER, SET), List.of(by(HOLDER, SET, WRITE_BACK), by(WEAK_A, SET, EXPIRE))),
+        new Move(LEASEHOLDER, SET),
+        List.of(by(LEASEHOLDER, SET, WRITE_BACK), by(WEAK_A, SET, EXPIRE))),
     FAILED_FIELDS(
-        new Move(HOLDER, HSET_ALL),
-        List.of(by(HOLDER, HSET_A, WRITE_BACK), by(WEAK_A, HDEL_A, EXPIRE)));
+        new Move(LEASEHOLDER, HSET_ALL),
+        List.of(by(LEASEHOLDER, HSET_A, WRITE_BACK), by(WEAK_A, HDEL_A, EXPIRE)));
 
     private final Move first;
     private final List<Move> moves;
@@ -103,10 +104,10 @@ class MergeModelTest {
   /** No write fails here, but the last two rows look as if the leased SET had. */
   @Test
   void weakValueReturnsAfterCrossedDeletions() {
-    Row first = PRODUCT.write(HOLDER, SET, 1);
+    Row first = PRODUCT.write(LEASEHOLDER, SET, 1);
     Row weak = first.write(WEAK_A, SET, 2);
-    Row leased = first.write(HOLDER, SET, 3);
-    Row higher = leased.write(HOLDER, DEL, 4).merge(weak);
+    Row leased = first.write(LEASEHOLDER, SET, 3);
+    Row higher = leased.write(LEASEHOLDER, DEL, 4).merge(weak);
     Row lower = weak.write(WEAK_A, DEL, 5).merge(leased);
 
     assertThat(Values.describe(higher.merge(lower).values())).isEqualTo("[s2]");
@@ -114,11 +115,11 @@ class MergeModelTest {
 
   @Test
   void weakWritesOnTwoVariantsEraseValue() {
-    Row first = PRODUCT.write(HOLDER, SET, 1);
+    Row first = PRODUCT.write(LEASEHOLDER, SET, 1);
     Row weak = first.write(WEAK_A, SET, 2);
-    Row writtenBack = first.write(HOLDER, WRITE_BACK, 4);
+    Row writtenBack = first.write(LEASEHOLDER, WRITE_BACK, 4);
     Row one = writtenBack.merge(weak).write(WEAK_A, EXPIRE, 5);
-    Row other = writtenBack.merge(weak.write(HOLDER, SET, 3)).write(WEAK_B, EXPIRE, 6);
+    Row other = writtenBack.merge(weak.write(LEASEHOLDER, SET, 3)).write(WEAK_B, EXPIRE, 6);
 
     assertThat(Values.describe(one.values() | other.values())).isEqualTo("[s1 s2]");
     assertThat(one.merge(other).values()).isZero();

@@ -79,11 +79,11 @@ enum Property {
     }
   },
 
-  /** A leased version replaces every row before it, if only holders have written. */
+  /** A leased version replaces every row before it, if only leaseholders have written. */
   HIGHEST_BALLOT_WINS_WHOLE {
     @Override
     @Nullable String violation(History history) {
-      if (history.writes.stream().anyMatch(write -> write.writer() != Writer.HOLDER)) {
+      if (history.writes.stream().anyMatch(write -> write.writer() != Writer.LEASEHOLDER)) {
         return null;
       }
       Row last = history.writes.get(history.writes.size() - 1).after();
@@ -103,7 +103,7 @@ enum Property {
     }
   },
 
-  /** So do the values of a failed write, once a holder has confirmed them. */
+  /** So do the values of a failed write, once a leaseholder has confirmed them. */
   SHOWN_VALUES_STAY {
     @Override
     @Nullable String violation(History history) {

@@ -5,9 +5,9 @@ import static dev.rondo.cluster.model.KeyState.BALLOTS_PER_TERM;
 import static dev.rondo.cluster.model.KeyState.FETCHED;
 import static dev.rondo.cluster.model.KeyState.HAS_FOREIGN;
 import static dev.rondo.cluster.model.KeyState.HEARD;
-import static dev.rondo.cluster.model.KeyState.HOLDER;
 import static dev.rondo.cluster.model.KeyState.IMPORTED;
 import static dev.rondo.cluster.model.KeyState.IMPORTS;
+import static dev.rondo.cluster.model.KeyState.LEASEHOLDER;
 import static dev.rondo.cluster.model.KeyState.NEW_RING;
 import static dev.rondo.cluster.model.KeyState.OLD_RING;
 import static dev.rondo.cluster.model.KeyState.READ;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 record ProtocolModel(
     int replicas, int terms, int writes, Set<Feature> features, @Nullable Rule without)
     implements Search.Model<KeyState> {
-  /** What may happen besides terms, writes, restarts and the holder's reads. */
+  /** What may happen besides terms, writes, restarts and the leaseholder's reads. */
   enum Feature {
     /** Nodes without the lease read; if the slot moves, only while it is copied. */
     READERS,
@@ -48,7 +48,7 @@ record ProtocolModel(
     EXPIRY,
     /** One node loses its row, once. Not together with a move. */
     POWER,
-    /** The holder may find the slot clean. Its replies about rows must also be final. */
+    /** The leaseholder may find the slot clean. Its replies about rows must also be final. */
     CLEAN,
     /**
      * The scope is a region. A write of the cluster's scope reaches any replica at any time, and
@@ -104,8 +104,8 @@ record ProtocolModel(
   @Override
   public void steps(KeyState state, Steps<KeyState> steps) {
     for (int i = 0; i < state.nodes.length; i++) {
-      if (state.nodes[i].is(HOLDER)) {
-        holderSteps(state, i, steps);
+      if (state.nodes[i].is(LEASEHOLDER)) {
+        leaseholderSteps(state, i, steps);
       } else if (!obeys(Rule.WRITES_WAIT_FOR_LEASE) && state.versions.size() < writes) {
         steps.add(write(state, i, true), "node %d writes without the lease", i);
       }
@@ -161,7 +161,7 @@ record ProtocolModel(
     }
   }
 
-  private KeyState beginTerm(KeyState state, int holder, int granters) {
+  private KeyState beginTerm(KeyState state, int leaseholder, int granters) {
     KeyState next = state.copy();
     endTerm(next);
     next.term++;
@@ -170,7 +170,7 @@ record ProtocolModel(
         grant(next, next.nodes[i], next.term);
       }
     }
-    next.nodes[holder].flags |= HOLDER | HEARD;
+    next.nodes[leaseholder].flags |= LEASEHOLDER | HEARD;
     if (!obeys(Rule.READ_FIRST)) {
       next.setAll(HEARD);
     }
@@ -178,7 +178,7 @@ record ProtocolModel(
   }
 
   private static void endTerm(KeyState state) {
-    state.clearAll(HOLDER | HEARD | AGREES);
+    state.clearAll(LEASEHOLDER | HEARD | AGREES);
     state.isClean = false;
   }
 
@@ -204,11 +204,11 @@ record ProtocolModel(
     }
   }
 
-  // The holder
+  // The leaseholder
 
-  private void holderSteps(KeyState state, int h, Steps<KeyState> steps) {
-    Node holder = state.nodes[h];
-    boolean isOfTerm = holder.row.term() >= state.term || state.isClean;
+  private void leaseholderSteps(KeyState state, int h, Steps<KeyState> steps) {
+    Node leaseholder = state.nodes[h];
+    boolean isOfTerm = leaseholder.row.term() >= state.term || state.isClean;
     boolean hasRead = isOfTerm || isMajority(state.count(HEARD | state.ring()));
     for (int i = 0; i < state.nodes.length; i++) {
       Node node = state.nodes[i];
@@ -221,23 +221,24 @@ record ProtocolModel(
           && !state.hasBothRings()
           && counts(state, node)
           && hasGranted
-          && node.row.equals(holder.row)
-          && node.is(HAS_FOREIGN) == holder.is(HAS_FOREIGN)) {
+          && node.row.equals(leaseholder.row)
+          && node.is(HAS_FOREIGN) == leaseholder.is(HAS_FOREIGN)) {
         steps.add(reportEqual(state, i), "node %d has the holder's root", i);
       }
     }
-    if (hasRead && mayShow(state, holder, isOfTerm)) {
+    if (hasRead && mayShow(state, leaseholder, isOfTerm)) {
       KeyState next = state.copy();
-      next.reply(state.present(holder.value), state.shown);
-      next.hasWrongReply |= state.missesForeign(holder);
-      next.hasWrongReply |= state.isClean && mayBeReplaced(state, holder.row);
-      steps.add(next, "node %d replies from its own copy, %s", h, holder.row);
+      next.reply(state.present(leaseholder.value), state.shown);
+      next.hasWrongReply |= state.missesForeign(leaseholder);
+      next.hasWrongReply |= state.isClean && mayBeReplaced(state, leaseholder.row);
+      steps.add(next, "node %d replies from its own copy, %s", h, leaseholder.row);
     }
     if (hasRead && state.versions.size() < writes) {
       int number = state.versions.size() + 1;
-      steps.add(write(state, h, true), "node %d changes %s to v%d", h, holder.row, number);
-      if (!isOfTerm && holder.row.number() > 0 && obeys(Rule.WRITE_BACK)) {
-        steps.add(write(state, h, false), "node %d writes %s back as v%d", h, holder.row, number);
+      steps.add(write(state, h, true), "node %d changes %s to v%d", h, leaseholder.row, number);
+      if (!isOfTerm && leaseholder.row.number() > 0 && obeys(Rule.WRITE_BACK)) {
+        steps.add(
+            write(state, h, false), "node %d writes %s back as v%d", h, leaseholder.row, number);
       }
     }
   }
@@ -259,28 +260,29 @@ record ProtocolModel(
         .anyMatch(other -> other.ballot() > shown.ballot() && (state.gone & other.bit()) == 0);
   }
 
-  private boolean mayShow(KeyState state, Node holder, boolean isOfTerm) {
-    if (holder.row.number() == 0
-        || (state.isExpired(holder.value) && !obeys(Rule.WRITE_BACK_EXPIRED))) {
+  private boolean mayShow(KeyState state, Node leaseholder, boolean isOfTerm) {
+    if (leaseholder.row.number() == 0
+        || (state.isExpired(leaseholder.value) && !obeys(Rule.WRITE_BACK_EXPIRED))) {
       return true;
     } else if (!obeys(Rule.WRITE_BACK)) {
       return isMajority(state.count(AGREES | state.ring()));
     }
-    return isOfTerm && (!holder.open.equals(holder.row) || !obeys(Rule.SHOW_ONLY_CONFIRMED));
+    return isOfTerm
+        && (!leaseholder.open.equals(leaseholder.row) || !obeys(Rule.SHOW_ONLY_CONFIRMED));
   }
 
   /** An up-to-date slot is the case in which these merges change nothing. */
   private KeyState learn(KeyState state, int h, int i) {
     KeyState next = state.copy();
-    Node holder = next.nodes[h];
+    Node leaseholder = next.nodes[h];
     Node node = next.nodes[i];
-    mergeRow(next, holder, node);
+    mergeRow(next, leaseholder, node);
     node.flags |= HEARD;
     if (isMajority(next.count(HEARD | next.ring()))) {
       next.setAll(HEARD);
     }
-    if (!obeys(Rule.WRITE_BACK) && holder.row.equals(node.row)) {
-      holder.flags |= AGREES;
+    if (!obeys(Rule.WRITE_BACK) && leaseholder.row.equals(node.row)) {
+      leaseholder.flags |= AGREES;
       node.flags |= AGREES;
     }
     return next;
@@ -362,7 +364,7 @@ record ProtocolModel(
       if (!obeys(Rule.SCOPE_HAS_ITS_OWN_ACTOR)) {
         node.flags = (node.flags & ~HAS_FOREIGN) | (version.hasForeign() ? HAS_FOREIGN : 0);
       }
-      if (node.is(HOLDER)) {
+      if (node.is(LEASEHOLDER)) {
         state.clearAll(AGREES);
       }
     }
@@ -385,7 +387,7 @@ record ProtocolModel(
         && (!needsNewRing || isConfirmed(next, version, NEW_RING))) {
       next.reply(version.value(), writer.shownBeforeOpen);
       close(next, writer);
-      if (!obeys(Rule.WRITE_BACK) && writer.is(HOLDER) && writer.row.equals(version)) {
+      if (!obeys(Rule.WRITE_BACK) && writer.is(LEASEHOLDER) && writer.row.equals(version)) {
         next.setAll(AGREES);
       }
     }
@@ -428,8 +430,10 @@ record ProtocolModel(
       KeyState next = state.copy();
       next.nodes[i].flags |= HAS_FOREIGN;
       steps.add(next, "node %d merges the write of another scope", i);
-    } else if (node.is(HOLDER) && state.importTerm < state.term && !state.isForeignAcknowledged) {
-      // it is based on no row, so the holder does not read first
+    } else if (node.is(LEASEHOLDER)
+        && state.importTerm < state.term
+        && !state.isForeignAcknowledged) {
+      // it is based on no row, so the leaseholder does not read first
       KeyState next = state.copy();
       endImport(next);
       next.importTerm = state.term;
@@ -515,7 +519,7 @@ record ProtocolModel(
 
   private void faultSteps(KeyState state, int i, Steps<KeyState> steps) {
     Node node = state.nodes[i];
-    if (node.is(HOLDER) || node.open.number() > 0 || !obeys(Rule.RESTART_KEEPS_PROMISE)) {
+    if (node.is(LEASEHOLDER) || node.open.number() > 0 || !obeys(Rule.RESTART_KEEPS_PROMISE)) {
       steps.add(restart(state, i), "node %d restarts", i);
     }
     if (has(Feature.POWER) && !state.hasLostPower) {
@@ -534,7 +538,7 @@ record ProtocolModel(
     for (Node each : next.nodes) {
       grants += each.promise == next.term ? 1 : 0;
     }
-    if (node.is(HOLDER) || !isMajority(grants)) {
+    if (node.is(LEASEHOLDER) || !isMajority(grants)) {
       endTerm(next);
     }
     if (node.is(IMPORTS)) {
@@ -577,7 +581,9 @@ record ProtocolModel(
         : state.phase != Phase.MOVED;
   }
 
-  /** A new phase voids a read. SWITCH has no holder, and lasts until open writes have ended. */
+  /**
+   * A new phase voids a read. SWITCH has no leaseholder, and lasts until open writes have ended.
+   */
   private static KeyState nextPhase(KeyState state) {
     KeyState next = state.copy();
     next.phase = state.phase.next();

@@ -14,7 +14,7 @@ enum Rule {
   READ_FIRST,
   /** 4. */
   READ_ONLY_GRANTERS,
-  /** 5. Without it, the holder shows any version that a majority has. */
+  /** 5. Without it, the leaseholder shows any version that a majority has. */
   WRITE_BACK,
   /** 5. */
   SHOW_ONLY_CONFIRMED,
@@ -48,9 +48,9 @@ enum Rule {
   SCOPE_HAS_ITS_OWN_ACTOR,
   /** Without it, EACH_QUORUM needs any majority of the region's replicas. */
   EACH_QUORUM_IS_IMPORTED,
-  /** Without it, the holder confirms an import alone. */
+  /** Without it, the leaseholder confirms an import alone. */
   IMPORT_NEEDS_A_MAJORITY,
-  /** Without it, a replica confirms the import of a former holder. */
+  /** Without it, a replica confirms the import of a former leaseholder. */
   IMPORT_NEEDS_THE_LEASE,
   /** Without it, a node counts in the cluster although it lacks one replica of another region. */
   RECOVERY_MERGES_ALL_REGIONS

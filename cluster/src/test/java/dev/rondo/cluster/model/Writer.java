@@ -2,8 +2,8 @@ package dev.rondo.cluster.model;
 
 /** The source of a write. */
 enum Writer {
-  /** The holder of a new term; so its row may miss every write that has failed. */
-  HOLDER('L'),
+  /** The leaseholder of a new term; so its row may miss every write that has failed. */
+  LEASEHOLDER('L'),
   WEAK_A('A'),
   WEAK_B('B'),
   /** A weak writer that replaces the counters of all other nodes by a floor. */
@@ -17,6 +17,6 @@ enum Writer {
   }
 
   boolean isLeased() {
-    return this == HOLDER;
+    return this == LEASEHOLDER;
   }
 }

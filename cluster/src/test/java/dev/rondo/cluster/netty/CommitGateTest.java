@@ -23,7 +23,7 @@ final class CommitGateTest {
   private final Queue<Runnable> endOfIteration = new ArrayDeque<>();
   private final Deque<CommitListener> pending = new ArrayDeque<>();
   private final List<String> events = new ArrayList<>();
-  private Committer committer = listener -> Commit.DONE;
+  private StoreCommitter committer = listener -> Commit.DONE;
   private final CommitGate gate = new CommitGate(this::commit, loop::add, endOfIteration::add, 100);
 
   private Commit commit(CommitListener listener) {

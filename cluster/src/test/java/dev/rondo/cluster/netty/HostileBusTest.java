@@ -401,7 +401,7 @@ final class HostileBusTest {
   @Test
   void requestThatWasOpenWhenACommitFailedGetsNoReply() {
     AtomicBoolean hasFailed = new AtomicBoolean();
-    Committer failingOnce =
+    StoreCommitter failingOnce =
         listener -> {
           if (hasFailed.getAndSet(true)) {
             return Commit.DONE;

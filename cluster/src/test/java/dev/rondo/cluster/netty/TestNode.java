@@ -41,7 +41,7 @@ final class TestNode implements AutoCloseable, Inbox {
     private String clusterName = "test";
     private String secret = "";
     private BusLimits limits = LIMITS;
-    private Committer committer = listener -> Store.Commit.DONE;
+    private StoreCommitter committer = listener -> Store.Commit.DONE;
     private boolean epoll = Epoll.isAvailable();
     private int port;
     private LongSupplier nanoClock = System::nanoTime;
@@ -65,7 +65,7 @@ final class TestNode implements AutoCloseable, Inbox {
       return this;
     }
 
-    Builder committer(Committer other) {
+    Builder committer(StoreCommitter other) {
       committer = other;
       return this;
     }

@@ -55,7 +55,7 @@ final class ReadProgressTest {
       the term check has the last word on equal versions
         uncertain
         START; A x1; B x1?
-        ASKS B x1?: askHolder
+        ASKS B x1?: askLeaseholder
         ENDED
 
       a stale replica is repaired before the reply
@@ -79,7 +79,7 @@ final class ReadProgressTest {
       the term check has the last word on a repair
         usual
         START; A x2; B x1?; UNCERTAIN
-        ASKS B x1?: repair [B] x2; UNCERTAIN: askHolder
+        ASKS B x1?: repair [B] x2; UNCERTAIN: askLeaseholder
         ENDED
 
       a failed step ends the read once
@@ -118,10 +118,10 @@ final class ReadProgressTest {
         ASKS B x1?: readHere; HERE x1: reply x1
         ENDED
 
-      the read is repeated if they have changed
+      the read is retried if they have changed
         usual
         START; A x1!; B x1?; HERE x2
-        ASKS B x1?: readHere; HERE x2: repeat
+        ASKS B x1?: readHere; HERE x2: retry
         ENDED
 
       a large collection that has changed is read in ranges
@@ -133,7 +133,7 @@ final class ReadProgressTest {
       contents on the disk that differ are not fetched at first
         usual
         START; A x1!; B x2?
-        ASKS B x2?: repeat
+        ASKS B x2?: retry
         ENDED
 
       they are fetched at the last repetition
@@ -148,10 +148,10 @@ final class ReadProgressTest {
         ASKS B x2?: readLarge [B]; DONE x2: reply x2
         ENDED
 
-      an offer shows that a collection is large, and a failed read of it is repeated
+      an offer shows that a collection is large, and a failed read of it is retried
         usual
         START; A x1; B x2?; FETCHED B x2?; RESOLVE; BROKEN
-        ASKS B x2?: fetch [B] FULL_OR_OFFER; RESOLVE: readLarge [B]; BROKEN: repeat
+        ASKS B x2?: fetch [B] FULL_OR_OFFER; RESOLVE: readLarge [B]; BROKEN: retry
         ENDED
 
       a node without a copy takes the latest offer
@@ -163,7 +163,7 @@ final class ReadProgressTest {
       the term check has the last word on an offer
         offer uncertain
         START; B x1?; C x2?
-        START: ask B FULL_OR_OFFER, ask C VERSION; C x2?: askHolder
+        START: ask B FULL_OR_OFFER, ask C VERSION; C x2?: askLeaseholder
         ENDED
 
       concurrent offers fail at the last repetition
@@ -212,7 +212,7 @@ final class ReadProgressTest {
     return switch (fact) {
       case "allows" -> !situation.contains("uncertain");
       case "isLarge" -> situation.contains("large");
-      case "mayRepeat" -> !situation.contains("last");
+      case "mayRetry" -> !situation.contains("last");
       default -> throw new UnsupportedOperationException(fact);
     };
   }

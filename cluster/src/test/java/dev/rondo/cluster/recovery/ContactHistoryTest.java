@@ -17,15 +17,15 @@ final class ContactHistoryTest {
 
   @Test
   void hasFixedBytes() {
-    ContactHistory ledger = new ContactHistory();
-    ledger.wentBack = true;
-    ledger.address = new NodeAddress("h", 9);
-    ContactHistory.Row row = ledger.of(new NodeId(2));
+    ContactHistory history = new ContactHistory();
+    history.wentBack = true;
+    history.address = new NodeAddress("h", 9);
+    ContactHistory.Row row = history.of(new NodeId(2));
     row.told = 3;
     row.heard = 4;
     row.isUnmerged = true;
 
-    assertThat(ledger.encode()).isEqualTo(FILE);
+    assertThat(history.encode()).isEqualTo(FILE);
     assertThat(ContactHistory.decode(FILE).encode()).isEqualTo(FILE);
   }
 

@@ -206,9 +206,9 @@ class VersionedUpdateTest {
   }
 
   private Entry leased(@Nullable Entry stored, Change<String> change) {
-    Versioning holder = versioning.as(ReservedActors.lease(1));
+    Versioning leaseholder = versioning.as(ReservedActors.lease(1));
     return Objects.requireNonNull(
-        Updates.weak(holder, (current, now) -> change, NOW).apply(stored).entry());
+        Updates.weak(leaseholder, (current, now) -> change, NOW).apply(stored).entry());
   }
 
   private Outcome<String> repeated(Entry stored, long since, Change<String> change) {
@@ -243,7 +243,7 @@ class VersionedUpdateTest {
   }
 
   @Test
-  void repetitionCountsItsTimeToLiveFromTheFirstAttempt() {
+  void retryCountsItsTimeToLiveFromTheFirstAttempt() {
     long sent = RetryGuard.timeBefore(versioning.clock().next(), 1000);
     Entry first = put(put(null, sadd("a")), Change.expire("ok", NOW - 1000 + 9000));
 
@@ -259,7 +259,7 @@ class VersionedUpdateTest {
 
   /** Otherwise a busy node would refuse commands on a busy key. */
   @Test
-  void delayedCommandIsRefusedOnlyIfItsRepetitionMayHaveRun() {
+  void delayedCommandIsRefusedOnlyIfItsRetryMayHaveRun() {
     long sent = versioning.clock().next();
     RetryGuard later = new RetryGuard(sent, true);
     assertThat(later.mayHaveRun(new HybridInstant(NOW + 40), sent + 1)).isFalse();

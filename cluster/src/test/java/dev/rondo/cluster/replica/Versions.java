@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes versions as a coordinator does, without a store, for the tests of other packages. */
 public final class Versions {
-  /** A holder whose term has just begun, so that it writes every row back. */
+  /** A leaseholder whose term has just begun, so that it writes every row back. */
   private static final WritePermit NEW_TERM =
       new WritePermit() {
         @Override

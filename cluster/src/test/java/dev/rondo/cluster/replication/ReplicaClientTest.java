@@ -71,7 +71,7 @@ final class ReplicaClientTest {
     }
   }
 
-  /** The next holder's version covers the write without containing it. */
+  /** The next leaseholder's version covers the write without containing it. */
   @Test
   void versionThatCoversAWriteIsNoConfirmation() {
     EntryDelta recent = Objects.requireNonNull(EntryDelta.between(ENTRY, ENTRY));

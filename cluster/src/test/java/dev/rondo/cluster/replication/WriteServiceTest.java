@@ -42,7 +42,7 @@ final class WriteServiceTest {
   /** Whether the lease of a slot was granted to another node. */
   private IntPredicate isSuperseded = slot -> false;
 
-  private @Nullable NodeId holder;
+  private @Nullable NodeId leaseholder;
 
   @BeforeEach
   void open() {
@@ -52,7 +52,7 @@ final class WriteServiceTest {
         (proxy, method, arguments) ->
             switch (method.getName()) {
               case "isSuperseded" -> isSuperseded.test((Integer) arguments[0]);
-              case "holder" -> holder;
+              case "leaseholder" -> leaseholder;
               default -> method.invoke(SlotLeases.NONE, arguments);
             };
     service = peers.writeService(TestPeers.proxy(SlotLeases.class, leases));

@@ -265,8 +265,8 @@ public final class SimTable implements Table {
   }
 
   @Override
-  public synchronized Figures figures() {
-    return new Figures(0, 0, 0, 0, rows(Family.ROWS).map.size(), 0);
+  public synchronized Stats stats() {
+    return new Stats(0, 0, 0, 0, rows(Family.ROWS).map.size(), 0);
   }
 
   @Override

@@ -35,8 +35,8 @@ final class CommitModeTest {
       CommitMode.Work work,
       CommitMode.Spread spread,
       CommitMode.Leases leases,
-      boolean fitsLedger,
+      boolean fitsRecord,
       CommitMode expected) {
-    assertThat(CommitMode.choose(work, spread, leases, fitsLedger)).isEqualTo(expected);
+    assertThat(CommitMode.choose(work, spread, leases, fitsRecord)).isEqualTo(expected);
   }
 }

@@ -12,9 +12,9 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.Mark;
 import dev.rondo.storage.version.ReservedActors;
 import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.WriteIntent;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class SavedTransactionsTest {
   private static final long LEASE = ReservedActors.lease(1);
   private static final VectorClock CLOCK = VectorClock.EMPTY.advance(LEASE, 10);
-  private static final Mark MARK = Mark.of(15, 1, 7);
+  private static final WriteIntent INTENT = WriteIntent.of(15, 1, 7);
   private static final long NOW_MILLIS = 1000;
   private static final Key KEY = new Key(0, bytes("k"));
 
@@ -39,15 +39,16 @@ class SavedTransactionsTest {
     return text.getBytes(UTF_8);
   }
 
-  private static Entry marked(Entry row, Mark mark) {
-    return row.with(row.version().withIntent(LEASE, 20, mark));
+  private static Entry withIntent(Entry row, WriteIntent intent) {
+    return row.with(row.version().withIntent(LEASE, 20, intent));
   }
 
   private static SavedTransactions committed(Change.Effect... effects) {
     UsedKey used = new UsedKey(KEY, CLOCK.changes(), Entry.NO_EXPIRY, List.of(effects));
     ElementEdits fields = new ElementEdits();
-    Ledger.enter(MARK, new LedgerEntry(NOW_MILLIS, List.of(used)).encode(), fields);
-    Entry ledger =
+    TransactionTable.enter(
+        INTENT, new TransactionRecord(NOW_MILLIS, List.of(used)).encode(), fields);
+    Entry table =
         new Entry(
             DataType.HASH,
             CLOCK,
@@ -55,17 +56,17 @@ class SavedTransactionsTest {
             0,
             MapElements.of(fields, new Dot(LEASE, 10, 10)));
     return new SavedTransactions(
-        key -> key.equals(Ledger.keyOf(7, 0)) ? Optional.of(ledger) : Optional.empty());
+        key -> key.equals(TransactionTable.keyOf(7, 0)) ? Optional.of(table) : Optional.empty());
   }
 
   @Test
   void theSourceOfARenameIsDeletedAndItsTargetIsCreated() {
-    assertThat(committed(new Change.Delete()).finished(KEY, marked(SET, MARK)).isTombstone())
+    assertThat(committed(new Change.Delete()).finished(KEY, withIntent(SET, INTENT)).isTombstone())
         .isTrue();
 
     Entry absent = new Entry(DataType.STRING, CLOCK, Entry.NO_EXPIRY, 0, Elements.NONE);
     Entry created =
-        committed(new Change.PutString(bytes("v"), 5000)).finished(KEY, marked(absent, MARK));
+        committed(new Change.PutString(bytes("v"), 5000)).finished(KEY, withIntent(absent, INTENT));
     assertThat(created.stringValue()).isEqualTo(bytes("v"));
     assertThat(created.expireAtMillis()).isEqualTo(5000);
   }
@@ -76,15 +77,19 @@ class SavedTransactionsTest {
         committed(
                 new Change.Edit(DataType.SET, new ElementEdits().add(bytes("b"))),
                 new Change.Expire(Entry.NO_EXPIRY))
-            .finished(KEY, marked(SET, MARK));
+            .finished(KEY, withIntent(SET, INTENT));
     assertThat(((MapElements) row.elements()).size()).isEqualTo(2);
     assertThat(row.expireAtMillis()).isEqualTo(Entry.NO_EXPIRY);
   }
 
   @Test
-  void aRowStaysIfItsMarkHasEndedOrWasNotCommitted() {
+  void aRowStaysIfItsIntentHasEndedOrWasNotCommitted() {
     SavedTransactions transactions = committed(new Change.Delete());
-    for (Entry row : List.of(SET, marked(SET, Mark.of(16, 1, 7)), marked(SET, Mark.of(15, 1, 8)))) {
+    for (Entry row :
+        List.of(
+            SET,
+            withIntent(SET, WriteIntent.of(16, 1, 7)),
+            withIntent(SET, WriteIntent.of(15, 1, 8)))) {
       assertThat(transactions.finished(KEY, row)).isSameAs(row);
     }
   }

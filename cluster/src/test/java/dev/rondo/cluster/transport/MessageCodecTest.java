@@ -95,7 +95,7 @@ final class MessageCodecTest {
         new Golden(new WriteMessages.BatchReply(1, ascii("x")), "011101/78"),
         new Golden(new WriteReply(1, Status.SUPERSEDED), "01050107/"),
         new Golden(new WriteReply(1, Status.OK_LEASED), "01050108/"),
-        new Golden(new WriteReply(1, Status.OK_HOLDER), "01050109/"),
+        new Golden(new WriteReply(1, Status.OK_LEASEHOLDER), "01050109/"),
         new Golden(new WriteReply(128, Status.NOT_MINE), "0105800101/"),
         new Golden(new WriteReply(1, Status.NOT_READY), "01050103/"),
         new Golden(new ForwardReply(1, Status.FAILED, ascii("")), "01070104/"),
@@ -220,7 +220,7 @@ final class MessageCodecTest {
     assertThat(Arrays.toString(Status.values()))
         .isEqualTo(
             "[OK, NOT_MINE, OVERLOADED, NOT_READY, FAILED, NEEDS_ENTRY, UNREADABLE, SUPERSEDED,"
-                + " OK_LEASED, OK_HOLDER, TOO_LONG, SLOW]");
+                + " OK_LEASED, OK_LEASEHOLDER, TOO_LONG, SLOW]");
     assertThat(Arrays.toString(Message.ReadKind.values()))
         .isEqualTo("[FULL, VERSION, FULL_OR_OFFER]");
     assertThat(Arrays.toString(ConnectionClass.values())).isEqualTo("[DATA, GOSSIP, BULK]");

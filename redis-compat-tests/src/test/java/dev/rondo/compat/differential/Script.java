@@ -106,7 +106,7 @@ record Script(List<Part> parts, Set<String> keys) {
   }
 
   /**
-   * As the other.
+   * Generates a random script from a seed.
    *
    * @param prefix what all keys begin with
    * @param comparable which commands to take, of those that are about keys

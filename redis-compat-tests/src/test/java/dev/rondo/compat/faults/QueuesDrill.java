@@ -47,7 +47,7 @@ final class QueuesDrill implements AutoCloseable {
   static void run(Namespaces namespaces) throws IOException {
     try (QueuesDrill drill = new QueuesDrill(namespaces)) {
       drill.awaitJobs("without a fault");
-      // most scripts of a queue run on the holder of this key
+      // most scripts of a queue run on the leaseholder of this key
       drill.cutOff(drill.primaryOf(key("bull", "wait")));
       drill.kill(drill.primaryOf(key("bullmq", "wait")));
       if (Effort.IS_FULL) {

@@ -12,7 +12,7 @@ import dev.rondo.cluster.keyspace.WriteOrder;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.dispatch.CommandContext;
-import dev.rondo.server.command.dispatch.Verdict;
+import dev.rondo.server.command.dispatch.RequestOutcome;
 import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.replies.LongReply;
 import dev.rondo.server.command.replies.Reply;
@@ -201,7 +201,7 @@ public final class Invocation {
    *
    * @param asked the consistency that the request specifies
    */
-  public Verdict dispatchAs(byte[][] other, ConsistencyChoice asked) {
+  public RequestOutcome dispatchAs(byte[][] other, ConsistencyChoice asked) {
     endTurn();
     return context.dispatch(session, context.table().command(other), asked, target);
   }

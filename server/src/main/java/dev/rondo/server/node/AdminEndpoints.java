@@ -87,7 +87,7 @@ final class AdminEndpoints {
                 doctor.doctor(),
                 doctor.inquiry(),
                 doctor.histories(),
-                parts.logbook().events(),
+                parts.nodeMetadata().events(),
                 access));
     String host = config.get(MonitoringSettings.ADMIN_BIND);
     for (Port port : ports) {
@@ -115,10 +115,10 @@ final class AdminEndpoints {
             metrics.commands(),
             metrics.errors(),
             base.store()::statistics,
-            parts.clients()::figures);
+            parts.clients()::stats);
     NodeMetrics meters =
         base.resources().add(new NodeMetrics(sources, Version.TEXT), NodeMetrics::close);
-    StoredDataMeters.bind(meters.registry(), parts.dataLimits()::figures);
+    StoredDataMeters.bind(meters.registry(), parts.dataLimits()::stats);
     parts.others().bindMeters(meters.registry());
     Tls tls = base.tls();
     if (tls != null) {

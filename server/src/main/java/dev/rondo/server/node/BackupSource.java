@@ -7,7 +7,7 @@ import dev.rondo.server.admin.backup.BackupWriter;
 import dev.rondo.server.admin.backup.Manifest;
 import dev.rondo.server.admin.backup.OwnedSlots;
 import dev.rondo.server.admin.backup.SavedSettings;
-import dev.rondo.server.admin.clustermetadata.NodeLogbook;
+import dev.rondo.server.admin.clustermetadata.NodeMetadata;
 import dev.rondo.server.command.scripting.functions.Library;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.StorageSettings;
@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /** What a backup saves of this node. */
-record BackupSource(NodeBase base, OtherNodes others, Users users, NodeLogbook logbook)
+record BackupSource(NodeBase base, OtherNodes others, Users users, NodeMetadata nodeMetadata)
     implements BackupWriter.Source {
   @Override
   public void checkpoint(Path target, CheckpointMoment moment) {
@@ -34,7 +34,7 @@ record BackupSource(NodeBase base, OtherNodes others, Users users, NodeLogbook l
 
   @Override
   public SavedSettings settings() {
-    Map<String, String> shared = new HashMap<>(logbook.shared());
+    Map<String, String> shared = new HashMap<>(nodeMetadata.shared());
     if (base.config().get(ClusterSettings.KEEP_TOGETHER)) { // the ring has this one
       shared.put(ClusterSettings.KEEP_TOGETHER.name(), "yes");
     }

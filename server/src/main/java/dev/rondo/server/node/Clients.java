@@ -1,6 +1,6 @@
 package dev.rondo.server.node;
 
-import dev.rondo.server.admin.metrics.NodeFigures;
+import dev.rondo.server.admin.metrics.NodeStats;
 import dev.rondo.server.command.access.UsersConfig;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
@@ -84,7 +84,7 @@ record Clients(
   }
 
   /** The current numbers of clients, for INFO and metrics. */
-  NodeFigures.Clients figures() {
+  NodeStats.Clients stats() {
     long subscribers = 0;
     long watching = 0;
     Set<Key> watched = new HashSet<>();
@@ -94,7 +94,7 @@ record Clients(
       watching += keys.isEmpty() ? 0 : 1;
       subscribers += session.subscriptions().any() ? 1 : 0;
     }
-    return new NodeFigures.Clients(
+    return new NodeStats.Clients(
         sessions.count(),
         pause.waitingCount() + blocked.count(),
         blocked.keyCount(),

@@ -22,7 +22,7 @@ import dev.rondo.server.admin.commands.ShutdownCommand;
 import dev.rondo.server.admin.commands.SlowlogCommands;
 import dev.rondo.server.admin.commands.UndoCommands;
 import dev.rondo.server.admin.metrics.InfoReport;
-import dev.rondo.server.admin.metrics.NodeFigures;
+import dev.rondo.server.admin.metrics.NodeStats;
 import dev.rondo.server.admin.status.CommandMetrics;
 import dev.rondo.server.command.Background;
 import dev.rondo.server.command.access.UsersConfig;
@@ -80,23 +80,22 @@ final class CommandCatalog {
   private final InstantSource clock;
   private final Clients clients;
   private final OtherNodes others;
-  private final Supplier<NodeFigures> figures;
+  private final Supplier<NodeStats> stats;
   private final NodeDoctor doctor;
   private final Runnable shutdown;
 
   /**
-   * @param figures returns the node's current figures
+   * @param stats returns the node's current statistics
    * @param shutdown begins to stop the node, and returns at once
    */
-  CommandCatalog(
-      NodeParts parts, Supplier<NodeFigures> figures, NodeDoctor doctor, Runnable shutdown) {
+  CommandCatalog(NodeParts parts, Supplier<NodeStats> stats, NodeDoctor doctor, Runnable shutdown) {
     this.parts = parts;
     this.base = parts.base();
     this.config = base.config();
     this.clock = base.clock();
     this.clients = parts.clients();
     this.others = parts.others();
-    this.figures = figures;
+    this.stats = stats;
     this.doctor = doctor;
     this.shutdown = shutdown;
   }
@@ -228,14 +227,14 @@ final class CommandCatalog {
         new CommandCommands().rows(),
         new CompressionCommands(store.compression()).rows(),
         new ConfigCommands(config, this::resetStatistics, background, shared)
-            .rows(new ConfigSharing(parts.logbook()).rows()),
+            .rows(new ConfigSharing(parts.nodeMetadata()).rows()),
         new DebugCommand(
                 () -> config.get(NetworkSettings.ENABLE_DEBUG_COMMAND),
                 clients.housekeeping()::after,
                 store::pauseExpiry)
             .rows(),
         new DoctorCommands(doctor::verdict, doctor.inquiry()::answer).rows(),
-        new InfoCommand(sections -> InfoReport.render(figures.get(), sections)).rows(),
+        new InfoCommand(sections -> InfoReport.render(stats.get(), sections)).rows(),
         new LatencyCommands(
                 metrics.latency(),
                 metrics.commands(),
@@ -250,13 +249,13 @@ final class CommandCatalog {
                 background)
             .rows(),
         new LolwutCommand(parts::redisVersion, new SecureRandom()).rows(),
-        new MemoryCommands(figures, System::gc, background).rows(),
+        new MemoryCommands(stats, System::gc, background).rows(),
         new MonitorCommand(clients.monitors()).rows(),
         new PersistenceCommands(parts.snapshots().checkpoints()).rows(),
         new ServerCommands(clock, ClusterSettings.isCluster(config)).rows(),
         new ShutdownCommand(shutdown).rows(),
         new SlowlogCommands(metrics.slowLog()).rows(),
-        new UndoCommands(others.undo(), parts.logbook().flushes()).rows());
+        new UndoCommands(others.undo(), parts.nodeMetadata().flushes()).rows());
   }
 
   private Encodings encodings() {

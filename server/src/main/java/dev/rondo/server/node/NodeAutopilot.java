@@ -6,7 +6,7 @@ import dev.rondo.server.admin.autopilot.Pods;
 import dev.rondo.server.admin.autopilot.Replacements;
 import dev.rondo.server.admin.autopilot.StatefulSet;
 import dev.rondo.server.admin.autopilot.StopRequest;
-import dev.rondo.server.admin.clustermetadata.NodeLogbook;
+import dev.rondo.server.admin.clustermetadata.NodeMetadata;
 import dev.rondo.server.admin.doctor.Layout;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
@@ -24,7 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the autopilot and the logbook, on a thread that may wait for the disk and for Kubernetes.
+ * Runs the autopilot and maintains the cluster metadata, on a thread that may wait for the disk and
+ * for Kubernetes.
  */
 final class NodeAutopilot {
   private static final Logger LOG = LoggerFactory.getLogger(NodeAutopilot.class);
@@ -57,9 +58,9 @@ final class NodeAutopilot {
   }
 
   void start() {
-    parts.base().resources().add(parts.logbook(), NodeLogbook::save);
+    parts.base().resources().add(parts.nodeMetadata(), NodeMetadata::save);
     parts.base().resources().add(thread, Threads::await);
-    Consumer<Layout> tick = parts.logbook()::tick;
+    Consumer<Layout> tick = parts.nodeMetadata()::tick;
     RingAdmin admin = parts.others().admin();
     if (admin != null) {
       tick = tick.andThen(new Replacements(admin::replace, admin::forget)::tick);
@@ -89,7 +90,7 @@ final class NodeAutopilot {
 
   private void report(String event) {
     LOG.info("{}", event);
-    parts.logbook().events().add(event);
+    parts.nodeMetadata().events().add(event);
   }
 
   /**

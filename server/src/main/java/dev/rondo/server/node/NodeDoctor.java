@@ -86,8 +86,8 @@ final class NodeDoctor {
                 parts.dataLimits(),
                 parts.snapshots().lastBackup(),
                 parts.others()::outdatedUsers,
-                parts.logbook().settings(),
-                parts.logbook().flushes()),
+                parts.nodeMetadata().settings(),
+                parts.nodeMetadata().flushes()),
             history,
             isStopping);
     NodeActivity activity =

@@ -3,7 +3,7 @@ package dev.rondo.server.node;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.server.admin.capacity.BigKeys;
-import dev.rondo.server.admin.clustermetadata.NodeLogbook;
+import dev.rondo.server.admin.clustermetadata.NodeMetadata;
 import dev.rondo.server.admin.limits.MaxMemoryConfig;
 import dev.rondo.server.admin.metrics.CountedEvents;
 import dev.rondo.server.admin.metrics.ServerStatistics;
@@ -49,7 +49,7 @@ record NodeParts(
     BigKeys bigKeys,
     MaxMemoryConfig dataLimits,
     Snapshots snapshots,
-    NodeLogbook logbook,
+    NodeMetadata nodeMetadata,
     NodeCapacity capacity) {
   /** Creates the parts and connects them. None serves a request yet. */
   static NodeParts open(NodeBase base) throws IOException {
@@ -63,8 +63,8 @@ record NodeParts(
             maxMemory(base, others, clients.pause(), metrics.server()),
             WholeFile.maxmemory(base.directory()),
             others::refusesData);
-    NodeLogbook nodeLogbook =
-        new NodeLogbook(
+    NodeMetadata nodeMetadata =
+        new NodeMetadata(
             base.config(),
             base.background(),
             base.data().metadata(),
@@ -81,8 +81,8 @@ record NodeParts(
             new BigKeys(),
             dataLimits,
             Snapshots.open(
-                base, new BackupSource(base, others, clients.users().users(), nodeLogbook)),
-            nodeLogbook,
+                base, new BackupSource(base, others, clients.users().users(), nodeMetadata)),
+            nodeMetadata,
             new NodeCapacity(base.config(), base.store(), metrics.load(), dataLimits));
     parts.listenToKeys();
     return parts;
@@ -191,7 +191,7 @@ record NodeParts(
         new CommandReports(
             metrics,
             clients.monitors(),
-            new Audit(base.audit(), logbook.events()::addCommand, logbook.flushes()::add),
+            new Audit(base.audit(), nodeMetadata.events()::addCommand, nodeMetadata.flushes()::add),
             System::nanoTime);
     return new Dispatcher(
         table,

@@ -3,8 +3,8 @@ package dev.rondo.server.node;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.server.admin.commands.Checkpoints;
 import dev.rondo.server.admin.metrics.KeySampler;
-import dev.rondo.server.admin.metrics.NodeFigures;
 import dev.rondo.server.admin.metrics.NodeIdentity;
+import dev.rondo.server.admin.metrics.NodeStats;
 import dev.rondo.server.admin.metrics.ProcessProbe;
 import dev.rondo.server.admin.metrics.ServerStatistics;
 import dev.rondo.server.config.Config;
@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Gathers the figures of a node at one moment, for INFO. Thread-safe. */
+/** Gathers the statistics of a node at one moment, for INFO. Thread-safe. */
 final class NodeReport {
   /** How often background work runs, as the field {@code hz} says. */
   private static final int HZ = 10;
@@ -60,15 +60,15 @@ final class NodeReport {
     // only once a second, because measuring the memory of the process and store is expensive
     if (samples++ % HZ == 0) {
       server.sampleMemory(
-          process.usedBytes() + NodeFigures.rocksBytes(store.statistics()),
+          process.usedBytes() + NodeStats.rocksBytes(store.statistics()),
           parts.base().clock().millis());
     }
   }
 
-  /** The figures now. */
-  NodeFigures figures() {
+  /** The statistics now. */
+  NodeStats stats() {
     Tls tls = parts.base().tls();
-    return new NodeFigures(
+    return new NodeStats(
         NodeIdentity.of(
             config,
             address.get(),
@@ -76,15 +76,15 @@ final class NodeReport {
             startedMillis,
             store.actor()),
         ChronoUnit.MICROS.between(Instant.EPOCH, parts.base().clock().instant()),
-        parts.clients().figures(),
-        new NodeFigures.Limits(config.get(NetworkSettings.MAXCLIENTS), HZ, parts.redisVersion()),
-        parts.dataLimits().figures(),
-        process.figures(),
-        server.figures(),
+        parts.clients().stats(),
+        new NodeStats.Limits(config.get(NetworkSettings.MAXCLIENTS), HZ, parts.redisVersion()),
+        parts.dataLimits().stats(),
+        process.stats(),
+        server.stats(),
         store.statistics(),
         saves(),
-        parts.metrics().commands().figures(),
-        parts.metrics().errors().figures(),
+        parts.metrics().commands().stats(),
+        parts.metrics().errors().stats(),
         parts.clients().users().log().counts(),
         config.get(MonitoringSettings.LATENCY_TRACKING)
             ? config.get(MonitoringSettings.LATENCY_TRACKING_INFO_PERCENTILES)
@@ -94,17 +94,17 @@ final class NodeReport {
         tls == null ? null : tls.report());
   }
 
-  private List<NodeFigures.EventLoop> eventLoops() {
+  private List<NodeStats.EventLoop> eventLoops() {
     long[] clients = new long[new NetworkConfig(config).eventLoops()];
     parts.clients().sessions().all().forEach(each -> clients[each.connection().eventLoop()]++);
     return IntStream.range(0, clients.length)
-        .mapToObj(i -> new NodeFigures.EventLoop(clients[i], server.reads(i), server.writes(i)))
+        .mapToObj(i -> new NodeStats.EventLoop(clients[i], server.reads(i), server.writes(i)))
         .toList();
   }
 
-  private NodeFigures.Saves saves() {
+  private NodeStats.Saves saves() {
     Checkpoints.Status status = parts.snapshots().checkpoints().status();
-    return new NodeFigures.Saves(
+    return new NodeStats.Saves(
         status.inProgress(),
         status.lastSavedMillis(),
         status.lastSucceeded(),
@@ -114,14 +114,14 @@ final class NodeReport {
         status.failuresInARow());
   }
 
-  private List<NodeFigures.Database> databases() {
+  private List<NodeStats.Database> databases() {
     Keyspace keyspace = parts.base().replica().keyspace();
-    List<NodeFigures.Database> databases = new ArrayList<>();
+    List<NodeStats.Database> databases = new ArrayList<>();
     for (int i = 0; i < config.get(StorageSettings.DATABASES); i++) {
       long keys = keyspace.size(i);
       if (keys > 0) {
         databases.add(
-            new NodeFigures.Database(i, keys, keyspace.sizeWithExpiry(i), 0, keySamples.of(i)));
+            new NodeStats.Database(i, keys, keyspace.sizeWithExpiry(i), 0, keySamples.of(i)));
       }
     }
     return databases;

@@ -9,7 +9,7 @@ import dev.rondo.cluster.undo.FlushUndo;
 import dev.rondo.server.admin.backup.BackupRing;
 import dev.rondo.server.admin.backup.Manifest;
 import dev.rondo.server.admin.backup.OwnedSlots;
-import dev.rondo.server.admin.clustermetadata.NodeLogbook;
+import dev.rondo.server.admin.clustermetadata.NodeMetadata;
 import dev.rondo.server.admin.status.ClusterView;
 import dev.rondo.server.admin.status.Service;
 import dev.rondo.server.command.access.UsersConfig;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Everything in which a member of a cluster ({@link ClusterMember}) differs from a node without one
  * ({@link SingleNode}). Thread-safe.
  */
-interface OtherNodes extends Drain.Successors, UsersConfig.Others, NodeLogbook.Others {
+interface OtherNodes extends Drain.Successors, UsersConfig.Others, NodeMetadata.Others {
   /**
    * Returns the implementation that the settings ask for.
    *

@@ -74,7 +74,7 @@ public final class RondoServer {
             parts, commands::join, () -> name(config), () -> stopping.get() || isAboutToStop.get());
     NodeAutopilot pilot = new NodeAutopilot(parts, doctor, isAboutToStop);
     CommandTable table =
-        new CommandCatalog(parts, report::figures, doctor, this::shutdownSoon).table();
+        new CommandCatalog(parts, report::stats, doctor, this::shutdownSoon).table();
     commands.complete(table);
     redisFiles.load(
         base.store(),
@@ -84,7 +84,7 @@ public final class RondoServer {
     clients.users().start(table, clients.sessions(), parts.others());
     ClientPorts ports =
         new ClientPorts(parts.base(), clients, dispatcher, parts.metrics().server());
-    parts.logbook().settings().start();
+    parts.nodeMetadata().settings().start();
     base.data().retainFlushes(config); // loading a dump file begins with a flush
     address = ports.open();
     AdminEndpoints.open(parts, doctor, table, stopping::get);

@@ -9,7 +9,7 @@ import dev.rondo.server.edge.net.BindAddress;
 import dev.rondo.server.edge.net.SentinelListener;
 import dev.rondo.server.edge.sentinel.Candidacy;
 import dev.rondo.server.edge.sentinel.Sentinel;
-import dev.rondo.server.edge.sentinel.SentinelDuty;
+import dev.rondo.server.edge.sentinel.SentinelAvailability;
 import dev.rondo.server.process.ThreadScheduler;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Connects the Sentinel port with the parts of a node, and runs its timer. */
-final class SentinelPort implements SentinelDuty.Ports {
+final class SentinelPort implements SentinelAvailability.Ports {
   private static final Logger LOG = LoggerFactory.getLogger(SentinelPort.class);
 
   private final NodeBase base;
@@ -27,7 +27,7 @@ final class SentinelPort implements SentinelDuty.Ports {
   private final ClientPorts clients;
   private final BooleanSupplier isFull;
   private final SentinelListener listener;
-  private final SentinelDuty duty;
+  private final SentinelAvailability availability;
   private final ThreadScheduler timer = new ThreadScheduler("rondo-sentinel");
   private boolean isOpen;
   private boolean hasWarned;
@@ -55,8 +55,8 @@ final class SentinelPort implements SentinelDuty.Ports {
             parts.clients().sessions()::count,
             clients::isProtected,
             () -> config.get(NetworkSettings.TCP_KEEPALIVE));
-    this.duty =
-        new SentinelDuty(
+    this.availability =
+        new SentinelAvailability(
             sentinel,
             candidacy,
             this,
@@ -88,8 +88,8 @@ final class SentinelPort implements SentinelDuty.Ports {
 
   private synchronized void tick() {
     if (!isStopped) {
-      var unused = timer.schedule(SentinelDuty.TICK_MILLIS, this::tick);
-      duty.tick();
+      var unused = timer.schedule(SentinelAvailability.TICK_MILLIS, this::tick);
+      availability.tick();
     }
   }
 

@@ -16,8 +16,8 @@ import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.replies.StreamTarget;
 import dev.rondo.server.routing.peer.ForwardCodec;
+import dev.rondo.server.routing.peer.ForwardRetries;
 import dev.rondo.server.routing.peer.Peers;
-import dev.rondo.server.routing.peer.Repetition;
 import dev.rondo.server.session.ClientConnection;
 import dev.rondo.storage.Completion;
 import java.util.List;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The life of a client's command in a cluster: each attempt asks the {@link Router} where the
- * command runs, and each failure asks the {@link Repetition} whether there is another attempt. No
+ * command runs, and each failure asks {@link ForwardRetries} whether there is another attempt. No
  * other class sends a write again that may have run. docs/internals/REQUESTS.md shows the whole
  * way.
  *
@@ -45,7 +45,7 @@ final class Attempts implements ReplyTarget {
   private final ReplyTarget client;
 
   /** Null until another node is asked, which most commands on their coordinator never are. */
-  private @Nullable Repetition repetition;
+  private @Nullable ForwardRetries retries;
 
   /**
    * The hybrid time at which the first attempt of a write that may have run was forwarded. It is
@@ -53,7 +53,9 @@ final class Attempts implements ReplyTarget {
    */
   private long forwardedAt;
 
-  /** When the fences of unanswered attempts are closed, as in {@link Repetition#elapsedMillis}. */
+  /**
+   * When the fences of unanswered attempts are closed, as in {@link ForwardRetries#elapsedMillis}.
+   */
   private long fencedMillis;
 
   /** Whether the last attempt went to the node that another one had named. */
@@ -100,7 +102,7 @@ final class Attempts implements ReplyTarget {
     if (route instanceof Route.Forward forward) {
       forward(forward.to());
     } else if (route instanceof Route.Read read) {
-      repetition();
+      retries();
       new ForwardedRead(peers, router, call, read.from(), this).start();
     } else if (route instanceof Route.Everywhere) {
       call.runEverywhere(peers, local.keyspace(), this);
@@ -130,7 +132,7 @@ final class Attempts implements ReplyTarget {
 
   private void forward(NodeId to) {
     runsOn(to);
-    repetition();
+    retries();
     if (!call.mayHaveRun && call.writes()) {
       forwardedAt = local.nextHybridTime();
     }
@@ -146,10 +148,10 @@ final class Attempts implements ReplyTarget {
 
   private byte[] nextRequest() {
     if (call.mayHaveRun) {
-      return ForwardCodec.repeated(call.request(), beforeFirstAttempt());
+      return ForwardCodec.retried(call.request(), beforeFirstAttempt());
     }
-    return call.writes() && call.isRepeatable()
-        ? ForwardCodec.repeatable(call.request(), beforeFirstAttempt())
+    return call.writes() && call.isIdempotent()
+        ? ForwardCodec.idempotent(call.request(), beforeFirstAttempt())
         : ForwardCodec.encode(call.request());
   }
 
@@ -159,7 +161,7 @@ final class Attempts implements ReplyTarget {
 
   /** An attempt has ended without a reply. */
   private void failed(Throwable cause) {
-    Repetition rule = repetition();
+    ForwardRetries rule = retries();
     call.mayHaveRun |= call.writes() && FailureKind.of(cause) != FailureKind.NOT_RUN;
     long openMillis = call.writes() ? UnansweredException.openMillisAfter(cause) : 0;
     if (openMillis > 0) {
@@ -175,8 +177,8 @@ final class Attempts implements ReplyTarget {
   }
 
   private boolean retry(Throwable cause) {
-    return repetition()
-        .schedule(cause, call.isRepeatable(), () -> call.session.connection().execute(this::next));
+    return retries()
+        .schedule(cause, call.isIdempotent(), () -> call.session.connection().execute(this::next));
   }
 
   /** A lease may move while a write waits for a busy key. Its executor then refuses it. */
@@ -188,24 +190,24 @@ final class Attempts implements ReplyTarget {
         || requeues++ >= MAX_REQUEUES) {
       return false;
     }
-    repetition = null;
+    retries = null;
     return retry(cause);
   }
 
-  /** A replica may know the holder of the lease before this node. One step, so there is no loop. */
+  /** A replica may know the leaseholder before this node. One step, so there is no loop. */
   private boolean mayFollow(MovedException moved) {
     ClusterState state = peers.state();
     return !wasRedirected
         && state.isLive(moved.coordinator())
         && !moved.coordinator().equals(state.self())
-        && repetition().elapsedMillis() < peers.settings().requestTimeoutMillis();
+        && retries().elapsedMillis() < peers.settings().requestTimeoutMillis();
   }
 
-  private Repetition repetition() {
-    if (repetition == null) {
-      repetition = new Repetition(peers);
+  private ForwardRetries retries() {
+    if (retries == null) {
+      retries = new ForwardRetries(peers);
     }
-    return repetition;
+    return retries;
   }
 
   // The reply, of whichever node.
@@ -229,7 +231,7 @@ final class Attempts implements ReplyTarget {
   /** The client may read its keys next, so no attempt must be able to begin after this. */
   private void deliverTimeout(Throwable cause, Reply reply) {
     timedOut.add(call.keys());
-    long openMillis = fencedMillis == 0 ? 0 : fencedMillis - repetition().elapsedMillis();
+    long openMillis = fencedMillis == 0 ? 0 : fencedMillis - retries().elapsedMillis();
     if (openMillis > 0) {
       peers.after(
           openMillis,

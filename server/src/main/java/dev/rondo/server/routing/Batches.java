@@ -61,20 +61,20 @@ public final class Batches {
 
   /** What the commands of a batch have in common. */
   private record Traits(
-      Consistency levels, boolean writes, boolean isRepeatable, boolean runsScripts) {
+      Consistency levels, boolean writes, boolean isIdempotent, boolean runsScripts) {
     static Traits of(Consistency levels, List<Command> commands) {
       int writes = 0;
-      boolean isRepeatable = true;
+      boolean isIdempotent = true;
       boolean runsScripts = false;
       for (Command command : commands) {
         writes += command.spec().changesData() ? 1 : 0;
-        isRepeatable &= command.isRepeatable();
+        isIdempotent &= command.isIdempotent();
         runsScripts |= command.spec().transactionRunner() != null;
       }
       return new Traits(
           levels,
           writes > 0,
-          isRepeatable && (writes == 0 || writes == commands.size()),
+          isIdempotent && (writes == 0 || writes == commands.size()),
           runsScripts);
     }
   }

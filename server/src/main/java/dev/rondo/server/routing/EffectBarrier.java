@@ -21,9 +21,10 @@ import java.util.function.BiConsumer;
 
 /**
  * Lets clients read their own cross-slot transactions, which are answered before their effects are
- * applied. A command on named keys at a majority level waits at the marks by itself. Other commands
- * that may look at data wait here for the transactions of their connection. Scans and counts also
- * wait for those of this node's other connections, because clients use pools. Thread-safe.
+ * applied. A command on named keys at a majority level waits at the write intents by itself. Other
+ * commands that may look at data wait here for the transactions of their connection. Scans and
+ * counts also wait for those of this node's other connections, because clients use pools.
+ * Thread-safe.
  */
 final class EffectBarrier {
   private final ClusterState state;
@@ -107,10 +108,10 @@ final class EffectBarrier {
     }
     return spec.transactionRunner() == null
         && !spec.is(CommandFlag.NEVER_FORWARDED)
-        && waitsAtMarks(call.consistency);
+        && waitsAtIntents(call.consistency);
   }
 
-  private boolean waitsAtMarks(Consistency levels) {
+  private boolean waitsAtIntents(Consistency levels) {
     return state.isLeased(levels.read())
         && state.isLeased(levels.write())
         && state.scopeOf(levels.read()).equals(state.scopeOf(levels.write()));

@@ -19,7 +19,7 @@ import dev.rondo.server.acl.Account;
 import dev.rondo.server.acl.ForeignAccounts;
 import dev.rondo.server.command.dispatch.DataLimit;
 import dev.rondo.server.command.dispatch.Dispatcher;
-import dev.rondo.server.command.dispatch.Verdict;
+import dev.rondo.server.command.dispatch.RequestOutcome;
 import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
@@ -219,7 +219,7 @@ public final class ForwardService implements ForwardHandler {
       session.fence(Fence.NONE); // the other nodes have run it, so this one must follow
     }
     noteOtherAttempt(
-        session, command.caller(), spec.changesData() && own.isRepeatable(), at.lateMillis());
+        session, command.caller(), spec.changesData() && own.isIdempotent(), at.lateMillis());
     dispatch(
         dispatcher,
         session,
@@ -247,7 +247,7 @@ public final class ForwardService implements ForwardHandler {
     int slot = keys.get(0).slot();
     List<NodeId> replicas = state.replicas(slot);
     return !state.accepts(state.self(), slot)
-        && state.isAnsweredByHolder(caller.consistency().read(), replicas)
+        && state.isAnsweredByLeaseholder(caller.consistency().read(), replicas)
         && !state.self().equals(state.preferred(slot, replicas));
   }
 
@@ -281,9 +281,9 @@ public final class ForwardService implements ForwardHandler {
       long deadlineMillis,
       ReplyTarget target,
       Completion<byte[]> done) {
-    Verdict verdict =
+    RequestOutcome verdict =
         dispatcher.dispatch(session, command, ConsistencyChoice.of(caller.consistency()), target);
-    if (verdict == Verdict.HELD_BACK) {
+    if (verdict == RequestOutcome.HELD_BACK) {
       if (command.spec().takesTurn()) {
         session.reserveTurn(); // the client's next write may not be held back
       }
@@ -333,7 +333,7 @@ public final class ForwardService implements ForwardHandler {
 
       @Override
       public void deliverFailure(Throwable cause, Reply reply) {
-        if (isWorthRepeating(cause, caller)) {
+        if (isWorthRetrying(cause, caller)) {
           done.failure(cause);
         } else {
           deliver(reply);
@@ -383,7 +383,7 @@ public final class ForwardService implements ForwardHandler {
     QueuedTransaction transaction =
         new QueuedTransaction(request.caller().database(), commands, request.watched());
     Session session = session(at, request.caller());
-    noteOtherAttempt(session, request.caller(), transaction.isRepeatable(), at.lateMillis());
+    noteOtherAttempt(session, request.caller(), transaction.isIdempotent(), at.lateMillis());
     RetryGuard guard = session.retryGuard();
     if (isBatch && guard != null) {
       session.retryGuard(guard.ofBatch());
@@ -424,7 +424,7 @@ public final class ForwardService implements ForwardHandler {
                 done.success(
                     replies.map(ForwardService::encode).orElseGet(ForwardReplyCodec::touched)),
             cause -> {
-              if (isWorthRepeating(cause, caller)) {
+              if (isWorthRetrying(cause, caller)) {
                 done.failure(cause);
               } else {
                 done.success(ForwardReplyCodec.failed(ErrorReplies.textOf(cause)));
@@ -461,12 +461,12 @@ public final class ForwardService implements ForwardHandler {
 
   /** The client's node may have made earlier attempts, and makes another one if this takes long. */
   private void noteOtherAttempt(
-      Session session, Caller caller, boolean isRepeatable, long lateMillis) {
+      Session session, Caller caller, boolean isIdempotent, long lateMillis) {
     // whatever the clocks differ by, another attempt can see that this one came after that time
     replica.observe(caller.since());
-    if (caller.isRepeated()) {
+    if (caller.isRetry()) {
       session.retryGuard(new RetryGuard(caller.since(), false));
-    } else if (isRepeatable) {
+    } else if (isIdempotent) {
       long sent = RetryGuard.timeBefore(replica.nextHybridTime(), lateMillis);
       long since = caller.since() == 0 ? sent : Math.min(sent, caller.since());
       session.retryGuard(new RetryGuard(since, true));
@@ -474,14 +474,14 @@ public final class ForwardService implements ForwardHandler {
   }
 
   /**
-   * Whether the sender gets a failure as such, and not as the client's reply. A repeatable write
-   * that lost its lease on the way to the replicas can succeed on the next holder.
+   * Whether the sender gets a failure as such, and not as the client's reply. An idempotent write
+   * that lost its lease on the way to the replicas can succeed on the next leaseholder.
    */
-  private static boolean isWorthRepeating(Throwable cause, Caller caller) {
+  private static boolean isWorthRetrying(Throwable cause, Caller caller) {
     return cause instanceof ClusterException e
         && switch (e.kind()) {
           case UNAVAILABLE -> true;
-          case TIMEOUT -> caller.since() != 0 && !caller.isRepeated();
+          case TIMEOUT -> caller.since() != 0 && !caller.isRetry();
           case TOO_FEW_REPLICAS, OVERLOADED -> false;
         };
   }

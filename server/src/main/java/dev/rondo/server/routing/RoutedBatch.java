@@ -86,8 +86,8 @@ final class RoutedBatch extends RoutedCall {
   }
 
   @Override
-  boolean isRepeatable() {
-    return transaction.isRepeatable();
+  boolean isIdempotent() {
+    return transaction.isIdempotent();
   }
 
   @Override

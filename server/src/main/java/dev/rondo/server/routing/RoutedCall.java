@@ -97,8 +97,8 @@ sealed class RoutedCall permits RoutedBatch, RoutedTransaction {
             && !command.is(CommandFlag.NEVER_FORWARDED));
   }
 
-  boolean isRepeatable() {
-    return command.isRepeatable();
+  boolean isIdempotent() {
+    return command.isIdempotent();
   }
 
   /** Whether it may take longer than the timeout of requests, even without a queue. */

@@ -75,8 +75,8 @@ final class RoutedTransaction extends RoutedCall {
   }
 
   @Override
-  boolean isRepeatable() {
-    return transaction.isRepeatable();
+  boolean isIdempotent() {
+    return transaction.isIdempotent();
   }
 
   @Override

@@ -125,7 +125,7 @@ final class Router {
    * may be written key by key stays here, because no fence covers those writes.
    */
   private boolean isCheaperElsewhere(RoutedCall call, List<Key> keys, Level level) {
-    return call.isRepeatable()
+    return call.isIdempotent()
         && !staysHere(call)
         && state.isLeased(level)
         && keys.stream()

@@ -74,9 +74,9 @@ final class UseReports {
   void tick() {
     Map<NodeId, List<Key>> byNode = new LinkedHashMap<>();
     for (Key key : take()) {
-      NodeId holder = state.writeCoordinator(key.slot());
-      if (holder != null && !holder.equals(state.self())) {
-        byNode.computeIfAbsent(holder, first -> new ArrayList<>()).add(key);
+      NodeId leaseholder = state.writeCoordinator(key.slot());
+      if (leaseholder != null && !leaseholder.equals(state.self())) {
+        byNode.computeIfAbsent(leaseholder, first -> new ArrayList<>()).add(key);
       }
     }
     byNode.forEach(

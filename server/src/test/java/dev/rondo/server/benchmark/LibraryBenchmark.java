@@ -96,8 +96,8 @@ abstract class LibraryBenchmark extends Benchmark {
     }
     CpuTime after = side.cpu();
     double micros = after.micros() - before.micros() - after.compilerMicrosSince(before);
-    double[] figures = Stream.of(answer.split(" ", -1)).mapToDouble(Double::parseDouble).toArray();
-    return new Outcome(figures[1], figures[2], (double) Math.round(micros / figures[0]));
+    double[] stats = Stream.of(answer.split(" ", -1)).mapToDouble(Double::parseDouble).toArray();
+    return new Outcome(stats[1], stats[2], (double) Math.round(micros / stats[0]));
   }
 
   @Command(

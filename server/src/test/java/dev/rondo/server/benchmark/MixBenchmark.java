@@ -1,6 +1,6 @@
 package dev.rondo.server.benchmark;
 
-import dev.rondo.server.tools.bench.Figures;
+import dev.rondo.server.tools.bench.IntervalStats;
 import dev.rondo.server.tools.bench.Workload;
 import java.io.IOException;
 import java.util.List;
@@ -94,7 +94,7 @@ final class MixBenchmark extends Benchmark {
     for (int tried = step; tried <= best + 2 * step && tried <= MAX_RATE; tried += step) {
       Result result = measure(side, tried, seconds);
       progress(side + ": " + result);
-      if (result.p99() <= Figures.LATE_MILLIS && result.failures() == 0) {
+      if (result.p99() <= IntervalStats.LATE_MILLIS && result.failures() == 0) {
         best = tried;
       }
     }

@@ -4,13 +4,13 @@ import dev.rondo.server.json.Json;
 import dev.rondo.server.redis.reply.RedisValue;
 import dev.rondo.server.redis.reply.ServerAddress;
 import dev.rondo.server.tools.bench.Bench;
+import dev.rondo.server.tools.bench.BenchReport;
 import dev.rondo.server.tools.bench.DiscoveredRoutes;
-import dev.rondo.server.tools.bench.Figures;
+import dev.rondo.server.tools.bench.IntervalStats;
 import dev.rondo.server.tools.bench.Plot;
-import dev.rondo.server.tools.bench.Report;
 import dev.rondo.server.tools.bench.Routes;
 import dev.rondo.server.tools.bench.Workload;
-import dev.rondo.server.tools.client.NettyClientLoop;
+import dev.rondo.server.tools.client.NettyConnectionLoop;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -191,10 +191,10 @@ final class RestartsBenchmark extends Benchmark {
     progress(title);
     Bench.Load shape = Bench.Load.of(Servers.CLIENTS, Servers.CLIENTS, rate, Duration.ofDays(1));
     try (Routes routes = DiscoveredRoutes.ofSentinel(sentinels, MASTER, "", Benchmark::progress);
-        NettyClientLoop loop = new NettyClientLoop()) {
+        NettyConnectionLoop loop = new NettyConnectionLoop()) {
       Bench load = new Bench(loop, routes, workload(Workload.Mix.STRINGS, sessions), shape);
       load.beginPhase("before");
-      FutureTask<Report> running =
+      FutureTask<BenchReport> running =
           new FutureTask<>(() -> load.measure(interval -> {}, new Bench.Period() {}));
       new Thread(running, "load").start();
       TimeUnit.SECONDS.sleep(calm);
@@ -206,7 +206,7 @@ final class RestartsBenchmark extends Benchmark {
     }
   }
 
-  private void report(Part part, String title, Report report) throws IOException {
+  private void report(Part part, String title, BenchReport report) throws IOException {
     Table intervals = table();
     report
         .intervals()
@@ -232,15 +232,15 @@ final class RestartsBenchmark extends Benchmark {
         "lost writes");
   }
 
-  private static void add(Table table, Object name, Figures figures, Object lost) {
+  private static void add(Table table, Object name, IntervalStats stats, Object lost) {
     table.row(
         name,
-        "%.0f s".formatted(figures.seconds()),
-        "%.1f%%".formatted(figures.latePercent()),
-        "%.1f ms".formatted(figures.p99Millis()),
-        "%.0f ms".formatted(figures.maxMillis()),
-        figures.errors(),
-        figures.missing(),
+        "%.0f s".formatted(stats.seconds()),
+        "%.1f%%".formatted(stats.latePercent()),
+        "%.1f ms".formatted(stats.p99Millis()),
+        "%.0f ms".formatted(stats.maxMillis()),
+        stats.errors(),
+        stats.missing(),
         lost);
   }
 }

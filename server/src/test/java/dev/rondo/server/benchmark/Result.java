@@ -1,9 +1,9 @@
 package dev.rondo.server.benchmark;
 
-import dev.rondo.server.tools.bench.Report;
+import dev.rondo.server.tools.bench.BenchReport;
 
 /** One run of a workload of {@code rondo bench}, and the servers' CPU time around it. */
-record Result(Report report, long nanosToLastReply, CpuTime before, CpuTime after) {
+record Result(BenchReport report, long nanosToLastReply, CpuTime before, CpuTime after) {
   double throughput() {
     return (report.total().requests() - report.total().errors()) * 1e9 / nanosToLastReply;
   }

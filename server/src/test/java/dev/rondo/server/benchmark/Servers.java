@@ -5,12 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.rondo.server.redis.reply.RedisValue;
 import dev.rondo.server.redis.reply.ServerAddress;
 import dev.rondo.server.tools.bench.Bench;
+import dev.rondo.server.tools.bench.BenchReport;
 import dev.rondo.server.tools.bench.DiscoveredRoutes;
-import dev.rondo.server.tools.bench.Report;
 import dev.rondo.server.tools.bench.Routes;
 import dev.rondo.server.tools.bench.SessionEvents;
 import dev.rondo.server.tools.bench.Workload;
-import dev.rondo.server.tools.client.NettyClientLoop;
+import dev.rondo.server.tools.client.NettyConnectionLoop;
 import dev.rondo.server.tools.client.RedisConnection;
 import dev.rondo.server.tools.client.ServerInfo;
 import java.io.File;
@@ -130,7 +130,7 @@ record Servers(
 
   void fill(Workload workload) throws IOException {
     try (Routes routes = routes();
-        NettyClientLoop loop = new NettyClientLoop()) {
+        NettyConnectionLoop loop = new NettyConnectionLoop()) {
       new Bench(loop, routes, workload, Bench.Load.of(CLIENTS, CLIENTS, 0, Duration.ZERO)).fill();
     }
   }
@@ -145,7 +145,7 @@ record Servers(
     Bench.Load load =
         Bench.Load.of(CLIENTS, connections, rate, Duration.ofMillis(Math.round(1000 * seconds)));
     try (Routes routes = routes();
-        NettyClientLoop loop = new NettyClientLoop();
+        NettyConnectionLoop loop = new NettyConnectionLoop();
         SessionEvents events = new SessionEvents(workload, entries, Benchmark::progress)) {
       var period =
           new Bench.Period() {
@@ -165,7 +165,7 @@ record Servers(
             }
           };
       CpuTime before = cpu();
-      Report report = new Bench(loop, routes, workload, load).measure(interval -> {}, period);
+      BenchReport report = new Bench(loop, routes, workload, load).measure(interval -> {}, period);
       return new Result(report, period.endedNanos - period.beganNanos, before, period.after);
     }
   }

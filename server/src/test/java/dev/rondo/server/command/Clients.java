@@ -21,7 +21,7 @@ import dev.rondo.server.command.dispatch.CommandReports;
 import dev.rondo.server.command.dispatch.DataLimit;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.dispatch.MinReplicas;
-import dev.rondo.server.command.dispatch.Verdict;
+import dev.rondo.server.command.dispatch.RequestOutcome;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.CommandTable;
@@ -133,7 +133,7 @@ public final class Clients {
       session.activity().active(clock.millis()); // as a connection does
       session.nextReply();
       StringBuilder answer = new StringBuilder();
-      Verdict verdict =
+      RequestOutcome verdict =
           dispatcher.dispatch(
               session,
               dispatcher.table().command(InlineArguments.split(Bytes.of(line))),
@@ -143,7 +143,7 @@ public final class Clients {
                   answer.append(text);
                 }
               });
-      return verdict == Verdict.HELD_BACK
+      return verdict == RequestOutcome.HELD_BACK
           ? "held back"
           : answer.toString().replace("\r\n", " ").strip();
     }

@@ -14,7 +14,7 @@ import dev.rondo.server.acl.Account;
 import dev.rondo.server.command.dispatch.CommandChecks;
 import dev.rondo.server.command.dispatch.CommandReports;
 import dev.rondo.server.command.dispatch.Dispatcher;
-import dev.rondo.server.command.dispatch.Verdict;
+import dev.rondo.server.command.dispatch.RequestOutcome;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.CommandTable;
@@ -175,12 +175,12 @@ public final class CommandHarness implements AutoCloseable {
   /** As {@link #runRaw}, for another client. */
   public byte[] runAs(Session client, byte[]... arguments) {
     CompletableFuture<Reply> answer = new CompletableFuture<>();
-    Verdict verdict =
+    RequestOutcome verdict =
         dispatcher.dispatch(
             client,
             dispatcher.table().command(arguments),
             reply -> assertThat(answer.complete(reply)).as("first reply").isTrue());
-    assertThat(verdict).isEqualTo(Verdict.ACCEPTED);
+    assertThat(verdict).isEqualTo(RequestOutcome.ACCEPTED);
     return encode(await(answer), client);
   }
 

@@ -61,9 +61,9 @@ final class NewCommandsTest {
     "XDELEX s IDS 1 1, false",
     "XACKDEL s g IDS 1 1, false"
   })
-  void isRepeatedOnlyIfASecondRunAnswersAndDoesTheSame(String line, boolean isRepeatable) {
+  void isRepeatedOnlyIfASecondRunAnswersAndDoesTheSame(String line, boolean isIdempotent) {
     byte[][] arguments = Stream.of(line.split(" ", -1)).map(Bytes::of).toArray(byte[][]::new);
     CommandSpec spec = Objects.requireNonNull(harness.dispatcher().table().resolve(arguments));
-    assertThat(spec.isRepeatable(arguments)).isEqualTo(isRepeatable);
+    assertThat(spec.isIdempotent(arguments)).isEqualTo(isIdempotent);
   }
 }

@@ -75,12 +75,12 @@ final class CheckedLoad {
         .forEach(
             each ->
                 wrong.addAndGet(IntStream.range(0, sessions).filter(i -> !each.read(i)).count()));
-    String figures =
+    String stats =
         Stream.of(requests, wrong, failed, refused, broken, longestMillis)
             .map(figure -> figure.getAndSet(0) + " ")
             .collect(Collectors.joining());
     errorCodes.clear();
-    load.print(figures);
+    load.print(stats);
   }
 
   private static String valueOf(int change) {

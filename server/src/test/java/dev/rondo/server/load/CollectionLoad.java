@@ -11,8 +11,8 @@ import dev.rondo.server.redis.rdb.RdbPayload;
 import dev.rondo.server.redis.rdb.RestoredValue;
 import dev.rondo.server.redis.rdb.RestoredValue.HashValue;
 import dev.rondo.storage.entry.MapElements;
-import dev.rondo.storage.stream.StreamFigures;
 import dev.rondo.storage.stream.StreamId;
+import dev.rondo.storage.stream.StreamMetadata;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -150,7 +150,7 @@ final class CollectionLoad {
       case "XADD" ->
           new RestoredValue.StreamValue(
               new LazyList<>(size, i -> Map.entry(new StreamId(i + 1L, 0), field)),
-              new StreamFigures(new StreamId(size, 0), size, StreamId.MIN),
+              new StreamMetadata(new StreamId(size, 0), size, StreamId.MIN),
               List.of());
       default -> new RestoredValue.ListValue(names);
     };

@@ -2,7 +2,7 @@ package dev.rondo.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.server.admin.backup.Summary;
+import dev.rondo.server.admin.backup.BackupSummary;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,13 +89,13 @@ final class CompleteBackupTest {
     expect(first.rondo("restore", "--check", "--from", backups()), 0, "is sound", "200 keys");
 
     Path file = good.resolve("COMPLETE");
-    List<String> parts = Summary.decode(Files.readString(file), "it").nodes();
+    List<String> parts = BackupSummary.decode(Files.readString(file), "it").nodes();
     expect(
         first.rondo("restore", "--check", "--from", good.resolve(parts.get(0)).toString()),
         3,
         "is NOT complete",
         "16,384 slots");
-    Files.writeString(file, Summary.of(parts, 1, 1000L).encode());
+    Files.writeString(file, BackupSummary.of(parts, 1, 1000L).encode());
     expect(first.rondo("restore", "--check", "--from", backups()), 3, "the cluster had 1,000");
   }
 

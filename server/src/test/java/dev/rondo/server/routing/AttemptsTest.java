@@ -38,20 +38,20 @@ class AttemptsTest {
   }
 
   @Test
-  void refusedRepetitionDoesNotSayThatNothingWasDone() {
+  void refusedRetryDoesNotSayThatNothingWasDone() {
     try (FrontEnds cluster = new FrontEnds(3, 3)) {
       FrontEnd other = cluster.node(2);
       cluster.network.faults.add(DirectNetwork.Fault.LOST);
-      cluster.whileWaiting = () -> cluster.ring.dead.add(other.id); // so the repetition runs here
+      cluster.whileWaiting = () -> cluster.ring.dead.add(other.id); // so the retry runs here
       CommandSpec failing =
-          write("failing", call -> call.fail(new CommandException(DataLimit.REFUSAL))).repeatable();
+          write("failing", call -> call.fail(new CommandException(DataLimit.REFUSAL))).idempotent();
       assertThat(cluster.node(0).runWith(failing, "failing " + cluster.keyOf(other, "k")))
           .startsWith("-TIMEOUT ");
     }
   }
 
   @Test
-  void repetitionAfterASuspensionUndoesNoLaterWrite() {
+  void retryAfterASuspensionUndoesNoLaterWrite() {
     try (FrontEnds cluster = new FrontEnds(3, 3)) {
       FrontEnd other = cluster.node(2);
       String key = cluster.keyOf(other, "k");
@@ -69,7 +69,7 @@ class AttemptsTest {
   }
 
   @Test
-  void repetitionSeesTheFirstAttemptOfANodeWhoseClockIsBehind() {
+  void retrySeesTheFirstAttemptOfANodeWhoseClockIsBehind() {
     try (FrontEnds cluster = new FrontEnds(3, 3)) {
       FrontEnd sender = cluster.node(0);
       String key = cluster.keyOf(cluster.node(2), "k");

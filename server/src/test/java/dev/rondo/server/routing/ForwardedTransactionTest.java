@@ -204,7 +204,7 @@ final class ForwardedTransactionTest {
   }
 
   @Test
-  void requestThatWasNotRunIsRepeated() {
+  void requestThatWasNotRunIsRetried() {
     cluster.network.faults.add(Fault.UNAVAILABLE);
     assertThat(exec(here, "incr " + theirs)).isEqualTo("*1\r\n:1\r\n");
   }
@@ -222,7 +222,7 @@ final class ForwardedTransactionTest {
   }
 
   @Test
-  void onlyHarmlessQueuesAreRepeated() {
+  void onlyHarmlessQueuesAreRetried() {
     cluster.network.faults.add(Fault.ANSWER_LOST);
     assertThat(exec(here, "set %s 1".formatted(theirs), "expire %s 9".formatted(theirs)))
         .isEqualTo("*2\r\n+OK\r\n:1\r\n");

@@ -169,7 +169,7 @@ final class RoutingTest {
 
   /** A thousand at once, and a fifth of what is asked; what was not run does not count. */
   @Test
-  void allRepetitionsTogetherAreBounded() {
+  void allRetriesTogetherAreBounded() {
     cluster.network.faults.addAll(Collections.nCopies(10_000, Fault.LOST));
     int commands = 300;
     for (int i = 0; i < commands; i++) {
@@ -206,7 +206,7 @@ final class RoutingTest {
   }
 
   @Test
-  void commandThatMayHaveRunIsRepeatedOnlyIfHarmless() {
+  void commandThatMayHaveRunIsRetriedOnlyIfHarmless() {
     cluster.network.faults.add(Fault.ANSWER_LOST);
     assertThat(here.run("set %s 1".formatted(theirs))).isEqualTo("+OK\r\n");
     assertThat(cluster.network.forwarded).hasSize(2);
@@ -224,7 +224,7 @@ final class RoutingTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"ANSWER_LOST", "LOST"})
-  void repetitionDoesNotUndoAnotherClientsWrite(Fault mishap) {
+  void retryDoesNotUndoAnotherClientsWrite(Fault mishap) {
     cluster.network.faults.add(mishap);
     cluster.whileWaiting = () -> third.run("set " + theirs + " 2");
     assertThat(here.run("set " + theirs + " 1")).startsWith("-TIMEOUT the command may have run");
@@ -233,7 +233,7 @@ final class RoutingTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"set %s 1", "mset {%s} 1 {%<s}2 2"})
-  void repetitionDoesNotUndoAFlush(String line) {
+  void retryDoesNotUndoAFlush(String line) {
     cluster.network.faults.add(Fault.ANSWER_LOST);
     cluster.whileWaiting = () -> third.run("flushdb");
     assertThat(here.run(line.formatted(theirs))).startsWith("-TIMEOUT the command may have run");
@@ -241,7 +241,7 @@ final class RoutingTest {
   }
 
   @Test
-  void lostDeletionIsNotRepeatedOnWhatAnotherClientWroteMeanwhile() {
+  void lostDeletionIsNotRetriedOnWhatAnotherClientWroteMeanwhile() {
     here.run("set " + theirs + " 1");
     cluster.network.faults.add(Fault.ANSWER_LOST);
     cluster.whileWaiting = () -> third.run("set " + theirs + " 2");
@@ -260,11 +260,11 @@ final class RoutingTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"expire %s 100", "set %s 1 px 5000", "append %s x", "setrange %s 0 x"})
-  void repetitionOnAnUnchangedKeyIsAnswered(String line) {
+  void retryOnAnUnchangedKeyIsAnswered(String line) {
     here.run("set " + theirs + " 0");
     cluster.network.faults.add(Fault.ANSWER_LOST);
-    boolean isRepeatable = !line.startsWith("append");
-    assertThat(here.run(line.formatted(theirs)).startsWith("-")).isEqualTo(!isRepeatable);
+    boolean isIdempotent = !line.startsWith("append");
+    assertThat(here.run(line.formatted(theirs)).startsWith("-")).isEqualTo(!isIdempotent);
   }
 
   @ParameterizedTest
@@ -287,8 +287,8 @@ final class RoutingTest {
         "flushall",
         "get k"
       })
-  void harmlessRepetitions(String line) {
-    assertThat(isRepeatable(line)).isTrue();
+  void harmlessRetries(String line) {
+    assertThat(isIdempotent(line)).isTrue();
   }
 
   @ParameterizedTest
@@ -310,13 +310,13 @@ final class RoutingTest {
         "rename k l",
         "copy k l"
       })
-  void harmfulRepetitions(String line) {
-    assertThat(isRepeatable(line)).isFalse();
+  void harmfulRetries(String line) {
+    assertThat(isIdempotent(line)).isFalse();
   }
 
-  private boolean isRepeatable(String line) {
+  private boolean isIdempotent(String line) {
     byte[][] arguments = InlineArguments.split(Bytes.of(line));
-    return Objects.requireNonNull(here.table().resolve(arguments)).isRepeatable(arguments);
+    return Objects.requireNonNull(here.table().resolve(arguments)).isIdempotent(arguments);
   }
 
   @Test
@@ -433,7 +433,7 @@ final class RoutingTest {
   }
 
   @Test
-  void aFlushIsRepeatedWhereItFailed() {
+  void aFlushIsRetriedWhereItFailed() {
     here.run("set %s v".formatted(ours));
     List<Fault> round = List.of(Fault.ANSWER_LOST, Fault.LOST, Fault.UNAVAILABLE, Fault.NONE);
     cluster.network.faults.addAll(round);

@@ -147,7 +147,7 @@ final class WaitInClusterTest {
 
   /** The silent one may be the only one that has the write. */
   @Test
-  void withTooFewAnswersNothingIsClaimed() {
+  void withTooFewAnswersNothingIsLocked() {
     cluster.ring.dead.addAll(List.of(here.id, third.id));
     assertThat(there.run("at one set %s v".formatted(theirs))).isEqualTo("+OK\r\n");
     cluster.ring.dead.clear();

@@ -79,9 +79,9 @@ final class AbsenceSimulationTest {
         });
   }
 
-  /** Both other replicas run, so a majority without the holder must see the write. */
+  /** Both other replicas run, so a majority without the leaseholder must see the write. */
   @Test
-  void holderThatWronglySuspectsItsReplicasDoesNotRelyOnFallbackNodes() {
+  void leaseholderThatWronglySuspectsItsReplicasDoesNotRelyOnFallbackNodes() {
     Seeds.run(
         Seeds.count(2),
         simulation -> {

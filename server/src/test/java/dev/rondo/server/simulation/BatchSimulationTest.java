@@ -174,7 +174,7 @@ final class BatchSimulationTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void oneFailureFailsNoRepeatableCommandOfManyPipelines(boolean crashes) {
+  void oneFailureFailsNoIdempotentCommandOfManyPipelines(boolean crashes) {
     Seeds.run(
         Seeds.count(2, 3),
         simulation -> {
@@ -219,14 +219,14 @@ final class BatchSimulationTest {
 
   /** The replicas refuse the record, because another node has got the lease meanwhile. */
   @Test
-  void writeIsRepeatedIfItsHolderPausesBeforeSendingIt() {
+  void writeIsRepeatedIfItsLeaseholderPausesBeforeSendingIt() {
     Seeds.run(
         Seeds.count(2, 3),
         simulation -> {
           SimCluster cluster = formed(simulation, 3);
-          SimMember holder = cluster.member(1);
-          String key = cluster.keyOf(holder, "k");
-          NodeId last = holder.node().state().replicas(Slots.of(SimCommand.bytes(key))).get(2);
+          SimMember leaseholder = cluster.member(1);
+          String key = cluster.keyOf(leaseholder, "k");
+          NodeId last = leaseholder.node().state().replicas(Slots.of(SimCommand.bytes(key))).get(2);
           SimMember entry = cluster.member(last.equals(cluster.member(0).id()) ? 0 : 2);
           AtomicBoolean hasPaused = new AtomicBoolean();
           Witness pausing =
@@ -234,8 +234,9 @@ final class BatchSimulationTest {
                 @Override
                 public void applying(Change.Effect effect) {
                   if (!hasPaused.getAndSet(true)) {
-                    holder.pause();
-                    simulation.after(Duration.ofMillis(900).toNanos(), "resume", holder::resume);
+                    leaseholder.pause();
+                    simulation.after(
+                        Duration.ofMillis(900).toNanos(), "resume", leaseholder::resume);
                     // its own pause delays its suspicion, which would end the attempt
                     simulation.after(Duration.ofMillis(220).toNanos(), "pause", entry::pause);
                     simulation.after(Duration.ofMillis(560).toNanos(), "resume", entry::resume);

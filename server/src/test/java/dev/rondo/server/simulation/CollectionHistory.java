@@ -55,23 +55,23 @@ final class CollectionHistory {
     }
   }
 
-  /** A row was stored without a command: by a merge, a write-back, or a restatement of a write. */
+  /** A row was stored without a command: by a merge, a write-back, or a weak rewrite. */
   Runnable stored(Key key, Dot latest, @Nullable Entry before, Entry after) {
     if (!events.containsKey(key)
         || of(key).stream().anyMatch(event -> event.dot().equals(latest))) {
       return () -> {};
     }
-    ElementEdits restated = new ElementEdits();
+    ElementEdits rewritten = new ElementEdits();
     held(after)
         .forEach(
             (element, counters) -> {
               if (counters.contains(latest.counter())) {
-                restated.add(element);
+                rewritten.add(element);
               }
             });
     return after.version().lastChange() != latest.counter() || after.isTombstone()
         ? () -> {}
-        : () -> add(key, latest, before, new Change.Edit(after.type(), restated));
+        : () -> add(key, latest, before, new Change.Edit(after.type(), rewritten));
   }
 
   private List<Event> of(Key key) {
@@ -86,8 +86,8 @@ final class CollectionHistory {
         of(key).stream()
             .filter(event -> copy.clock().includes(event.dot()) && !wasLost(key, event))
             .toList();
-    // A failed write that a later holder replaced has removed nothing, unless its copy was merged
-    // with a weak write.
+    // A failed write that a later leaseholder replaced has removed nothing, unless its copy was
+    // merged with a weak write.
     List<Event> effective = new ArrayList<>();
     VectorClock version = copy.clock();
     for (Event event :

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 final class CommitCostSimulationTest {
   private static final int HOP_MILLIS = 10;
 
-  /** Finished transactions leave their ledgers together, so messages are counted for a series. */
+  /**
+   * Finished transactions leave their transaction tables together, so messages are counted for a
+   * series.
+   */
   private static final int SERIES = 8;
 
   private static final int IDLE_MILLIS = 1200;
@@ -36,10 +39,11 @@ final class CommitCostSimulationTest {
   /**
    * The client is at A.
    *
-   * @param holders of x and y
-   * @param before commands, as is {@code work}. Keys with a digit have any holder
+   * @param leaseholders of x and y
+   * @param before commands, as is {@code work}. Keys with a digit have any leaseholder
    */
-  private record Row(String holders, String before, String work, int roundTrips, int messages) {}
+  private record Row(
+      String leaseholders, String before, String work, int roundTrips, int messages) {}
 
   private static final List<Row> ROWS =
       List.of(
@@ -95,8 +99,8 @@ final class CommitCostSimulationTest {
     for (int i = 0; i < SERIES; i++) {
       String lines =
           (row.before + "/" + row.work)
-              .replace("<x", keyOf(s, row.holders.charAt(0) - 'A'))
-              .replace("<y", keyOf(s, row.holders.charAt(1) - 'A'));
+              .replace("<x", keyOf(s, row.leaseholders.charAt(0) - 'A'))
+              .replace("<y", keyOf(s, row.leaseholders.charAt(1) - 'A'));
       for (int digit = 1; digit <= 4; digit++) {
         lines = lines.replace("<" + digit, keyOf(s, (i + digit) % 3));
       }

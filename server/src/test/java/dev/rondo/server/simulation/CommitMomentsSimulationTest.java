@@ -26,7 +26,7 @@ final class CommitMomentsSimulationTest {
 
   /** The nodes of a transaction that changes x and y, and reads r. */
   private record Roles(char client, char x, char y, char r) {
-    /** The ledger is at the executor if that holds y, and otherwise with x. */
+    /** The transaction table is at the executor if that holds y, and otherwise with x. */
     static final List<Roles> ALL =
         List.of(
             new Roles('A', 'B', 'C', 'B'),
@@ -155,8 +155,8 @@ final class CommitMomentsSimulationTest {
     awaitAnswers(s, cases);
     assertThat(reads).allMatch(read -> read.answer().isDone());
     cases.forEach(each -> each.traffic.checkIsAsOnOneServerThatFails());
-    s.awaitEmptyLedgers();
-    s.checkNoMarkStays();
+    s.awaitEmptyTables();
+    s.checkNoIntentStays();
   }
 
   /** In turn: three nodes, five with three replicas, and five with five. */
@@ -193,7 +193,7 @@ final class CommitMomentsSimulationTest {
     faults(0, 2, CommitScene::cutOff);
   }
 
-  /** B is killed while it resolves the marks of A, or takes over its slots. */
+  /** B is killed while it resolves the write intents of A, or takes over its slots. */
   @Test
   void twoCrashesInTurnAtEachMoment() {
     Seeds.run(

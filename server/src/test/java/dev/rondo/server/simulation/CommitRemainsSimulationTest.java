@@ -21,7 +21,7 @@ final class CommitRemainsSimulationTest {
   }
 
   @Test
-  void failedMarkReturnsBeforeOrAfterTheNextWrite() {
+  void failedIntentReturnsBeforeOrAfterTheNextWrite() {
     scenes(
         s -> {
           for (boolean isWrittenMeanwhile : List.of(false, true)) {
@@ -32,7 +32,7 @@ final class CommitRemainsSimulationTest {
             s.delay(s.b, s.c, NEVER_MILLIS);
             var unused = s.begin(s.a, "MSET %s 2 %s 2".formatted(x, y));
 
-            s.until("the mark", () -> s.isMarked(s.b, y));
+            s.until("the write intent", () -> s.hasIntent(s.b, y));
             s.cutOff(s.b);
             s.a.crash();
             s.a.start();
@@ -40,18 +40,18 @@ final class CommitRemainsSimulationTest {
             if (isWrittenMeanwhile) {
               assertThat(s.reply(s.c, "INCRBY %s 10", y)).isEqualTo("11");
             }
-            assertThat(s.isMarked(s.b, y)).isTrue();
+            assertThat(s.hasIntent(s.b, y)).isTrue();
             s.endFaults();
             assertThat(s.reply(s.b, "MGET %s %s", x, y))
                 .isEqualTo(isWrittenMeanwhile ? "1, 11" : "1, 1");
-            s.checkNoMarkStays();
+            s.checkNoIntentStays();
           }
         });
   }
 
-  /** The third replica has the first holder's push, or has not. */
+  /** The third replica has the first leaseholder's push, or has not. */
   @Test
-  void effectsThatTwoHoldersApplyCountOnce() {
+  void effectsThatTwoLeaseholdersApplyCountOnce() {
     scenes(
         s -> {
           for (int size : List.of(1, 1000)) {
@@ -62,20 +62,20 @@ final class CommitRemainsSimulationTest {
                   s.a, "MULTI; SET %s 1; LPUSH %s job; EXEC".formatted(s.keyOf(s.a), list));
               s.delay(s.b, s.a, NEVER_MILLIS);
               s.delay(s.b, s.c, toThirdMillis);
-              s.until("the push", () -> !s.isMarked(s.b, list));
+              s.until("the push", () -> !s.hasIntent(s.b, list));
               s.pass(HOP_MILLIS + 1);
               s.cutOff(s.b);
               s.pass(3000);
               assertThat(s.reply(s.a, "LLEN %s", list)).isEqualTo("" + (size + 1));
               s.endFaults();
-              s.checkNoMarkStays();
+              s.checkNoIntentStays();
               assertThat(s.reply(s.b, "LLEN %s", list)).isEqualTo("" + (size + 1));
             }
           }
         });
   }
 
-  /** Only the executor has the commit, and its next one goes to the same ledger. */
+  /** Only the executor has the commit, and its next one goes to the same transaction table. */
   @Test
   void commitWithoutAMajorityIsWholeOrNothing() {
     scenes(
@@ -85,9 +85,9 @@ final class CommitRemainsSimulationTest {
             String y = s.keyOf(s.b);
             Traffic traffic = new Traffic(s.cluster);
             s.pass(200);
-            int rows = s.ledgerRows();
+            int rows = s.tableRows();
             traffic.begin(s.a, "MULTI; INCRBY %s 1; INCRBY %s 1; EXEC".formatted(x, y));
-            s.until("the commit", () -> s.ledgerRows() > rows);
+            s.until("the commit", () -> s.tableRows() > rows);
             s.cutOff(s.a);
             s.pass(cutMillis);
             traffic.begin(s.a, "MSET %snext 1 %snext 1".formatted(x, y));
@@ -100,7 +100,7 @@ final class CommitRemainsSimulationTest {
   }
 
   @Test
-  void markOnAnOldDiskBringsNoOldValueBack() {
+  void intentOnAnOldDiskBringsNoOldValueBack() {
     scenes(
         s -> {
           String kept = s.keyOf(s.b);
@@ -108,11 +108,11 @@ final class CommitRemainsSimulationTest {
           s.reply(s.b, "MSET %s 1 %s 1", kept, deleted);
           s.untilCommitted(s.a, "MSET %s 2 %s 2 %s 2".formatted(s.lateKey(), kept, deleted));
           s.restartAll();
-          assertThat(s.isMarked(s.b, deleted)).isTrue();
+          assertThat(s.hasIntent(s.b, deleted)).isTrue();
           Runnable restore = s.b.disk.snapshot();
           assertThat(s.reply(s.c, "MGET %s %s", kept, deleted)).isEqualTo("2, 2");
           s.reply(s.c, "DEL %s", deleted);
-          s.awaitEmptyLedgers();
+          s.awaitEmptyTables();
           s.pass(FaultInjector.SETTLE_AGE_MILLIS + 500);
           s.cluster.repair();
           s.simulation.runUntil(
@@ -123,31 +123,34 @@ final class CommitRemainsSimulationTest {
           restore.run();
           s.endFaults();
           assertThat(s.reply(s.b, "MGET %s %s", kept, deleted)).isEqualTo("2, (nil)");
-          s.checkNoMarkStays();
+          s.checkNoIntentStays();
         });
   }
 
-  /** The third replica lags, so the mark has a bare majority. */
+  /** The third replica lags, so the write intent has a bare majority. */
   @Test
-  void markOutlivesThePowerFailureOfOneMachine() {
+  void intentOutlivesThePowerFailureOfOneMachine() {
     scenes(
         s -> {
           String x = s.keyOf(s.a);
           String y = s.keyOf(s.b);
           s.delay(s.b, s.c, NEVER_MILLIS);
           s.untilCommitted(s.a, "MSET %s 1 %s 1".formatted(x, y));
-          assertThat(s.isMarked(s.c, y)).isFalse();
+          assertThat(s.hasIntent(s.c, y)).isFalse();
           s.b.losePower();
           s.a.crash();
           s.b.start();
           s.pass(3000);
           s.endFaults();
           assertThat(s.reply(s.c, "MGET %s %s", x, y)).isEqualTo("1, 1");
-          s.checkNoMarkStays();
+          s.checkNoIntentStays();
         });
   }
 
-  /** An aborted attempt closes the ledger's earlier ids, also for an executor whose clock lags. */
+  /**
+   * An aborted attempt closes the transaction table's earlier ids, also for an executor whose clock
+   * lags.
+   */
   @Test
   void clocksThatJumpChangeNoOutcome() {
     scenes(
@@ -158,7 +161,7 @@ final class CommitRemainsSimulationTest {
           long count = 0;
           for (long millis : List.of(20L, -40L, 7_200_000L, -14_400_000L)) {
             CompletableFuture<Answer> late = s.begin(s.a, both);
-            s.until("the mark", () -> s.isMarked(s.b, y));
+            s.until("the write intent", () -> s.hasIntent(s.b, y));
             s.a.pause();
             s.pass(10);
             assertThat(s.reply(s.b, "INCRBY %s 0", y)).isEqualTo("" + count);

@@ -33,7 +33,7 @@ final class CommitScene {
 
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
-  /** The sweep of all ledgers, and the age at which it finishes an entry. */
+  /** The sweep of all transaction tables, and the age at which it finishes a record. */
   private static final Duration SWEEP = Duration.ofSeconds(45);
 
   final Simulation simulation;
@@ -42,13 +42,13 @@ final class CommitScene {
   final SimMember b;
   final SimMember c;
 
-  private final Set<Key> ledgers = new LinkedHashSet<>();
-  private final Set<Key> marked = new LinkedHashSet<>();
+  private final Set<Key> tables = new LinkedHashSet<>();
+  private final Set<Key> intentKeys = new LinkedHashSet<>();
 
-  /** Each copy of an entry that was stored, as its node and its name. */
+  /** Each copy of a record that was stored, as its node and its name. */
   private final Set<List<?>> entries = new HashSet<>();
 
-  private int ledgerRows;
+  private int tableRows;
   private int names;
 
   CommitScene(Simulation simulation, int nodes, int replicas) {
@@ -67,11 +67,11 @@ final class CommitScene {
     cluster.history.observe(
         (node, key, row) -> {
           if (key.isHidden()) {
-            ledgers.add(key);
-            ledgerRows += hasEntry(row) ? 1 : 0;
+            tables.add(key);
+            tableRows += hasEntry(row) ? 1 : 0;
             entriesOf(row).forEach(name -> entries.add(List.of(node, name)));
-          } else if (row.isMarked()) {
-            marked.add(key);
+          } else if (row.hasIntent()) {
+            intentKeys.add(key);
           }
         });
     cluster.awaitTime();
@@ -83,11 +83,13 @@ final class CommitScene {
   }
 
   /** A new key that a node holds; a tag, so that it can begin other keys of its slot. */
-  String keyOf(SimMember holder) {
-    return cluster.keyOf(holder, ++names + ":");
+  String keyOf(SimMember leaseholder) {
+    return cluster.keyOf(leaseholder, ++names + ":");
   }
 
-  /** A key of A in a late slot: after a start, A sweeps its ledger only after 20 seconds. */
+  /**
+   * A key of A in a late slot: after a start, A sweeps its transaction table only after 20 seconds.
+   */
   String lateKey() {
     return Stream.generate(() -> keyOf(a))
         .limit(1000)
@@ -143,24 +145,24 @@ final class CommitScene {
     }
   }
 
-  /** The keys of the ledgers that were written. */
-  Set<Key> ledgers() {
-    return Set.copyOf(ledgers);
+  /** The keys of the transaction tables that were written. */
+  Set<Key> tables() {
+    return Set.copyOf(tables);
   }
 
-  /** How many rows of ledgers with an entry all nodes have stored. */
-  int ledgerRows() {
-    return ledgerRows;
+  /** How many rows of transaction tables with a record all nodes have stored. */
+  int tableRows() {
+    return tableRows;
   }
 
-  /** Runs until a key's holder has marked it. */
-  void untilMarked(String name) {
-    until("the mark", () -> marked.contains(key(name)));
+  /** Runs until a key's leaseholder has set its write intent. */
+  void untilIntent(String name) {
+    until("the write intent", () -> intentKeys.contains(key(name)));
   }
 
   /**
-   * Begins transactions, and runs until all replicas of their ledgers have them. The answers of
-   * these replicas are on their way, so no key has its effects.
+   * Begins transactions, and runs until all replicas of their transaction tables have them. The
+   * answers of these replicas are on their way, so no key has its effects.
    */
   List<CompletableFuture<Answer>> untilCommitted(SimMember at, String... lines) {
     pass(200); // earlier transactions end
@@ -217,36 +219,36 @@ final class CommitScene {
 
   // What stays.
 
-  boolean isMarked(SimMember member, String name) {
-    return isMarked(member.applied(key(name)));
+  boolean hasIntent(SimMember member, String name) {
+    return hasIntent(member.applied(key(name)));
   }
 
-  private static boolean isMarked(Entry row) {
-    return row != null && row.isMarked();
+  private static boolean hasIntent(Entry row) {
+    return row != null && row.hasIntent();
   }
 
-  /** Waits until no ledger of a running node has an entry. */
-  void awaitEmptyLedgers() {
+  /** Waits until no transaction table of a running node has a record. */
+  void awaitEmptyTables() {
     long endNanos = simulation.nowNanos() + SWEEP.toNanos();
-    while (!ledgers.stream().allMatch(this::isEmpty)) {
+    while (!tables.stream().allMatch(this::isEmpty)) {
       if (simulation.nowNanos() >= endNanos) {
-        cluster.repair(); // a holder may have crashed before it sent a removal
-        assertThat(ledgers).allMatch(this::isEmpty);
+        cluster.repair(); // a leaseholder may have crashed before it sent a removal
+        assertThat(tables).allMatch(this::isEmpty);
       }
       pass(1000);
     }
   }
 
-  private boolean isEmpty(Key ledger) {
-    return cluster.running().stream().noneMatch(member -> hasEntry(member.applied(ledger)));
+  private boolean isEmpty(Key table) {
+    return cluster.running().stream().noneMatch(member -> hasEntry(member.applied(table)));
   }
 
-  private static boolean hasEntry(Entry ledger) {
-    return entriesOf(ledger).findAny().isPresent();
+  private static boolean hasEntry(Entry table) {
+    return entriesOf(table).findAny().isPresent();
   }
 
-  private static Stream<ByteBuffer> entriesOf(Entry ledger) {
-    return ledger != null && ledger.elements() instanceof MapElements fields
+  private static Stream<ByteBuffer> entriesOf(Entry table) {
+    return table != null && table.elements() instanceof MapElements fields
         ? IntStream.range(0, fields.size())
             .mapToObj(fields::key)
             .filter(name -> name[0] == 't')
@@ -254,11 +256,11 @@ final class CommitScene {
         : Stream.empty();
   }
 
-  /** After a repair, the replicas of all keys that had marks are equal, and have none. */
-  void checkNoMarkStays() {
+  /** After a repair, the replicas of all keys that had intents are equal, and have none. */
+  void checkNoIntentStays() {
     cluster.repair();
-    for (Key key : marked) {
-      assertThat(cluster.copies(key)).as("%s", key).noneMatch(CommitScene::isMarked);
+    for (Key key : intentKeys) {
+      assertThat(cluster.copies(key)).as("%s", key).noneMatch(CommitScene::hasIntent);
       assertThat(cluster.hasEqualCopies(key)).as("equal copies of %s", key).isTrue();
     }
   }

@@ -34,9 +34,9 @@ final class CommitSimulationTest {
 
   // One order.
 
-  /** A script has no claims, so plain writes come between its reads and its marks. */
+  /** A script has no locks, so plain writes come between its reads and its write intents. */
   @Test
-  void validationAndMarksNoticeWritesAfterTheRead() {
+  void validationAndIntentsNoticeWritesAfterTheRead() {
     scenes(
         s -> {
           for (boolean isOnlyRead : List.of(true, false)) {
@@ -60,7 +60,7 @@ final class CommitSimulationTest {
 
   /** If r were validated early, the payment would be before the SET, and after the later GET. */
   @Test
-  void keysAreValidatedOnlyAfterAllMarks() {
+  void keysAreValidatedOnlyAfterAllIntents() {
     scenes(
         s -> {
           String x = s.keyOf(s.a);
@@ -68,7 +68,7 @@ final class CommitSimulationTest {
           String r = s.keyOf(s.c);
           s.delay(s.a, s.b, 150);
           CompletableFuture<Answer> paid = s.begin(s.a, "SCRIPTPAY %s %s %s 10".formatted(x, r, y));
-          s.untilMarked(x);
+          s.untilIntent(x);
           s.pass(4 * HOP_MILLIS);
           assertThat(s.reply(s.c, "SET %s 1", r)).isEqualTo("OK");
           assertThat(s.reply(s.b, "GET %s0", y)).isEqualTo(Answer.NIL);
@@ -77,9 +77,9 @@ final class CommitSimulationTest {
         });
   }
 
-  /** Each reads what the other changes, and both have their marks before they validate. */
+  /** Each reads what the other changes, and both have their intents before they validate. */
   @Test
-  void validationFailsAtAMark() {
+  void validationFailsAtAnIntent() {
     scenes(
         s -> {
           String x = s.keyOf(s.a);
@@ -125,14 +125,14 @@ final class CommitSimulationTest {
   // One decision.
 
   @Test
-  void commitIsRefusedAfterItsMarksWereResolved() {
+  void commitIsRefusedAfterItsIntentsWereResolved() {
     scenes(
         s -> {
           String x = s.keyOf(s.b);
           String y = s.keyOf(s.c);
           CompletableFuture<Answer> late =
               s.begin(s.a, "MSET %s 1 %s 1 %s 1".formatted(x, y, s.keyOf(s.a)));
-          s.untilMarked(x);
+          s.untilIntent(x);
           s.a.pause();
           s.pass(10);
           assertThat(s.reply(s.b, "MGET %s %s", x, y)).isEqualTo("(nil), (nil)");
@@ -142,7 +142,10 @@ final class CommitSimulationTest {
         });
   }
 
-  /** The answer to the commit is lost, and the entry has left the ledger when the executor asks. */
+  /**
+   * The answer to the commit is lost, and the record has left the transaction table when the
+   * executor asks.
+   */
   @Test
   void finishedTransactionIsNotTakenForAnAbortedOne() {
     scenes(
@@ -154,7 +157,7 @@ final class CommitSimulationTest {
           s.a.pause();
           s.cutOff(s.a);
           assertThat(s.reply(s.b, "MGET %s %s0", x, y)).isEqualTo("-10, 10");
-          s.awaitEmptyLedgers();
+          s.awaitEmptyTables();
           s.endFaults();
           assertThat(s.await(paid).outcome()).isEqualTo(Answer.Outcome.UNKNOWN);
           assertThat(s.reply(s.b, "MGET %s %s0", x, y)).isEqualTo("-10, 10");
@@ -162,7 +165,7 @@ final class CommitSimulationTest {
   }
 
   @Test
-  void onlyMarkedKeysAreRefusedWhileTheirLedgerHasNoMajority() {
+  void onlyKeysWithIntentsAreRefusedWhileTheirRecordHasNoMajority() {
     scenes(
         5,
         s -> {
@@ -178,15 +181,15 @@ final class CommitSimulationTest {
                   .filter(key -> !List.of(s.a, second).contains(s.replicas(key).get(0)))
                   .findFirst()
                   .orElseThrow();
-          SimMember holder = s.replicas(y).get(0);
+          SimMember leaseholder = s.replicas(y).get(0);
           s.untilCommitted(s.a, "MSET %s 1 %s 1".formatted(x, y));
           s.a.crash();
           second.crash();
-          assertThat(s.reply(holder, "GET %s", y)).startsWith("CLUSTERDOWN");
-          assertThat(s.reply(holder, "SET %s 2", y)).startsWith("CLUSTERDOWN");
-          assertThat(s.reply(holder, "SET %sother 2", y)).isEqualTo("OK");
+          assertThat(s.reply(leaseholder, "GET %s", y)).startsWith("CLUSTERDOWN");
+          assertThat(s.reply(leaseholder, "SET %s 2", y)).startsWith("CLUSTERDOWN");
+          assertThat(s.reply(leaseholder, "SET %sother 2", y)).isEqualTo("OK");
           s.endFaults();
-          assertThat(s.reply(holder, "MGET %s %s", x, y)).isEqualTo("1, 1");
+          assertThat(s.reply(leaseholder, "MGET %s %s", x, y)).isEqualTo("1, 1");
         });
   }
 
@@ -206,9 +209,9 @@ final class CommitSimulationTest {
         });
   }
 
-  /** No mark is left that would lead to the entry. */
+  /** No intent is left that would lead to the record. */
   @Test
-  void finishedTransactionLeavesItsLedgerAfterARestart() {
+  void finishedTransactionLeavesItsTableAfterARestart() {
     scenes(
         s -> {
           String x = s.keyOf(s.a);
@@ -216,9 +219,9 @@ final class CommitSimulationTest {
           s.untilCommitted(s.a, "MSET %s 1 %s 1".formatted(x, y));
           s.pass(10 * CommitScene.HOP_MILLIS);
           assertThat(s.cluster.members)
-              .noneMatch(member -> s.isMarked(member, x) || s.isMarked(member, y));
+              .noneMatch(member -> s.hasIntent(member, x) || s.hasIntent(member, y));
           s.restartAll();
-          s.awaitEmptyLedgers();
+          s.awaitEmptyTables();
         });
   }
 
@@ -230,15 +233,18 @@ final class CommitSimulationTest {
           String y = s.keyOf(s.b);
           s.untilCommitted(s.a, "MSET %s 1 %s 1".formatted(x, y));
           s.restartAll();
-          s.awaitEmptyLedgers();
-          s.checkNoMarkStays();
+          s.awaitEmptyTables();
+          s.checkNoIntentStays();
           assertThat(s.cluster.copies(CommitScene.key(y))).noneMatch(Entry::isTombstone);
         });
   }
 
-  /** The replicas agree on a marked row, so only the mark keeps a reader from returning it. */
+  /**
+   * The replicas agree on a row with an intent, so only the intent keeps a reader from returning
+   * it.
+   */
   @Test
-  void readersAndWritersWaitAtAMark() {
+  void readersAndWritersWaitAtAnIntent() {
     scenes(
         s -> {
           String x = s.keyOf(s.a);
@@ -255,9 +261,9 @@ final class CommitSimulationTest {
         });
   }
 
-  /** The holder has missed the marks, and finds them when it reads a majority. */
+  /** The leaseholder has missed the intents, and finds them when it reads a majority. */
   @Test
-  void newHolderKeepsTheMarksThatItHasMissed() {
+  void newLeaseholderKeepsTheIntentsThatItHasMissed() {
     scenes(
         s -> {
           String read = s.keyOf(s.b);
@@ -276,13 +282,13 @@ final class CommitSimulationTest {
           CompletableFuture<Answer> set = s.begin(s.b, "SET " + written + " 3 GET");
           assertThat(s.reply(s.b, "GET %s", read)).isEqualTo("2");
           assertThat(s.await(set).text()).isEqualTo("2");
-          s.awaitEmptyLedgers();
+          s.awaitEmptyTables();
           assertThat(s.reply(s.c, "MGET %s %s", read, written)).isEqualTo("2, 3");
         });
   }
 
   @Test
-  void markedTombstoneIsNotPurged() {
+  void tombstoneWithIntentIsNotPurged() {
     scenes(
         s -> {
           String x = s.lateKey();
@@ -292,7 +298,7 @@ final class CommitSimulationTest {
           s.reply(s.a, "SET %s 0", x);
           s.untilCommitted(s.a, "MSET %s 1 %s 1".formatted(x, y));
           s.restartAll();
-          assertThat(s.isMarked(s.b, y)).isTrue();
+          assertThat(s.hasIntent(s.b, y)).isTrue();
           s.pass(FaultInjector.SETTLE_AGE_MILLIS + 500);
           s.cluster.repair();
           s.simulation.runUntil(
@@ -304,7 +310,7 @@ final class CommitSimulationTest {
   }
 
   @Test
-  void marksAndLedgersMoveWithTheirSlots() {
+  void intentsAndTablesMoveWithTheirSlots() {
     scenes(
         5,
         s -> {
@@ -327,7 +333,7 @@ final class CommitSimulationTest {
   }
 
   @Test
-  void flushRemovesMarksAndTheirEffects() {
+  void flushRemovesIntentsAndTheirEffects() {
     scenes(
         s -> {
           String x = s.lateKey();
@@ -337,16 +343,18 @@ final class CommitSimulationTest {
           s.restartAll();
           assertThat(s.reply(s.c, "FLUSHDB")).isEqualTo("OK");
           assertThat(s.reply(s.c, "MSET %snext 1 %snext 1", x, y)).isEqualTo("OK");
-          s.awaitEmptyLedgers();
+          s.awaitEmptyTables();
           assertThat(s.reply(s.c, "EXISTS %s %s", x, y)).isEqualTo("0");
           assertThat(s.reply(s.c, "EXISTS %snext %snext", x, y)).isEqualTo("2");
-          s.checkNoMarkStays();
+          s.checkNoIntentStays();
         });
   }
 
-  /** The new node has stored no flush time, but its mark of a missing key must not look flushed. */
+  /**
+   * The new node has stored no flush time, but its intent on a missing key must not look flushed.
+   */
   @Test
-  void markOfANodeThatJoinedAfterAFlushReachesTheReplicas() {
+  void intentOfANodeThatJoinedAfterAFlushReachesTheReplicas() {
     scenes(
         s -> {
           assertThat(s.reply(s.a, "FLUSHDB")).isEqualTo("OK");
@@ -366,7 +374,7 @@ final class CommitSimulationTest {
 
   /** The target is missing before and after the flush, so its version does not show the flush. */
   @Test
-  void flushBetweenTwoMarksLeavesNothingOfTheTransaction() {
+  void flushBetweenTwoIntentsLeavesNothingOfTheTransaction() {
     scenes(
         s -> {
           String x = s.keyOf(s.a);
@@ -374,7 +382,7 @@ final class CommitSimulationTest {
           s.reply(s.a, "SET %s session", x);
           s.delay(s.a, s.b, 100);
           CompletableFuture<Answer> renamed = s.begin(s.a, "RENAME %s %s".formatted(x, y));
-          s.untilMarked(x);
+          s.untilIntent(x);
           // the flush overtakes the commit, as it does once it has waited too long
           s.a.node().keyspace().of(Level.Named.QUORUM).transactions().openCommits().end();
 
@@ -385,7 +393,7 @@ final class CommitSimulationTest {
         });
   }
 
-  /** The holder is alone, so it writes without a lease, and keeps the marks. */
+  /** The leaseholder is alone, so it writes without a lease, and keeps the intents. */
   @Test
   void effectsSpareWeakWrites() {
     scenes(
@@ -416,22 +424,22 @@ final class CommitSimulationTest {
                 .as(weak)
                 .isTrue();
           }
-          assertThat(s.isMarked(s.b, y + "list")).isTrue();
+          assertThat(s.hasIntent(s.b, y + "list")).isTrue();
           s.endFaults();
           assertThat(s.reply(s.c, "LRANGE %slist 0 -1", y)).isIn("a, own, weak", "a, weak, own");
           assertThat(s.reply(s.c, "LRANGE %stree 11 -1", y)).isIn("own, weak", "weak, own");
           assertThat(s.reply(s.c, "SMEMBERS %sdeleted", y)).isEqualTo("weak");
           assertThat(s.reply(s.c, "SMEMBERS %sadded", y)).isEqualTo("own");
           assertThat(s.reply(s.c, "SMEMBERS %snew", y)).isEqualTo("own, weak");
-          s.checkNoMarkStays();
+          s.checkNoIntentStays();
         });
   }
 
   // Expiry.
 
-  /** The key is read in time, and another client sees that it has ended before the mark comes. */
+  /** The key is read in time, and another client sees that it has ended before the intent comes. */
   @Test
-  void markFailsAfterItsKeyHasExpired() {
+  void intentFailsAfterItsKeyHasExpired() {
     scenes(
         s -> {
           String x = s.keyOf(s.a);
@@ -447,9 +455,12 @@ final class CommitSimulationTest {
         });
   }
 
-  /** The key x is marked in time. But the transaction follows a read of y, and so the end of x. */
+  /**
+   * The key x gets its intent in time. But the transaction follows a read of y, and so the end of
+   * x.
+   */
   @Test
-  void transactionFailsIfAMarkedKeyExpiresBeforeTheLastMark() {
+  void transactionFailsIfAKeyExpiresBetweenItsIntentAndTheLast() {
     scenes(
         s -> {
           String x = s.keyOf(s.a);
@@ -459,14 +470,14 @@ final class CommitSimulationTest {
           CompletableFuture<Answer> renewed =
               s.begin(s.a, "MULTI; PEXPIRE %s 900000; SET %s 1; EXEC".formatted(x, y));
           s.pass(250);
-          assertThat(s.isMarked(s.a, x)).isTrue();
+          assertThat(s.hasIntent(s.a, x)).isTrue();
           assertThat(s.reply(s.b, "GET %s", y)).isEqualTo(Answer.NIL);
           assertThat(s.await(renewed).text()).isEqualTo("0, OK");
         });
   }
 
   @Test
-  void markedKeyOutlivesItsEndUntilItHasItsEffects() {
+  void keyWithIntentOutlivesItsEndUntilItHasItsEffects() {
     scenes(
         s -> {
           String y = s.keyOf(s.b);
@@ -481,18 +492,18 @@ final class CommitSimulationTest {
           s.restartAll();
           s.cluster.awaitTime();
           s.pass(2000);
-          assertThat(s.isMarked(s.b, y + "renewed")).isTrue();
+          assertThat(s.hasIntent(s.b, y + "renewed")).isTrue();
           assertThat(s.reply(s.c, "HGETALL %srenewed", y)).isEqualTo("a, 1");
           assertThat(s.reply(s.c, "HGETALL %sfield", y)).isEqualTo("a, 1");
           assertThat(s.reply(s.c, "EXISTS %sending", y)).isEqualTo("0");
-          s.checkNoMarkStays();
+          s.checkNoIntentStays();
         });
   }
 
   // WATCH.
 
   @Test
-  void watchIgnoresAnAbortedMarkAndSeesTheEffectsOfAResolver() {
+  void watchIgnoresAnAbortedIntentAndSeesTheEffectsOfAResolver() {
     scenes(
         s -> {
           String present = s.keyOf(s.b);
@@ -512,7 +523,7 @@ final class CommitSimulationTest {
           s.endFaults();
           s.until("A holds its key", () -> s.a.node().state().leads(CommitScene.key(own).slot()));
           var unused = s.begin(s.a, "MSET %s 2 %s 2 %s 2".formatted(present, absent, own));
-          s.untilMarked(absent);
+          s.untilIntent(absent);
           s.a.crash();
           assertThat(
                   s.await(
@@ -569,7 +580,7 @@ final class CommitSimulationTest {
         });
   }
 
-  /** The list changes, and then its holder restarts, while the executor fetches its pages. */
+  /** The list changes, and then its leaseholder restarts, while the executor fetches its pages. */
   @Test
   void workSeesOneVersionOfATreeOnAnotherNode() {
     scenes(

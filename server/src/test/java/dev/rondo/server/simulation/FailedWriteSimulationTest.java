@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /**
- * A failed write of a former lease holder turns up late. A, B and C are the replicas of a key with
+ * A failed write of a former leaseholder turns up late. A, B and C are the replicas of a key with
  * the value 1. A holds the lease, and has not seen that B wrote 2 when it held it.
  */
 final class FailedWriteSimulationTest {
@@ -84,7 +84,7 @@ final class FailedWriteSimulationTest {
     }
 
     /** A has the value 2 without expiry; for B and C the key has expired long ago. */
-    void renewOnHolderAlone() {
+    void renewOnLeaseholderAlone() {
       assertThat(reply(a, "PEXPIRE {k}1 100")).isEqualTo("1");
       Entry expiring = a.applied(ONE);
       assertThat(reply(a, "SET {k}1 2")).isEqualTo("OK");
@@ -108,7 +108,7 @@ final class FailedWriteSimulationTest {
     }
 
     /** C reads from the replicas, because A is slow; A's next reply has to agree. */
-    void assertThatHolderAgreesWithReader() {
+    void assertThatLeaseholderAgreesWithReader() {
       a.pause();
       Supplier<String> read = send(c, "GET {k}1");
       pass(300);
@@ -123,17 +123,17 @@ final class FailedWriteSimulationTest {
   }
 
   @Test
-  void writeOnAMajorityIsNotReadBeforeTheHolderHasIt() {
+  void writeOnAMajorityIsNotReadBeforeTheLeaseholderHasIt() {
     play(
         s -> {
           s.turnUpAt(s.b);
           s.turnUpAt(s.c);
-          s.assertThatHolderAgreesWithReader();
+          s.assertThatLeaseholderAgreesWithReader();
         });
   }
 
   @Test
-  void failedDeletionRemovesNothingOfAHashThatTheNextHolderHasChanged() {
+  void failedDeletionRemovesNothingOfAHashThatTheNextLeaseholderHasChanged() {
     play(
         s -> {
           assertThat(s.reply(s.a, "HSET {k}h user ada")).isEqualTo("1");
@@ -146,21 +146,21 @@ final class FailedWriteSimulationTest {
         });
   }
 
-  /** The holder has made the latest event, but not the value. */
+  /** The leaseholder has made the latest event, but not the value. */
   @Test
-  void writeBesideTheHoldersTouchIsNotReadBeforeTheHolderHasIt() {
+  void writeBesideTheLeaseholdersTouchIsNotReadBeforeTheLeaseholderHasIt() {
     play(
         s -> {
           assertThat(s.reply(s.a, "EXPIRE {k}1 1000")).isEqualTo("1");
           s.pass(100);
           s.turnUpAt(s.b);
-          s.assertThatHolderAgreesWithReader();
+          s.assertThatLeaseholderAgreesWithReader();
         });
   }
 
-  /** With more than three replicas, its source and the holder would be no majority. */
+  /** With more than three replicas, its source and the leaseholder would be no majority. */
   @Test
-  void writeThatAntiEntropyBringsToTheHolderIsNotReadFromItAlone() {
+  void writeThatAntiEntropyBringsToTheLeaseholderIsNotReadFromItAlone() {
     play(
         s -> {
           byte[] row = EntryCodec.encode(StoredRow.of(s.failed));
@@ -178,11 +178,11 @@ final class FailedWriteSimulationTest {
   }
 
   @Test
-  void writeThatAReadRepairsIsNotReadBeforeTheHolderHasIt() {
+  void writeThatAReadRepairsIsNotReadBeforeTheLeaseholderHasIt() {
     play(
         s -> {
           s.turnUpAt(s.b);
-          s.assertThatHolderAgreesWithReader();
+          s.assertThatLeaseholderAgreesWithReader();
         });
   }
 
@@ -209,11 +209,11 @@ final class FailedWriteSimulationTest {
   }
 
   @Test
-  void keyIsNotReadAsExpiredWhileTheHolderHasRenewedIt() {
+  void keyIsNotReadAsExpiredWhileTheLeaseholderHasRenewedIt() {
     play(
         s -> {
-          s.renewOnHolderAlone();
-          s.assertThatHolderAgreesWithReader();
+          s.renewOnLeaseholderAlone();
+          s.assertThatLeaseholderAgreesWithReader();
         });
   }
 
@@ -222,7 +222,7 @@ final class FailedWriteSimulationTest {
   void readOfSeveralKeysMissesNoRenewal() {
     play(
         s -> {
-          s.renewOnHolderAlone();
+          s.renewOnLeaseholderAlone();
           String other = s.cluster.keyOf(s.b, "other");
           assertThat(s.reply(s.b, "SET " + other + " 3 PX 200")).isEqualTo("OK");
           s.a.pause();
@@ -236,7 +236,7 @@ final class FailedWriteSimulationTest {
   }
 
   @Test
-  void readWaitsUntilTheLeaseOfALostHolderHasEnded() {
+  void readWaitsUntilTheLeaseOfALostLeaseholderHasEnded() {
     play(
         s -> {
           s.turnUpAt(s.b);

@@ -154,9 +154,9 @@ final class ForgetSimulationTest {
           s.cluster.forget(s.b, s.a);
           s.cluster.awaitService(LIMIT);
 
-          assertThat(s.ledgers())
+          assertThat(s.tables())
               .isNotEmpty()
-              .allSatisfy(ledger -> assertThat(s.cluster.copies(ledger)).doesNotContainNull());
+              .allSatisfy(table -> assertThat(s.cluster.copies(table)).doesNotContainNull());
           assertThat(s.reply(s.c, "MGET %s %s", x, y)).isEqualTo("1, 1");
         });
   }

@@ -125,22 +125,23 @@ final class InterruptionSimulationTest {
     return writes.stream().filter(write -> !write.isDone()).toList();
   }
 
-  /** The holder reads the other replicas first, and returns its leases meanwhile. */
+  /** The leaseholder reads the other replicas first, and returns its leases meanwhile. */
   @Test
   void writeThatWaitsFollowsAReturnedLease() {
     Seeds.run(
         Seeds.count(2),
         simulation -> {
           SimCluster cluster = formed(simulation, 3);
-          SimMember holder = cluster.member(0);
-          String key = cluster.keyOf(holder, "k");
+          SimMember leaseholder = cluster.member(0);
+          String key = cluster.keyOf(leaseholder, "k");
           LinkQuality slow = new LinkQuality(Duration.ofMillis(80), Duration.ofMillis(80), 0, 0);
-          cluster.network.setQuality(cluster.member(1).machine, holder.machine, slow);
-          cluster.network.setQuality(cluster.member(2).machine, holder.machine, slow);
-          holder.node().leases().endTerms();
-          simulation.after(Duration.ofMillis(5).toNanos(), "stop", holder.node()::announceStop);
+          cluster.network.setQuality(cluster.member(1).machine, leaseholder.machine, slow);
+          cluster.network.setQuality(cluster.member(2).machine, leaseholder.machine, slow);
+          leaseholder.node().leases().endTerms();
+          simulation.after(
+              Duration.ofMillis(5).toNanos(), "stop", leaseholder.node()::announceStop);
 
-          assertThat(cluster.ask(holder, "INCR " + key).text()).isEqualTo("1");
+          assertThat(cluster.ask(leaseholder, "INCR " + key).text()).isEqualTo("1");
         });
   }
 

@@ -67,7 +67,7 @@ final class LargeTransactionSimulationTest {
 
   /** The keys that DEL has not counted must have expired when it replies. */
   @Test
-  void keysStayMarkedUntilTheTimeOfAnAttemptThatRunsAhead() {
+  void intentsStayUntilTheTimeOfAnAttemptThatRunsAhead() {
     scenes(
         s -> {
           setExpiring(s);

@@ -23,9 +23,10 @@ final class LateReadSimulationTest {
     return cluster;
   }
 
-  private static String storedKey(SimCluster cluster, SimMember holder) {
-    String name = cluster.keyOf(holder, "k");
-    assertThat(cluster.ask(holder, Level.Named.ALL, List.of("SET " + name + " " + VALUE)).text())
+  private static String storedKey(SimCluster cluster, SimMember leaseholder) {
+    String name = cluster.keyOf(leaseholder, "k");
+    assertThat(
+            cluster.ask(leaseholder, Level.Named.ALL, List.of("SET " + name + " " + VALUE)).text())
         .isEqualTo("OK");
     return name;
   }
@@ -36,13 +37,13 @@ final class LateReadSimulationTest {
         Seeds.count(2),
         simulation -> {
           SimCluster cluster = formed(simulation);
-          SimMember holder = cluster.member(0);
-          String name = storedKey(cluster, holder);
+          SimMember leaseholder = cluster.member(0);
+          String name = storedKey(cluster, leaseholder);
           AtomicInteger hedges = new AtomicInteger();
           cluster.network.drop(
               (from, to, message) ->
                   message instanceof ReadMessages.Read && hedges.incrementAndGet() > 0);
-          holder.throttle(Duration.ofMillis(200));
+          leaseholder.throttle(Duration.ofMillis(200));
           assertThat(cluster.ask(cluster.member(1), "GET " + name).text()).isEqualTo(VALUE);
           assertThat(hedges).hasPositiveValue();
         });
@@ -54,19 +55,19 @@ final class LateReadSimulationTest {
         Seeds.count(2),
         simulation -> {
           SimCluster cluster = formed(simulation);
-          SimMember holder = cluster.member(0);
-          String name = storedKey(cluster, holder);
-          holder.unload(new Key(0, SimCommand.bytes(name)));
-          long before = holder.diskReads();
-          holder.slowDisk(3000);
+          SimMember leaseholder = cluster.member(0);
+          String name = storedKey(cluster, leaseholder);
+          leaseholder.unload(new Key(0, SimCommand.bytes(name)));
+          long before = leaseholder.diskReads();
+          leaseholder.slowDisk(3000);
           assertThat(cluster.ask(cluster.member(1), "GET " + name).text()).isEqualTo(VALUE);
           simulation.runFor(Duration.ofSeconds(4));
-          assertThat(holder.diskReads()).isEqualTo(before);
+          assertThat(leaseholder.diskReads()).isEqualTo(before);
 
-          holder.slowDisk(0);
+          leaseholder.slowDisk(0);
           simulation.runFor(Duration.ofSeconds(6));
-          assertThat(cluster.ask(holder, "GET " + name).text()).isEqualTo(VALUE);
-          assertThat(holder.diskReads()).isGreaterThan(before);
+          assertThat(cluster.ask(leaseholder, "GET " + name).text()).isEqualTo(VALUE);
+          assertThat(leaseholder.diskReads()).isGreaterThan(before);
         });
   }
 }

@@ -84,7 +84,7 @@ final class LeaseScene {
     return done(at, Kind.GET, "");
   }
 
-  void demandOneHolder() {
+  void demandOneLeaseholder() {
     simulation.always(
         "one holder at most",
         () -> cluster.running().stream().filter(LeaseScene::holds).count() <= 1);

@@ -17,12 +17,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /**
- * Orders of events in which a lease could have two holders, or the wrong one. See {@link
+ * Orders of events in which a lease could have two leaseholders, or the wrong one. See {@link
  * LeaseScene}.
  */
 final class LeaseSimulationTest {
   @Test
-  void newHolderDoesNotTrustItsOldCopy() {
+  void newLeaseholderDoesNotTrustItsOldCopy() {
     play(
         3,
         s -> {
@@ -36,7 +36,7 @@ final class LeaseSimulationTest {
   }
 
   @Test
-  void writeOverSeveralSlotsWaitsForTheHolder() {
+  void writeOverSeveralSlotsWaitsForTheLeaseholder() {
     play(
         3,
         s -> {
@@ -55,11 +55,11 @@ final class LeaseSimulationTest {
   }
 
   @Test
-  void holderThatMissesTheSwitchOfItsSlotStopsFirst() {
+  void leaseholderThatMissesTheSwitchOfItsSlotStopsFirst() {
     play(
         4,
         s -> {
-          s.demandOneHolder();
+          s.demandOneLeaseholder();
           s.b.node().admin().leave(s.a.id());
           for (int i = 0;
               i < 60_000
@@ -79,7 +79,7 @@ final class LeaseSimulationTest {
     play(
         3,
         s -> {
-          s.demandOneHolder();
+          s.demandOneLeaseholder();
           s.cluster.network.cut(s.a.machine, s.b.machine);
           s.pass(2000);
           assertThat(holds(s.a)).isTrue();
@@ -95,7 +95,7 @@ final class LeaseSimulationTest {
     play(
         3,
         s -> {
-          s.demandOneHolder();
+          s.demandOneLeaseholder();
           s.cluster.network.breakConnectionsOf(s.a.machine);
           s.isolate(s.a);
           s.awaitLease(s.b);
@@ -123,12 +123,12 @@ final class LeaseSimulationTest {
         s -> {
           s.a.hangDisk();
           s.simulation.runFor(LONG_ENOUGH);
-          assertThat(s.c.node().leases().holder(KEY.slot())).isEqualTo(s.b.id());
+          assertThat(s.c.node().leases().leaseholder(KEY.slot())).isEqualTo(s.b.id());
         });
   }
 
   @Test
-  void allNodesNameTheHolderAsCoordinator() {
+  void allNodesNameTheLeaseholderAsCoordinator() {
     play(
         3,
         s -> {
@@ -170,7 +170,7 @@ final class LeaseSimulationTest {
   }
 
   @Test
-  void pausedHolderDelaysReadsAndWritesOnlyBriefly() {
+  void pausedLeaseholderDelaysReadsAndWritesOnlyBriefly() {
     play(
         3,
         s -> {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 final class LeasedRequestSimulationTest {
 
   @Test
-  void lateWriteOfFormerHolderGrantsNoSecondLock() {
+  void lateWriteOfFormerLeaseholderGrantsNoSecondLock() {
     play(
         3,
         s -> {
@@ -110,7 +110,7 @@ final class LeasedRequestSimulationTest {
         });
   }
 
-  /** The next holder could supersede it, and a session would outlive its logout. */
+  /** The next leaseholder could supersede it, and a session would outlive its logout. */
   @Test
   void fallbackNodeDoesNotCountForADeletionUnderALease() {
     play(
@@ -238,7 +238,7 @@ final class LeasedRequestSimulationTest {
 
   /** The read has copied the failed write, and waits until a write of the key has a majority. */
   @Test
-  void waitingReadDoesNotReturnAWriteThatAnotherHolderHasReplaced() {
+  void waitingReadDoesNotReturnAWriteThatAnotherLeaseholderHasReplaced() {
     play(
         3,
         40, // rarely, the failed write is sent again just after A has got the lease back
@@ -284,7 +284,7 @@ final class LeasedRequestSimulationTest {
    * The first attempt hangs in a relay or an old connection, and A holds the lease all the time.
    */
   @Test
-  void firstAttemptThatIsOvertakenByItsRepetitionUndoesNothing() {
+  void firstAttemptThatIsOvertakenByItsRetryUndoesNothing() {
     play(
         3,
         s -> {

@@ -40,7 +40,7 @@ final class Operation extends Exchange {
     return Math.max(beganMillis, endedMillis);
   }
 
-  /** It changed a row. A repetition that arrives after the reply writes equal contents. */
+  /** It changed a row. A retry that arrives after the reply writes equal contents. */
   void wrote(Dot dot, @Nullable Entry before) {
     if (isDone()) {
       return;

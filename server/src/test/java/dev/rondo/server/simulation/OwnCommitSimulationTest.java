@@ -93,11 +93,11 @@ final class OwnCommitSimulationTest {
             if (tracks) {
               client.track();
             }
-            CompletableFuture<Boolean> isMarked =
-                s.begin(client, write.line).thenApply(ok -> s.isMarked(write.at, write.y));
-            s.until("the reply", isMarked::isDone);
-            assertThat(isMarked.join() && tracks).as("%s", write).isFalse();
-            assertThat(isMarked.join() || tracks || write.at == s.c).as("%s", write).isTrue();
+            CompletableFuture<Boolean> hasIntent =
+                s.begin(client, write.line).thenApply(ok -> s.hasIntent(write.at, write.y));
+            s.until("the reply", hasIntent::isDone);
+            assertThat(hasIntent.join() && tracks).as("%s", write).isFalse();
+            assertThat(hasIntent.join() || tracks || write.at == s.c).as("%s", write).isTrue();
           });
     }
   }
@@ -112,7 +112,7 @@ final class OwnCommitSimulationTest {
         });
   }
 
-  /** The request that applies the effects is lost, and only the ledger has them. */
+  /** The request that applies the effects is lost, and only the transaction record has them. */
   @Test
   void acknowledgedTransactionOutlivesItsExecutor() {
     Seeds.run(
@@ -123,11 +123,11 @@ final class OwnCommitSimulationTest {
           String y = s.keyOf(s.b);
           SimConnection client = s.c.connect(Witness.NONE, Level.Named.QUORUM);
           CompletableFuture<Answer> written = s.begin(client, "MSET %s 1 %s 1".formatted(x, y));
-          s.until("the commit", () -> s.ledgerRows() > 0);
+          s.until("the commit", () -> s.tableRows() > 0);
           s.cluster.network.cut(s.a.machine, s.b.machine);
           assertThat(s.await(written).text()).isEqualTo("OK");
           s.a.vanish();
-          assertThat(s.isMarked(s.b, y)).isTrue();
+          assertThat(s.hasIntent(s.b, y)).isTrue();
           assertThat(s.await(s.begin(client, "MGET %s %s".formatted(x, y))).text())
               .isEqualTo("1, 1");
         });

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 
 /**
  * Work that finds a key as it runs, in place of scripts. {@code PAY from pointer prefix amount} is
- * specified by the {@link Model}. It runs as a command does, and claims its keys. {@code SCRIPTPAY}
+ * specified by the {@link Model}. It runs as a command does, and locks its keys. {@code SCRIPTPAY}
  * does the same as a script does, so only validation protects its first attempt. Both run on the
  * client's node. {@code SCRIPTINCR counter [id]} adds 1 to its keys, and is forwarded as a script
  * is. {@code SCRIPTSWAP number key...} sets its keys, and replies their former numbers. It is also

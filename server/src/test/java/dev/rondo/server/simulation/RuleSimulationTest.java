@@ -169,7 +169,7 @@ final class RuleSimulationTest {
 
   /** D has A's write, and grants B's lease. E answers B, and then confirms A's write. */
   @Test
-  void newHolderReadsOnlyReplicasThatGrantedItsTerm() {
+  void newLeaseholderReadsOnlyReplicasThatGrantedItsTerm() {
     play(
         5,
         s -> {

@@ -10,7 +10,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Concurrent transactions share commits and the writes of ledgers, and each stays whole. */
+/**
+ * Concurrent transactions share commits and the writes of transaction tables, and each stays whole.
+ */
 final class SharedCommitSimulationTest {
   private static final int CLIENTS = 48;
 
@@ -52,7 +54,7 @@ final class SharedCommitSimulationTest {
                   .toList();
           clients.forEach(client -> s.await(s.begin(client, "WATCH " + tag + "x")));
           var unused = s.begin(s.a, "MULTI; GET %sx; INCR %<sy; EXEC".formatted(tag));
-          s.untilMarked(tag + "y");
+          s.untilIntent(tag + "y");
           var answers = clients.stream().map(client -> s.begin(client, increment(tag))).toList();
           assertThat(answers)
               .extracting(each -> s.await(each).text())
@@ -61,7 +63,7 @@ final class SharedCommitSimulationTest {
   }
 
   @Test
-  void transactionsOfDifferentSlotsShareLedgerWrites() {
+  void transactionsOfDifferentSlotsShareTableWrites() {
     Seeds.run(
         1,
         simulation -> {
@@ -72,9 +74,9 @@ final class SharedCommitSimulationTest {
           }
           s.until("all replies", traffic::hasEnded);
           traffic.checkNoneFailed();
-          assertThat(s.ledgers()).hasSizeLessThanOrEqualTo(2);
-          assertThat(s.ledgerRows() / 3).isBetween(1, CLIENTS / 4);
-          s.awaitEmptyLedgers();
+          assertThat(s.tables()).hasSizeLessThanOrEqualTo(2);
+          assertThat(s.tableRows() / 3).isBetween(1, CLIENTS / 4);
+          s.awaitEmptyTables();
         });
   }
 
@@ -115,8 +117,8 @@ final class SharedCommitSimulationTest {
                     replies.size(),
                     (int) traffic.exchanges().stream().filter(each -> !each.isRefused()).count());
           }
-          s.awaitEmptyLedgers();
-          s.checkNoMarkStays();
+          s.awaitEmptyTables();
+          s.checkNoIntentStays();
         });
   }
 }

@@ -412,12 +412,12 @@ final class SimMember implements Inbox {
     };
   }
 
-  /** All holders share one actor, so the lease shows which node made a leased version. */
+  /** All leaseholders share one actor, so the lease shows which node made a leased version. */
   private boolean hasMade(Key key, VectorClock version) {
     return version.madeBy(id().actor()) != 0
         || (node != null
             && version.madeBy(node.state().leasedActor()) != 0
-            && id().equals(node.leases().holder(key.slot())));
+            && id().equals(node.leases().leaseholder(key.slot())));
   }
 
   private boolean writesWait() {

@@ -34,7 +34,7 @@ final class SnapshotReadSimulationTest {
   }
 
   @Test
-  void readerWhoseClockIsBehindShowsNoKeyThatHasExpiredAtItsHolder() {
+  void readerWhoseClockIsBehindShowsNoKeyThatHasExpiredAtItsLeaseholder() {
     Seeds.run(
         1,
         simulation -> {

@@ -136,21 +136,22 @@ final class TimeoutSimulationTest {
         });
   }
 
-  /** The fence is open when the commit begins, and closed when the id has its mark. */
+  /** The fence is open when the commit begins, and closed when the id has its write intent. */
   @Test
-  void transactionIsFencedOffAfterItsLastMark() {
+  void transactionIsFencedOffAfterItsLastIntent() {
     scenes(
         s -> {
           String account = s.keyOf(s.a);
           String id = s.keyOf(s.c);
-          // the final read of a missing key writes a version, which alone would fail the late mark
+          // the final read of a missing key writes a version, which alone would fail the late
+          // intent
           s.reply(s.c, "SET %s 0", id);
           CompletableFuture<Answer> paid =
               s.begin(s.b, lines(PayingClients.Way.SCRIPT, account, id));
           s.pass(CommitScene.HOP_MILLIS + 2); // A has sent its read of the id
           s.delay(s.a, s.c, 700);
-          s.untilMarked(account);
-          s.pass(3); // the request for the other mark may leave a moment later
+          s.untilIntent(account);
+          s.pass(3); // the request for the other write intent may leave a moment later
           s.delay(s.a, s.c, CommitScene.HOP_MILLIS);
           s.b.disconnected(s.a.id(), s.a.machine.address());
           assertTimeout(s, paid);
@@ -249,12 +250,12 @@ final class TimeoutSimulationTest {
               .isEqualTo("OK");
           NodeId id =
               east.get(0).node().state().writeCoordinator(CommitScene.key("k").slot(), local);
-          SimMember holder = cluster.member((int) id.actor() - 1);
-          east.remove(holder);
+          SimMember leaseholder = cluster.member((int) id.actor() - 1);
+          east.remove(leaseholder);
           AtomicBoolean drops = new AtomicBoolean(true);
           cluster.network.drop(
               (from, to, message) ->
-                  drops.get() && from == holder.machine && carriesWrites(message));
+                  drops.get() && from == leaseholder.machine && carriesWrites(message));
           assertThat(cluster.ask(east.get(0), local, List.of("INCR k")).text())
               .startsWith("TIMEOUT");
 

@@ -158,7 +158,7 @@ public final class BodyLog implements AutoCloseable {
     return record == null ? null : record.body();
   }
 
-  /** As the other method, for a body of any key. */
+  /** Reads the body at a position, whichever key it belongs to. */
   public @Nullable BodyRecord read(long position, int length) {
     byte[] bytes = position >= tail.start() ? tail.copy(position, length) : null;
     Long start = bytes == null ? lengths.floorKey(position) : null;

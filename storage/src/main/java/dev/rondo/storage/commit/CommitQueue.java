@@ -21,14 +21,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Group commit. A call of {@link #commit} writes the open batch to the log on the caller's thread
  * when that is quick: it goes to the operating system's memory. Otherwise the one commit thread
- * writes it: when the log has to be forced to disk, or another thread is writing. Whatever piles up
+ * writes it: when the log has to be fsynced, or another thread is writing. Whatever piles up
  * meanwhile becomes its next batch. There is never more than one batch being written, and no lock
  * is held for that.
  *
  * <p>When a write fails, the unwritten changes are lost, every thread's next commit throws once,
  * and no changes are accepted until {@link #tryAgain} finds that the log can be written. After the
- * log could not be forced to disk its content is unknown, and no changes are accepted until the
- * store is opened again.
+ * log could not be fsynced its content is unknown, and no changes are accepted until the store is
+ * opened again.
  *
  * <p>The system allows one append to a file at a time, and a loop that waits for that serves no
  * client. Writing is a third of the work for a SET of 2 KB, so SETs alone cannot use more than
@@ -349,7 +349,7 @@ public final class CommitQueue implements AutoCloseable {
     outcomes.madeRoom();
   }
 
-  /** The log cannot be forced to disk: stops the queue permanently. */
+  /** The log cannot be fsynced: stops the queue permanently. */
   public void failed(StoreException cause) {
     isLost = true;
     lock.lock();

@@ -89,7 +89,7 @@ public final class DiskGuard {
     if (full
         && !after.isTombstone()
         && !after.isWriteBackOf(before)
-        && !before.isMarked()
+        && !before.hasIntent()
         && databases.logical(change.key().database()) != Key.HIDDEN_DATABASE) {
       requireRoom();
     }

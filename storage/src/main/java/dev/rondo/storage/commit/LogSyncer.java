@@ -114,7 +114,7 @@ public final class LogSyncer {
     task.run();
   }
 
-  /** When the log was last forced to disk, milliseconds since 1970; 0 for never. */
+  /** When the log was last fsynced, milliseconds since 1970; 0 for never. */
   public long lastSyncMillis() {
     return lastSyncMillis;
   }

@@ -13,7 +13,7 @@ import dev.rondo.storage.writeback.DictionaryLearner;
 import dev.rondo.storage.writeback.SpaceReclaimer;
 import java.util.stream.IntStream;
 
-/** The regular background work of a store, and its figures. */
+/** The regular background work of a store, and its statistics. */
 final class BackgroundWork {
   private static final long TICK_MILLIS = 100;
   private static final long SYNC_MILLIS = 1000;
@@ -74,7 +74,7 @@ final class BackgroundWork {
 
   /** RocksDB may have stopped after an error on a thread of its own. */
   private void checkTable() {
-    long errors = parts.table.figures().errors();
+    long errors = parts.table.stats().errors();
     if (errors != tableErrors) {
       tableErrors = errors;
       parts.writer.writeSoon();
@@ -125,7 +125,7 @@ final class BackgroundWork {
   }
 
   StoreStatistics statistics() {
-    Table.Figures table = parts.table.figures();
+    Table.Stats table = parts.table.stats();
     CommitQueue commits = parts.commits;
     return new StoreStatistics(
         parts.lookup.hits(),
@@ -145,7 +145,7 @@ final class BackgroundWork {
         parts.backpressure.parkedEver(),
         parts.syncer.lastSyncMillis(),
         isWritable(),
-        parts.learner.figures());
+        parts.learner.stats());
   }
 
   private long tombstones() {

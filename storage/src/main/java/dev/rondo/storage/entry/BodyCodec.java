@@ -29,7 +29,7 @@ public final class BodyCodec {
     encodeRow(entry, into);
   }
 
-  /** As the other method, in an array of its own. */
+  /** Encodes a body into a new array. */
   public static byte[] encode(long id, Entry entry) {
     ByteCursor into = ByteCursor.allocate(sizeOf(id, entry));
     encode(id, entry, into);

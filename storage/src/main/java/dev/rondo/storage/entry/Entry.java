@@ -175,7 +175,7 @@ public record Entry(
   }
 
   /** Whether a transaction may change this entry. It is then neither swept nor purged. */
-  public boolean isMarked() {
+  public boolean hasIntent() {
     return version().intent() != null;
   }
 

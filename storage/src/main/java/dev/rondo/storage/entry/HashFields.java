@@ -56,12 +56,12 @@ public final class HashFields {
     return expireAtMillis(stored, 0, stored.length);
   }
 
-  /** As the other method, of an element's latest value. */
+  /** Returns the expiry time of a field's latest value. */
   public static long expireAtMillis(SingleElement field) {
     return expireAtMillis(field.array(), field.offset(), field.length());
   }
 
-  /** As the other method, of a part of an array. */
+  /** Returns the expiry time of a field whose value is a part of an array. */
   static long expireAtMillis(byte[] bytes, int from, int length) {
     return offset(bytes, from, length) == 1
         ? Entry.NO_EXPIRY

@@ -33,7 +33,7 @@ public record ExpiryRules(PurgePolicy purge, ExpiryListener expired) {
 
     /**
      * Something has expired that only a write can remove: some fields of a hash, or a row with a
-     * mark. Called on the same thread, and again at growing intervals until that is done.
+     * write intent. Called on the same thread, and again at growing intervals until that is done.
      */
     default void needsWrite(Key key) {}
 

@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Each row is checked again under its lock. An expired row is purged if the policy allows it,
  * and otherwise becomes a tombstone of the same version. A row with a later expiry is indexed
- * again. Expired fields of a hash, and an expired row with a mark, are reported to the listener. If
- * the row is gone, its stale index row is removed.
+ * again. Expired fields of a hash, and an expired row with a write intent, are reported to the
+ * listener. If the row is gone, its stale index row is removed.
  *
  * <p>A tick ends when nothing is due, or after a number of rows that grows with the backlog. The
  * next scan resumes there, to skip RocksDB's deletion markers of purged rows. Periodically it
@@ -263,7 +263,7 @@ public final class ExpirySweeper {
     // the listener counts the fields that a hash ends with
     boolean needsElements =
         version.isExpired(now)
-            ? version.endsWithFields() || version.isMarked()
+            ? version.endsWithFields() || version.hasIntent()
             : loaded.row().body() == null
                 || (version.type() == DataType.HASH && rules.expired().wantsAllExpiredFields());
     return loaded.row().serves(needsElements) ? loaded : lookup.find(physical, true);
@@ -282,9 +282,9 @@ public final class ExpirySweeper {
       return null;
     }
     Key key = physical.inDatabase(logical);
-    // a single node may have a mark in the copy of a cluster's data, and nothing ends that
+    // a single node may have a write intent in the copy of a cluster's data, and nothing ends that
     if (!row.entry().isExpired(now)
-        || (row.entry().isMarked() && !rules.purge().mayPurge(key, row.entry()))) {
+        || (row.entry().hasIntent() && !rules.purge().mayPurge(key, row.entry()))) {
       long first = row.entry().firstEndMillis();
       long retry = now + Math.max(MIN_FIELDS_RETRY_MILLIS, now - first);
       long end = row.entry().isExpired(now) ? retry : row.entry().endMillis();

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The array is not copied: the caller must not change it any more.
  */
 public final class Key {
-  /** The number of a database that clients cannot use. It has the ledgers of transactions. */
+  /** The number of a database that clients cannot use. It has the transaction records. */
   public static final int HIDDEN_DATABASE = 255;
 
   private static final AtomicLongFieldUpdater<Key> SEEDED_HASH =

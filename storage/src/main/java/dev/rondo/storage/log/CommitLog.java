@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The log on the disk. Each file is named by the position at which it begins.
  *
- * <p>Safe for use by many threads. Appends go on while the log is forced to disk.
+ * <p>Safe for use by many threads. Appends go on while the log is fsynced.
  */
 public final class CommitLog implements Log {
   private static final Logger LOG = LoggerFactory.getLogger(CommitLog.class);

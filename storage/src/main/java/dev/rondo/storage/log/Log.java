@@ -17,7 +17,7 @@ public interface Log extends AutoCloseable {
   void append(LogFrame frame);
 
   /**
-   * As the other method, for a frame that may be too large for the memory.
+   * Appends a frame that may be too large for the memory.
    *
    * @param contents builds the contents, always the same ones; called several times
    */

@@ -22,10 +22,9 @@ import org.slf4j.LoggerFactory;
  * Reads a log after a crash.
  *
  * <p>The end of a log may be incomplete: a process that was killed leaves a part of a frame, and a
- * machine that crashed leaves any part of the data that were not forced to disk. The incomplete
- * frame, and everything after it, is cut off; no reply has said that it was on the disk. But if
- * later data show that the incomplete frame was on the disk once, the log is damaged, and the
- * caller decides.
+ * machine that crashed leaves any part of the data that were not fsynced. The incomplete frame, and
+ * everything after it, is cut off; no reply has said that it was on the disk. But if later data
+ * show that the incomplete frame was on the disk once, the log is damaged, and the caller decides.
  */
 public final class LogReader {
   private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);

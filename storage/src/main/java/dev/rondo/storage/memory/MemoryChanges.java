@@ -24,7 +24,7 @@ public final class MemoryChanges {
   }
 
   /**
-   * As the other method.
+   * Applies a change to the rows in memory.
    *
    * @param knowsTable false if the table's row was not looked up
    */

@@ -92,7 +92,7 @@ public final class RowMemory {
   }
 
   /**
-   * As the other method.
+   * Looks up a row in memory.
    *
    * @param borrows whether the entry may be {@linkplain Entry#isBorrowed borrowed}
    */
@@ -159,7 +159,7 @@ public final class RowMemory {
     cache(physical, row, body, 0);
   }
 
-  /** As the other method, for a row that was last used so long ago. */
+  /** Caches a row that was last used {@code idleSeconds} ago. */
   public void cache(Key physical, StoredRow row, byte @Nullable [] body, int idleSeconds) {
     Generation generation = generations.current();
     if (!budget.isFarExceeded()) {

@@ -13,9 +13,9 @@ public interface Compression {
    * @param currentDictionary the id of the one that new values use; 0 for none
    * @param isRewriting whether stored values are being compressed anew
    */
-  record Figures(
+  record Stats(
       double ratio, long savedBytes, int dictionaries, int currentDictionary, boolean isRewriting) {
-    public static final Figures NONE = new Figures(1, 0, 0, 0, false);
+    public static final Stats NONE = new Stats(1, 0, 0, 0, false);
 
     /**
      * The ratio for all data of the store, given its plain size. It is at most that of the body
@@ -40,5 +40,5 @@ public interface Compression {
   /** Begins to store all values anew, so that all present dictionaries are deleted. */
   void rewrite();
 
-  Figures figures();
+  Stats stats();
 }

@@ -175,12 +175,12 @@ public interface Store extends MerkleStore, AutoCloseable {
     PENDING
   }
 
-  /** Whether all applied changes were forced to disk, not only written to the operating system. */
+  /** Whether all applied changes were fsynced, not only written to the operating system. */
   boolean isSynced();
 
   /**
-   * Runs a task on any thread when all changes applied so far are forced to disk. Never runs it
-   * with {@code appendfsync no}, or after a failure of the disk.
+   * Runs a task on any thread when all changes applied so far are fsynced. Never runs it with
+   * {@code appendfsync no}, or after a failure of the disk.
    */
   void whenSynced(Runnable task);
 
@@ -205,8 +205,8 @@ public interface Store extends MerkleStore, AutoCloseable {
   }
 
   /**
-   * Changes when the log is forced to disk, from the next commit on: {@code CONFIG SET
-   * appendfsync}. A store that was opened with ALWAYS keeps that for up to a second.
+   * Changes when the log is fsynced, from the next commit on: {@code CONFIG SET appendfsync}. A
+   * store that was opened with ALWAYS keeps that for up to a second.
    */
   void setFsync(StoreSettings.Fsync fsync);
 
@@ -248,7 +248,7 @@ public interface Store extends MerkleStore, AutoCloseable {
     return statistics().writable();
   }
 
-  /** Figures for INFO and metrics; cheap enough to call once a second. */
+  /** Statistics for INFO and metrics; cheap enough to call once a second. */
   StoreStatistics statistics();
 
   /** Commits, stops background work, closes the files. */

@@ -7,7 +7,7 @@ import java.nio.file.Path;
  *
  * @param directory the node's data directory; created if it is missing
  * @param databases the number of logical databases, 1 to 64
- * @param fsync when writes are forced to disk
+ * @param fsync when writes are fsynced
  * @param cacheBytes the heap memory that belongs to rows
  * @param lentBytes more heap memory, for copies of bodies; the collector takes it back when others
  *     need it
@@ -60,7 +60,7 @@ public record StoreSettings(
         HintLimits.DEFAULT);
   }
 
-  /** When the commit log is forced to disk: Redis's {@code appendfsync}. */
+  /** When the commit log is fsynced: Redis's {@code appendfsync}. */
   public enum Fsync {
     /** Before each reply. */
     ALWAYS,

@@ -1,7 +1,7 @@
 package dev.rondo.storage.store;
 
 /**
- * A store's figures at one moment.
+ * A store's statistics at one moment.
  *
  * @param cacheHits reads answered from the rows in memory, since start
  * @param cacheMisses reads that went to RocksDB, since start
@@ -18,7 +18,7 @@ package dev.rondo.storage.store;
  * @param committedRows row changes written, since start
  * @param pendingRows row changes applied and not yet committed
  * @param stalledCommits commits that left the event loop because RocksDB asked for a pause
- * @param lastSyncMillis when the log was last forced to disk, milliseconds since 1970, 0 for never
+ * @param lastSyncMillis when the log was last fsynced, milliseconds since 1970, 0 for never
  * @param writable false after the disk failed, and while it is too full or hangs
  */
 public record StoreStatistics(
@@ -39,7 +39,7 @@ public record StoreStatistics(
     long stalledCommits,
     long lastSyncMillis,
     boolean writable,
-    Compression.Figures compression) {
+    Compression.Stats compression) {
   /** The share of the reads that were answered from memory; 1 before the first. */
   public double hitRatio() {
     return cacheMisses == 0 ? 1 : (double) cacheHits / (cacheHits + cacheMisses);

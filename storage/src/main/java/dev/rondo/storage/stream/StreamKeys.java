@@ -15,7 +15,7 @@ import java.util.Arrays;
  * g name                a group, see {@link StreamGroup}
  * o group owner id(16)  that the pending entry is this consumer's; no value
  * p group id(16)        a pending entry, see {@link StreamDelivery}
- * s                     the stream's metadata, see {@link StreamFigures}
+ * s                     the stream's metadata, see {@link StreamMetadata}
  * </pre>
  *
  * <p>Groups in {@code c}, {@code o} and {@code p}, and the owner in {@code o}, have their length
@@ -27,13 +27,13 @@ public final class StreamKeys {
   private static final byte GROUP = 'g';
   private static final byte OWNED = 'o';
   private static final byte PENDING = 'p';
-  private static final byte FIGURES = 's';
+  private static final byte METADATA = 's';
 
   private StreamKeys() {}
 
   /** The element with the stream's metadata. */
-  public static byte[] figures() {
-    return new byte[] {FIGURES};
+  public static byte[] metadata() {
+    return new byte[] {METADATA};
   }
 
   /** An entry. */

@@ -336,11 +336,11 @@ public final class RocksTable implements Table {
   }
 
   @Override
-  public Figures figures() {
+  public Stats stats() {
     return call(
         "property",
         () ->
-            new Figures(
+            new Stats(
                 database.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables"),
                 options.blockCache().getUsage(),
                 database.getAggregatedLongProperty("rocksdb.estimate-table-readers-mem"),

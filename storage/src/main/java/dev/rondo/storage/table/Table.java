@@ -80,7 +80,7 @@ public interface Table extends AutoCloseable {
   record Known(byte @Nullable [] value) {}
 
   /**
-   * The table's figures at one moment.
+   * The table's statistics at one moment.
    *
    * @param bufferBytes write buffers in memory
    * @param cacheBytes the block cache, which includes the write buffers
@@ -89,7 +89,7 @@ public interface Table extends AutoCloseable {
    * @param rows an estimate, with tombstones
    * @param errors of the table's own threads, since the start
    */
-  record Figures(
+  record Stats(
       long bufferBytes,
       long cacheBytes,
       long readerBytes,
@@ -180,7 +180,7 @@ public interface Table extends AutoCloseable {
   void cancelCompaction();
 
   /** Cheap enough to call once a second. */
-  Figures figures();
+  Stats stats();
 
   /** The uncompressed size of a family's keys and values on the disk. */
   long rawBytes(Family family);

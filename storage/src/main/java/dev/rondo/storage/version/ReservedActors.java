@@ -16,8 +16,8 @@ public final class ReservedActors {
 
   private static final long LEASE = 0;
   private static final long LAST_CHANGE = 1;
-  private static final long MARK_TIME = 5;
-  private static final long MARK_ORIGIN = 6;
+  private static final long INTENT_TIME = 5;
+  private static final long INTENT_ORIGIN = 6;
 
   /** Only rows of on-disk format 8 have it, for transactions. It counts as a node. */
   private static final long TRANSACTION = 4;
@@ -83,27 +83,27 @@ public final class ReservedActors {
     return lease | LAST_CHANGE;
   }
 
-  /** A note of a {@link Mark#time}. */
-  static long markTimeOf(long lease) {
-    return lease | MARK_TIME;
+  /** A note of a {@link WriteIntent#time}. */
+  static long intentTimeOf(long lease) {
+    return lease | INTENT_TIME;
   }
 
-  /** A note of a {@link Mark#origin}. */
-  static long markOriginOf(long lease) {
-    return lease | MARK_ORIGIN;
+  /** A note of a {@link WriteIntent#origin}. */
+  static long intentOriginOf(long lease) {
+    return lease | INTENT_ORIGIN;
   }
 
   public static boolean isLease(long actor) {
     return is(actor, LEASE);
   }
 
-  static boolean isMarkTime(long actor) {
-    return is(actor, MARK_TIME);
+  static boolean isIntentTime(long actor) {
+    return is(actor, INTENT_TIME);
   }
 
-  /** Whether an actor is one of the two notes of a mark. */
-  static boolean isMark(long actor) {
-    return isMarkTime(actor) || is(actor, MARK_ORIGIN);
+  /** Whether an actor is one of the two notes of a write intent. */
+  static boolean isIntent(long actor) {
+    return isIntentTime(actor) || is(actor, INTENT_ORIGIN);
   }
 
   /** Whether an actor is a note on the ballot of a lease's actor. */

@@ -78,20 +78,21 @@ public record RowVersion(VectorClock clock) {
   }
 
   /** The write intent of any transaction that may change this version; null for none. */
-  public @Nullable Mark intent() {
+  public @Nullable WriteIntent intent() {
     return intentIn(clock, region -> true);
   }
 
-  /** The same for the transactions of some {@linkplain Mark#region regions}. */
-  public @Nullable Mark intent(IntPredicate regions) {
+  /** The same for the transactions of some {@linkplain WriteIntent#region regions}. */
+  public @Nullable WriteIntent intent(IntPredicate regions) {
     return intentIn(clock, regions);
   }
 
-  private static @Nullable Mark intentIn(VectorClock clock, IntPredicate regions) {
+  private static @Nullable WriteIntent intentIn(VectorClock clock, IntPredicate regions) {
     for (int i = 1; i + 1 < clock.size(); i++) {
       long actor = clock.actor(i);
-      if (ReservedActors.isMarkTime(actor) && regions.test(ReservedActors.regionOf(actor))) {
-        return new Mark(clock.counter(i), clock.counter(i + 1), ReservedActors.regionOf(actor));
+      if (ReservedActors.isIntentTime(actor) && regions.test(ReservedActors.regionOf(actor))) {
+        return new WriteIntent(
+            clock.counter(i), clock.counter(i + 1), ReservedActors.regionOf(actor));
       }
     }
     return null;
@@ -114,21 +115,22 @@ public record RowVersion(VectorClock clock) {
   }
 
   /** The clock after a write-back that sets the write intent, or removes it for null. */
-  public VectorClock withIntent(long lease, long ballot, @Nullable Mark intent) {
+  public VectorClock withIntent(long lease, long ballot, @Nullable WriteIntent intent) {
     return withIntent(lease, ballot, intent, region -> region == ReservedActors.regionOf(lease));
   }
 
   /** The same for a writer that also ends the write intents of other regions. */
   public VectorClock withIntent(
-      long lease, long ballot, @Nullable Mark intent, IntPredicate regions) {
+      long lease, long ballot, @Nullable WriteIntent intent, IntPredicate regions) {
     VectorClock without =
         writtenBack(lease, ballot)
             .without(
-                note -> ReservedActors.isMark(note) && regions.test(ReservedActors.regionOf(note)));
+                note ->
+                    ReservedActors.isIntent(note) && regions.test(ReservedActors.regionOf(note)));
     return intent == null
         ? without
         : without
-            .with(ReservedActors.markTimeOf(lease), intent.time())
-            .with(ReservedActors.markOriginOf(lease), intent.origin());
+            .with(ReservedActors.intentTimeOf(lease), intent.time())
+            .with(ReservedActors.intentOriginOf(lease), intent.origin());
   }
 }

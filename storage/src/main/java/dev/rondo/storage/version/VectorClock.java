@@ -119,8 +119,8 @@ public final class VectorClock {
   }
 
   /**
-   * This clock as it was before any {@linkplain RowVersion#writtenBack write-backs} and marks. It
-   * stays equal for as long as nothing changes that clients see.
+   * This clock as it was before any {@linkplain RowVersion#writtenBack write-backs} and write
+   * intents. It stays equal for as long as nothing changes that clients see.
    */
   public VectorClock changes() {
     if (size() < 2) {
@@ -213,7 +213,7 @@ public final class VectorClock {
         ? next.without(
             note ->
                 ReservedActors.isNoteOf(actor, note)
-                    || (ReservedActors.isMark(note)
+                    || (ReservedActors.isIntent(note)
                         && ReservedActors.regionOf(note) == ReservedActors.regionOf(actor)))
         : next;
   }

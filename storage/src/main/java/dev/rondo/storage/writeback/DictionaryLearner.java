@@ -114,10 +114,10 @@ public final class DictionaryLearner implements Compression {
   }
 
   @Override
-  public Figures figures() {
+  public Stats stats() {
     boolean isRewriting = rewrites.get() > 0 || collector.isRewriting();
     BodyUsage usage = bodies.usage();
-    return new Figures(
+    return new Stats(
         usage.ratio(),
         BodyUsage.reported(usage.savedBytes()),
         dictionaries.count(),

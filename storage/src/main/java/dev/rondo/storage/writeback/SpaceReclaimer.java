@@ -92,11 +92,11 @@ public final class SpaceReclaimer {
   }
 
   private Usage usage() {
-    Table.Figures figures = table.figures();
+    Table.Stats stats = table.stats();
     return new Usage(
-        figures.diskBytes() + bodies.diskBytes() + memory.generations().current().replayCost(),
+        stats.diskBytes() + bodies.diskBytes() + memory.generations().current().replayCost(),
         Math.max(0, counts.bytes() - bodies.usage().savedBytes()),
-        figures.rows(),
+        stats.rows(),
         commits.committedRows());
   }
 }

@@ -70,8 +70,8 @@ class CompressionTest {
     return store.store.parts();
   }
 
-  private Compression.Figures figures() {
-    return store.store.compression().figures();
+  private Compression.Stats stats() {
+    return store.store.compression().stats();
   }
 
   private void write(String prefix, int application, int count) {
@@ -98,7 +98,7 @@ class CompressionTest {
 
   private void tickUntil(BooleanSupplier isReached) {
     for (int i = 0; !isReached.getAsBoolean(); i++) {
-      assertThat(i).as("ticks until %s changes", figures()).isLessThan(MAX_TICKS);
+      assertThat(i).as("ticks until %s changes", stats()).isLessThan(MAX_TICKS);
       tick(1);
     }
   }
@@ -107,13 +107,13 @@ class CompressionTest {
   private void learn() {
     store.compressing();
     write("old", 0, SESSIONS);
-    tickUntil(() -> figures().currentDictionary() == 1);
+    tickUntil(() -> stats().currentDictionary() == 1);
     write("s", 0, SESSIONS);
   }
 
   private void rewrite() {
     store.store.compression().rewrite();
-    tickUntil(() -> !figures().isRewriting());
+    tickUntil(() -> !stats().isRewriting());
   }
 
   private Body body(String key) {
@@ -146,7 +146,7 @@ class CompressionTest {
     assertThat(data.resolve("NODE")).content().startsWith("format 9");
 
     store.store.upgradeFormat();
-    tickUntil(() -> figures().ratio() > 4 && parts().bodies.diskBytes() < 250_000);
+    tickUntil(() -> stats().ratio() > 4 && parts().bodies.diskBytes() < 250_000);
     assertWhole();
   }
 
@@ -192,7 +192,7 @@ class CompressionTest {
   void learnsAgainWhenTheValuesChange() {
     learn();
     write("changed", 1, 1100);
-    tickUntil(() -> figures().currentDictionary() == 2);
+    tickUntil(() -> stats().currentDictionary() == 2);
     write("later", 1, 1);
 
     assertThat(body("later0").recordBytes()).isLessThan(body("changed0").recordBytes() / 3);
@@ -204,16 +204,16 @@ class CompressionTest {
     learn();
     store.clock.advance(3_600_000);
     tick(1);
-    assertThat(figures().currentDictionary()).isEqualTo(2);
+    assertThat(stats().currentDictionary()).isEqualTo(2);
     IntStream.range(1, SESSIONS).forEach(i -> delete("s" + i));
     tick(10);
     assertThat(file("00000001.a")).exists();
 
     delete("s0");
-    tickUntil(() -> figures().dictionaries() == 1);
+    tickUntil(() -> stats().dictionaries() == 1);
     assertThat(file("").toFile().list()).containsOnly("00000002.a", "00000002.b");
     store.clock.advance(3_600_000);
-    tickUntil(() -> figures().dictionaries() == 0); // an idle node learns no other
+    tickUntil(() -> stats().dictionaries() == 0); // an idle node learns no other
     assertWhole();
   }
 
@@ -221,17 +221,17 @@ class CompressionTest {
   void aFlushRetiresTheDictionaryWhichStaysForTheUndo() {
     learn();
     store.flush(1);
-    assertThat(figures().currentDictionary()).as("it has nothing of that database").isEqualTo(1);
+    assertThat(stats().currentDictionary()).as("it has nothing of that database").isEqualTo(1);
     flushAndRetain();
-    assertThat(figures().currentDictionary()).isZero();
+    assertThat(stats().currentDictionary()).isZero();
     parts().collector.collectAll();
     tick(10);
-    assertThat(figures().currentDictionary()).as("flushed rows are no samples").isZero();
+    assertThat(stats().currentDictionary()).as("flushed rows are no samples").isZero();
     assertThat(retained("s7")).isEqualTo(model.get("s7"));
 
     parts().retained.discardAll();
     parts().purger.purge();
-    tickUntil(() -> figures().dictionaries() == 0);
+    tickUntil(() -> stats().dictionaries() == 0);
     assertThat(file("")).isEmptyDirectory();
   }
 
@@ -254,7 +254,7 @@ class CompressionTest {
   void aFlushWithoutUndoDeletesAllDictionaries() {
     learn();
     store.flushAll();
-    tickUntil(() -> figures().equals(Compression.Figures.NONE));
+    tickUntil(() -> stats().equals(Compression.Stats.NONE));
   }
 
   @Test
@@ -295,7 +295,7 @@ class CompressionTest {
     assertWhole();
 
     rewrite();
-    assertThat(figures()).isEqualTo(Compression.Figures.NONE);
+    assertThat(stats()).isEqualTo(Compression.Stats.NONE);
     assertWhole();
   }
 
@@ -335,8 +335,8 @@ class CompressionTest {
       parts().collector.collectAll();
       assertThat(body("s0").id()).isGreaterThanOrEqualTo(end);
     }
-    tickUntil(() -> !figures().isRewriting());
-    assertThat(figures().dictionaries()).isZero();
+    tickUntil(() -> !stats().isRewriting());
+    assertThat(stats().dictionaries()).isZero();
     assertWhole();
   }
 
@@ -367,10 +367,10 @@ class CompressionTest {
 
   @Test
   void theOverallRatioCountsDataOutsideTheBodyLog() {
-    Compression.Figures figures = new Compression.Figures(4, 300, 1, 1, false);
-    assertThat(figures.overallRatio(1500)).isEqualTo(1.25);
-    assertThat(figures.overallRatio(100)).as("after a flush").isEqualTo(4);
-    assertThat(figures.overallRatio(0)).isEqualTo(1);
+    Compression.Stats stats = new Compression.Stats(4, 300, 1, 1, false);
+    assertThat(stats.overallRatio(1500)).isEqualTo(1.25);
+    assertThat(stats.overallRatio(100)).as("after a flush").isEqualTo(4);
+    assertThat(stats.overallRatio(0)).isEqualTo(1);
   }
 
   @Test
@@ -380,20 +380,20 @@ class CompressionTest {
       write("hour" + hour + ":", 0, 1);
       store.clock.advance(3_600_000);
       tick(3);
-      assertThat(figures().dictionaries()).isLessThanOrEqualTo(17);
+      assertThat(stats().dictionaries()).isLessThanOrEqualTo(17);
     }
-    assertThat(figures().currentDictionary()).isEqualTo(21);
+    assertThat(stats().currentDictionary()).isEqualTo(21);
     assertWhole();
   }
 
   @Test
   void aRestartKeepsTheRatioAndTheDictionariesInUse() {
     learn();
-    double ratio = figures().ratio();
+    double ratio = stats().ratio();
     store.close();
     store = TestStore.open(data);
 
-    tickUntil(() -> figures().ratio() == ratio);
+    tickUntil(() -> stats().ratio() == ratio);
     assertThat(ratio).isGreaterThan(1.5);
     assertWhole();
   }
@@ -479,13 +479,13 @@ class CompressionTest {
   }
 
   @Test
-  void figuresDoNotShowTheSizeOfOneValue() {
+  void statsDoNotShowTheSizeOfOneValue() {
     learn();
     store.writeTable();
     Set<List<Object>> seen = new HashSet<>();
     for (int i = 0; i < 20; i++) {
       write("probe" + i + ":", 0, 1);
-      seen.add(List.of(figures(), store.store.statistics().diskBytes()));
+      seen.add(List.of(stats(), store.store.statistics().diskBytes()));
     }
     assertThat(seen).hasSizeLessThan(6);
   }

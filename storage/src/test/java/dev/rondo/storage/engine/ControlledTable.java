@@ -182,8 +182,8 @@ final class ControlledTable implements Table {
   }
 
   @Override
-  public Figures figures() {
-    return inner.figures();
+  public Stats stats() {
+    return inner.stats();
   }
 
   @Override

@@ -225,7 +225,7 @@ class DiskStoreTest {
   }
 
   @Test
-  void hasFiguresOfItself() {
+  void hasStatsOfItself() {
     try (TestStore store = TestStore.open(directory)) {
       for (int i = 0; i < 100; i++) {
         store.set("k" + i, "v");
@@ -234,21 +234,21 @@ class DiskStoreTest {
       store.commit();
       store.get("k1");
       store.get("k1");
-      StoreStatistics figures = store.store.statistics();
-      assertThat(figures.commits()).isEqualTo(1);
-      assertThat(figures.committedRows()).isEqualTo(100);
-      assertThat(figures.pendingRows()).isZero();
+      StoreStatistics stats = store.store.statistics();
+      assertThat(stats.commits()).isEqualTo(1);
+      assertThat(stats.committedRows()).isEqualTo(100);
+      assertThat(stats.pendingRows()).isZero();
       store.writeTable();
       store.evict();
       store.get("k1");
-      figures = store.store.statistics();
-      assertThat(figures.cacheHits()).isPositive();
-      assertThat(figures.cacheMisses()).isPositive();
-      assertThat(figures.cacheBytes()).isPositive();
-      assertThat(figures.memtableBytes()).isPositive();
-      assertThat(figures.blockCacheBytes()).isPositive();
-      assertThat(figures.estimatedRows()).isEqualTo(100);
-      assertThat(figures.writable()).isTrue();
+      stats = store.store.statistics();
+      assertThat(stats.cacheHits()).isPositive();
+      assertThat(stats.cacheMisses()).isPositive();
+      assertThat(stats.cacheBytes()).isPositive();
+      assertThat(stats.memtableBytes()).isPositive();
+      assertThat(stats.blockCacheBytes()).isPositive();
+      assertThat(stats.estimatedRows()).isEqualTo(100);
+      assertThat(stats.writable()).isTrue();
       assertThat(store.store.idleMillis(key("k1"))).isZero();
       assertThat(store.store.idleMillis(key("nobody"))).isEqualTo(-1);
     }

@@ -30,7 +30,7 @@ class StreamFormatTest {
   @Test
   void goldenKeys() {
     byte[] group = bytes("grp");
-    assertThat(HEX.formatHex(StreamKeys.figures())).isEqualTo("73");
+    assertThat(HEX.formatHex(StreamKeys.metadata())).isEqualTo("73");
     assertThat(HEX.formatHex(StreamKeys.entry(ID))).isEqualTo("65" + ID_HEX);
     assertThat(HEX.formatHex(StreamKeys.group(group))).isEqualTo("67" + "677270");
     assertThat(HEX.formatHex(StreamKeys.consumer(group, bytes("c"))))
@@ -48,7 +48,7 @@ class StreamFormatTest {
   void goldenValues() {
     StreamId low = new StreamId(1, 2);
     String lowHex = "0000000000000001" + "0000000000000002";
-    assertThat(HEX.formatHex(new StreamFigures(ID, 258, low).encode()))
+    assertThat(HEX.formatHex(new StreamMetadata(ID, 258, low).encode()))
         .isEqualTo(ID_HEX + "0000000000000102" + lowHex);
     assertThat(HEX.formatHex(new StreamGroup(low, StreamGroup.UNKNOWN).encode()))
         .isEqualTo(lowHex + "ffffffffffffffff");
@@ -64,8 +64,8 @@ class StreamFormatTest {
 
   @Test
   void encodedValuesAreDecoded() {
-    StreamFigures figures = new StreamFigures(ID, 7, StreamId.MAX);
-    assertThat(StreamFigures.decode(figures.encode())).isEqualTo(figures);
+    StreamMetadata metadata = new StreamMetadata(ID, 7, StreamId.MAX);
+    assertThat(StreamMetadata.decode(metadata.encode())).isEqualTo(metadata);
     StreamGroup group = new StreamGroup(ID, 9);
     assertThat(StreamGroup.decode(group.encode())).isEqualTo(group);
     StreamConsumer consumer = new StreamConsumer(5, 4);
@@ -87,7 +87,7 @@ class StreamFormatTest {
     byte[] stored = HEX.parseHex(hex);
     List<Function<byte[], Object>> decoders =
         List.of(
-            StreamFigures::decode,
+            StreamMetadata::decode,
             StreamGroup::decode,
             StreamConsumer::decode,
             StreamDelivery::decode);
@@ -145,7 +145,7 @@ class StreamFormatTest {
             StreamKeys.pending(bytes("gg"), ID),
             StreamKeys.pending(bytes(""), ID),
             StreamKeys.owned(bytes("g"), bytes("c"), ID),
-            StreamKeys.figures())) {
+            StreamKeys.metadata())) {
       boolean isInside =
           Arrays.compareUnsigned(outside, prefix) >= 0 && Arrays.compareUnsigned(outside, end) < 0;
       assertThat(isInside).isFalse();

@@ -14,7 +14,7 @@ class BallotsTest {
   private static final VectorClock FIRST = EMPTY.advance(LEASE, 10);
   private static final VectorClock WEAK = FIRST.advance(A, 15);
 
-  private static final Mark MARK = Mark.of(19, A, 7);
+  private static final WriteIntent INTENT = WriteIntent.of(19, A, 7);
 
   @Test
   void reservedActorsHaveFixedBits() {
@@ -55,7 +55,7 @@ class BallotsTest {
 
   @Test
   void notesAreNotComparedAndFollowTheirBallot() {
-    VectorClock noted = FIRST.advance(LEASE, 12).version().withIntent(LEASE, 20, MARK);
+    VectorClock noted = FIRST.advance(LEASE, 12).version().withIntent(LEASE, 20, INTENT);
     VectorClock higher = FIRST.advance(LEASE, 30);
 
     assertThat(higher.compare(noted)).isEqualTo(Order.AFTER);
@@ -64,29 +64,33 @@ class BallotsTest {
   }
 
   @Test
-  void markHasFixedActorsAndChangesNothing() {
-    VectorClock marked = FIRST.version().withIntent(LEASE, 20, MARK);
+  void intentHasFixedActorsAndChangesNothing() {
+    VectorClock withIntent = FIRST.version().withIntent(LEASE, 20, INTENT);
 
-    assertThat(marked)
+    assertThat(withIntent)
         .hasToString(
             "D([7ffffffc00000008,20],[7ffffffc00000009,11],[7ffffffc0000000d,19],"
                 + "[7ffffffc0000000e,4611686018427551751])");
-    assertThat(marked.version().intent()).isEqualTo(MARK).extracting(Mark::ledgerSlot).isEqualTo(7);
-    assertThat(marked.changes()).isEqualTo(FIRST);
-    assertThat(marked.madeBy(LEASE)).isEqualTo(20);
+    assertThat(withIntent.version().intent())
+        .isEqualTo(INTENT)
+        .extracting(WriteIntent::recordSlot)
+        .isEqualTo(7);
+    assertThat(withIntent.changes()).isEqualTo(FIRST);
+    assertThat(withIntent.madeBy(LEASE)).isEqualTo(20);
   }
 
   @Test
-  void markOutlastsWriteBacksAndWeakWritesAndEndsWithALeasedOne() {
-    VectorClock marked = FIRST.version().withIntent(LEASE, 20, MARK);
+  void intentOutlastsWriteBacksAndWeakWritesAndEndsWithALeasedOne() {
+    VectorClock withIntent = FIRST.version().withIntent(LEASE, 20, INTENT);
 
-    assertThat(marked.version().writtenBack(LEASE, 30).version().intent()).isEqualTo(MARK);
-    assertThat(marked.advance(A, 30).version().intent()).isEqualTo(MARK);
-    assertThat(marked.merge(WEAK).version().intent()).isEqualTo(MARK);
-    assertThat(marked.advance(LEASE, 30).version().intent()).isNull();
-    assertThat(marked.version().withIntent(LEASE, 30, null))
+    assertThat(withIntent.version().writtenBack(LEASE, 30).version().intent()).isEqualTo(INTENT);
+    assertThat(withIntent.advance(A, 30).version().intent()).isEqualTo(INTENT);
+    assertThat(withIntent.merge(WEAK).version().intent()).isEqualTo(INTENT);
+    assertThat(withIntent.advance(LEASE, 30).version().intent()).isNull();
+    assertThat(withIntent.version().withIntent(LEASE, 30, null))
         .isEqualTo(FIRST.version().writtenBack(LEASE, 30));
-    assertThat(marked.advance(A, 25).merge(marked.advance(LEASE, 30)).version().intent()).isNull();
+    assertThat(withIntent.advance(A, 25).merge(withIntent.advance(LEASE, 30)).version().intent())
+        .isNull();
   }
 
   @Test

@@ -52,7 +52,7 @@ public final class BackupSet {
   private final List<String> unread = new ArrayList<>();
 
   private final Set<String> searchedForSummary = new HashSet<>();
-  private @Nullable Summary summary;
+  private @Nullable BackupSummary summary;
   private @Nullable BackupException damage;
 
   private BackupSet(String name) {
@@ -100,10 +100,10 @@ public final class BackupSet {
       unread.add(lastSegment(location));
       return;
     }
-    String file = parentOf(location) + "/" + Summary.FILE;
+    String file = parentOf(location) + "/" + BackupSummary.FILE;
     try {
       if (summary == null && searchedForSummary.add(file)) {
-        summary = repository.read(file).map(text -> Summary.decode(text, file)).orElse(null);
+        summary = repository.read(file).map(text -> BackupSummary.decode(text, file)).orElse(null);
       }
       Part.read(repository, location).ifPresent(part -> parts.putIfAbsent(part.node(), part));
     } catch (BackupException e) {
@@ -137,13 +137,13 @@ public final class BackupSet {
     return damage == null && !parts.isEmpty() && (hasSummary() || missingNodes().isEmpty());
   }
 
-  public Optional<Summary> summary() {
+  public Optional<BackupSummary> summary() {
     return Optional.ofNullable(summary);
   }
 
   /** The only data centre that was backed up; empty for a backup of the whole cluster. */
   public Optional<String> region() {
-    return summary().map(Summary::dataCentre);
+    return summary().map(BackupSummary::dataCentre);
   }
 
   boolean hasSummary() {
@@ -200,7 +200,7 @@ public final class BackupSet {
                 ? region().map(only -> "regional:" + only).orElse("complete")
                 : "incomplete");
     fields.put("parts", parts.size() + "/" + nodes().size());
-    Summary known = summary;
+    BackupSummary known = summary;
     fields.put(
         "bytes",
         known != null

@@ -130,7 +130,7 @@ final class DirectoryRepository implements Repository {
   @Override
   public void delete(List<String> parts) throws IOException {
     Path directory = Path.of(parts.get(0));
-    Files.deleteIfExists(directory.resolveSibling(Summary.FILE));
+    Files.deleteIfExists(directory.resolveSibling(BackupSummary.FILE));
     for (String part : parts) {
       Directories.delete(Path.of(part));
     }

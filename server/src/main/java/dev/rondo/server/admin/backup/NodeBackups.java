@@ -74,7 +74,7 @@ public final class NodeBackups {
           completed.run();
           if (options.keep() > 0) {
             try {
-              new Retention(repository, written.node()).keepOwnParts(options.keep());
+              new BackupRetention(repository, written.node()).keepOwnParts(options.keep());
             } catch (IOException e) {
               throw new BackupException(RETENTION_FAILED + BackupException.of(e).getMessage(), e);
             }
@@ -137,7 +137,7 @@ public final class NodeBackups {
   }
 
   /** Records that all parts of a backup are stored, and then deletes old backups. */
-  public void commit(String name, Summary summary, Options options, Completion<Done> done) {
+  public void commit(String name, BackupSummary summary, Options options, Completion<Done> done) {
     change(
         name,
         options,
@@ -147,14 +147,14 @@ public final class NodeBackups {
           if (BackupSet.Part.read(repository, backup + "/" + self).isEmpty()) {
             throw new BackupException("this node has no part in " + backup);
           }
-          String file = backup + "/" + Summary.FILE;
+          String file = backup + "/" + BackupSummary.FILE;
           // some object stores allow only one write per second to a key
           if (!repository.read(file).equals(Optional.of(summary.encode()))) {
             repository.write(file, summary.encode());
           }
           completed.run();
           if (options.keep() > 0) {
-            new Retention(repository, self)
+            new BackupRetention(repository, self)
                 .keepComplete(name, options.keep(), options.daily() ? options.keep() : 0);
           }
           return Done.DONE;

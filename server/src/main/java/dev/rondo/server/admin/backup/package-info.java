@@ -7,10 +7,10 @@
  *     NodeBackups      runs the requests of rondo backup
  *       +- SnapshotSteps   makes the checkpoints of all nodes one snapshot
  *       +- BackupWriter    stores a checkpoint as this node's part, with a Manifest
- *       +- Retention       deletes old backups
+ *       +- BackupRetention deletes old backups
  *   on nodes and in the tools
  *     Repository       a directory, or S3-compatible storage
- *     BackupSet        the parts and the Summary of one backup
+ *     BackupSet        the parts and the BackupSummary of one backup
  * </pre>
  *
  * <p>In this module it may use {@code json} and {@code process}.

@@ -72,7 +72,7 @@ public final class BackupCommands {
   private static CommandSpec restoring(String name, int arity, String access, Handler handler) {
     return CommandSpec.named(name, arity, RONDO, handler)
         .flags(WRITE, DENYOOM, ADMIN, NOSCRIPT)
-        .repeatable()
+        .idempotent()
         .keys(KeySpec.at(2, access, "update"));
   }
 

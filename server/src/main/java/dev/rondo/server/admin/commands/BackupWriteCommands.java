@@ -9,10 +9,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.rondo.cluster.Completions;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.admin.backup.BackupException;
+import dev.rondo.server.admin.backup.BackupSummary;
 import dev.rondo.server.admin.backup.BackupWriter.Written;
 import dev.rondo.server.admin.backup.NodeBackups;
 import dev.rondo.server.admin.backup.SnapshotSteps.Step;
-import dev.rondo.server.admin.backup.Summary;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
@@ -103,7 +103,7 @@ final class BackupWriteCommands {
   private void commit(Invocation call) {
     backups.commit(
         call.text(2),
-        Summary.decode(new String(call.argument(3), UTF_8), "the summary"),
+        BackupSummary.decode(new String(call.argument(3), UTF_8), "the summary"),
         options(call, 4),
         answering(call, (done, out) -> out.ok()));
   }

@@ -7,8 +7,8 @@ import static dev.rondo.server.command.table.CommandFlag.STALE;
 import static dev.rondo.server.command.table.CommandGroup.SERVER;
 
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.admin.metrics.CommandFigures;
 import dev.rondo.server.admin.metrics.CommandStatistics;
+import dev.rondo.server.admin.metrics.CommandStats;
 import dev.rondo.server.admin.metrics.LatencyDistribution;
 import dev.rondo.server.admin.metrics.LatencyMonitor;
 import dev.rondo.server.admin.metrics.LatencyMonitor.History;
@@ -167,7 +167,7 @@ public final class LatencyCommands {
   }
 
   private void histogram(Invocation call) {
-    SortedMap<String, CommandFigures> all = commands.figures();
+    SortedMap<String, CommandStats> all = commands.stats();
     List<String> names = new ArrayList<>();
     if (call.argumentCount() == 2) {
       names.addAll(all.keySet());
@@ -177,9 +177,9 @@ public final class LatencyCommands {
     }
     List<Map.Entry<String, LatencyDistribution>> shown = new ArrayList<>();
     for (String name : names) {
-      CommandFigures figures = all.get(name);
-      if (figures != null && figures.calls() > 0) {
-        shown.add(Map.entry(name, figures.latency()));
+      CommandStats stats = all.get(name);
+      if (stats != null && stats.calls() > 0) {
+        shown.add(Map.entry(name, stats.latency()));
       }
     }
     call.reply(

@@ -5,7 +5,7 @@ import static dev.rondo.server.command.table.CommandFlag.READONLY;
 import static dev.rondo.server.command.table.CommandFlag.STALE;
 import static dev.rondo.server.command.table.CommandGroup.SERVER;
 
-import dev.rondo.server.admin.metrics.NodeFigures;
+import dev.rondo.server.admin.metrics.NodeStats;
 import dev.rondo.server.command.Background;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
@@ -35,18 +35,18 @@ public final class MemoryCommands {
           "    Show about how many bytes a key and its value take in memory. All elements are",
           "    counted, whatever the count.");
 
-  private final Supplier<NodeFigures> figures;
+  private final Supplier<NodeStats> nodeStats;
   private final Runnable releaseMemory;
   private final Background background;
 
   /**
-   * @param figures the node's current figures; called on event loops
+   * @param nodeStats the node's current statistics; called on event loops
    * @param releaseMemory what MEMORY PURGE does
    * @param background runs {@code releaseMemory}
    */
   public MemoryCommands(
-      Supplier<NodeFigures> figures, Runnable releaseMemory, Background background) {
-    this.figures = figures;
+      Supplier<NodeStats> nodeStats, Runnable releaseMemory, Background background) {
+    this.nodeStats = nodeStats;
     this.releaseMemory = releaseMemory;
     this.background = background;
   }
@@ -87,12 +87,12 @@ public final class MemoryCommands {
   }
 
   private void doctor(Invocation call) {
-    String text = MemoryReport.doctor(figures.get());
+    String text = MemoryReport.doctor(nodeStats.get());
     call.reply(out -> out.verbatim("txt", text));
   }
 
   private void parts(Invocation call) {
-    String text = MemoryReport.parts(figures.get());
+    String text = MemoryReport.parts(nodeStats.get());
     call.reply(out -> out.verbatim("txt", text));
   }
 
@@ -101,7 +101,7 @@ public final class MemoryCommands {
   }
 
   private void stats(Invocation call) {
-    MemoryStats stats = MemoryStats.of(figures.get());
+    MemoryStats stats = MemoryStats.of(nodeStats.get());
     call.reply(stats::writeTo);
   }
 

@@ -1,7 +1,7 @@
 package dev.rondo.server.admin.commands;
 
-import dev.rondo.server.admin.metrics.NodeFigures;
-import dev.rondo.server.admin.metrics.ProcessFigures;
+import dev.rondo.server.admin.metrics.NodeStats;
+import dev.rondo.server.admin.metrics.ProcessStats;
 import dev.rondo.storage.store.StoreStatistics;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +20,8 @@ final class MemoryReport {
   private MemoryReport() {}
 
   /** The memory problems found, one per line. */
-  static String doctor(NodeFigures figures) {
-    ProcessFigures process = figures.process();
+  static String doctor(NodeStats stats) {
+    ProcessStats process = stats.process();
     List<String> lines = new ArrayList<>();
     if (process.heapUsedBytes() > NEARLY_FULL * process.heapMaxBytes()) {
       lines.add(
@@ -33,7 +33,7 @@ final class MemoryReport {
           "The process takes %d of the machine's %d MB. Set node-memory lower."
               .formatted(process.residentBytes() / MIB, process.machineBytes() / MIB));
     }
-    StoreStatistics store = figures.store();
+    StoreStatistics store = stats.store();
     long reads = store.cacheMisses() + store.cacheHits();
     if (reads >= ENOUGH_READS && store.cacheMisses() > reads / 2) {
       lines.add(
@@ -47,9 +47,9 @@ final class MemoryReport {
   }
 
   /** The size of each memory area, one per line. */
-  static String parts(NodeFigures figures) {
-    ProcessFigures process = figures.process();
-    StoreStatistics store = figures.store();
+  static String parts(NodeStats stats) {
+    ProcessStats process = stats.process();
+    StoreStatistics store = stats.store();
     return part("Java heap in use", process.heapUsedBytes())
         + part("Java heap held", process.heapCommittedBytes())
         + part("Java heap at most", process.heapMaxBytes())

@@ -1,21 +1,21 @@
 package dev.rondo.server.admin.commands;
 
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.admin.metrics.NodeFigures;
-import dev.rondo.server.admin.metrics.NodeFigures.Database;
-import dev.rondo.server.admin.metrics.ProcessFigures;
+import dev.rondo.server.admin.metrics.NodeStats;
+import dev.rondo.server.admin.metrics.NodeStats.Database;
+import dev.rondo.server.admin.metrics.ProcessStats;
 import dev.rondo.storage.store.StoreStatistics;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The figures of MEMORY STATS under Redis's names, in its order. Fields that do not apply to Rondo
- * are 0. Values are {@link Long}, {@link Double}, or a map of the same.
+ * The statistics of MEMORY STATS under Redis's names, in its order. Fields that do not apply to
+ * Rondo are 0. Values are {@link Long}, {@link Double}, or a map of the same.
  */
-record MemoryStats(Map<String, Object> figures) {
+record MemoryStats(Map<String, Object> stats) {
   private static final double PERCENT = 100;
 
-  static MemoryStats of(NodeFigures node) {
+  static MemoryStats of(NodeStats node) {
     Map<String, Object> all = new LinkedHashMap<>();
     addUse(all, node);
     addDataset(all, node);
@@ -23,7 +23,7 @@ record MemoryStats(Map<String, Object> figures) {
     return new MemoryStats(all);
   }
 
-  private static void addUse(Map<String, Object> all, NodeFigures node) {
+  private static void addUse(Map<String, Object> all, NodeStats node) {
     long used = node.usedMemoryBytes();
     all.put("peak.allocated", Math.max(used, node.server().peakMemoryBytes()));
     all.put("total.allocated", used);
@@ -51,7 +51,7 @@ record MemoryStats(Map<String, Object> figures) {
     }
   }
 
-  private static void addDataset(Map<String, Object> all, NodeFigures node) {
+  private static void addDataset(Map<String, Object> all, NodeStats node) {
     long used = node.usedMemoryBytes();
     long dataset = Math.min(used, datasetBytes(node.store()));
     long keys = node.databases().stream().mapToLong(Database::keys).sum();
@@ -64,8 +64,8 @@ record MemoryStats(Map<String, Object> figures) {
         "peak.percentage", PERCENT * ratio(used, Math.max(used, node.server().peakMemoryBytes())));
   }
 
-  private static void addRatios(Map<String, Object> all, NodeFigures node) {
-    ProcessFigures process = node.process();
+  private static void addRatios(Map<String, Object> all, NodeStats node) {
+    ProcessStats process = node.process();
     long used = node.usedMemoryBytes();
     long active = used - process.heapUsedBytes() + process.heapCommittedBytes();
     long resident = process.residentBytes();
@@ -92,12 +92,12 @@ record MemoryStats(Map<String, Object> figures) {
   }
 
   void writeTo(ReplyWriter out) {
-    write(figures, out);
+    write(stats, out);
   }
 
-  private static void write(Map<?, ?> figures, ReplyWriter out) {
-    out.map(figures.size());
-    figures.forEach(
+  private static void write(Map<?, ?> stats, ReplyWriter out) {
+    out.map(stats.size());
+    stats.forEach(
         (name, value) -> {
           out.bulk(name.toString());
           if (value instanceof Long integer) {

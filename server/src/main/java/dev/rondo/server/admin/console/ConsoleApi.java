@@ -13,7 +13,7 @@ import dev.rondo.server.admin.doctor.History;
 import dev.rondo.server.admin.doctor.Inquiry;
 import dev.rondo.server.admin.doctor.KeyText;
 import dev.rondo.server.admin.doctor.Layout;
-import dev.rondo.server.admin.doctor.SlotMap;
+import dev.rondo.server.admin.doctor.SlotReplicas;
 import dev.rondo.server.admin.doctor.Survey;
 import dev.rondo.server.admin.doctor.Topic;
 import dev.rondo.server.admin.doctor.Verdict;
@@ -49,12 +49,12 @@ public final class ConsoleApi {
    */
   public record Overview(
       Verdict verdict,
-      Map<String, Figures> figures,
+      Map<String, Stats> figures,
       @Nullable String change,
       @Nullable String plan) {}
 
   /** Those facts of a node that every user may see. */
-  public record Figures(
+  public record Stats(
       String version,
       long uptimeMillis,
       long keys,
@@ -97,14 +97,14 @@ public final class ConsoleApi {
     access.account(request);
     doctor.refresh().join();
     Survey survey = doctor.survey();
-    Map<String, Figures> figures = new HashMap<>();
+    Map<String, Stats> figures = new HashMap<>();
     survey
         .facts()
         .forEach(
             (node, its) ->
                 figures.put(
                     node.toString(),
-                    new Figures(
+                    new Stats(
                         its.version(),
                         its.uptimeMillis(),
                         its.keys(),
@@ -124,9 +124,9 @@ public final class ConsoleApi {
         survey.layout().describeChange(Layout.Node::label).orElse(null));
   }
 
-  SlotMap ring(ApiRequest request) {
+  SlotReplicas ring(ApiRequest request) {
     access.account(request);
-    return SlotMap.of(doctor.layout());
+    return SlotReplicas.of(doctor.layout());
   }
 
   Answers<History.Samples> history(ApiRequest request) {

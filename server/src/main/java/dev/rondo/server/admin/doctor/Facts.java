@@ -204,7 +204,7 @@ public record Facts(
   /**
    * A transaction whose keys wait for its end.
    *
-   * @param id the time and the origin of its mark
+   * @param id the time and the origin of its write intent
    */
   public record OpenTransaction(String id, long ledgerSlot, long ageMillis, String reason) {}
 

@@ -42,7 +42,7 @@ final class FlushChecks {
     return setting.matches("\\d{1,3}") ? Integer.parseInt(setting) : 1;
   }
 
-  /** The logbook needs a moment to reach all nodes, so any of them may know more. */
+  /** The cluster metadata needs a moment to reach all nodes, so any of them may know more. */
   private static FlushReport merged(RetainedFlush flush, List<List<FlushReport>> ofNodes) {
     FlushReport merged = new FlushReport(flush, null, null, false);
     for (FlushReport each : ofNodes.stream().flatMap(List::stream).toList()) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A flush that can be undone, and who has sent it.
  *
- * @param command with the client's address; null if the logbook does not have it
+ * @param command with the client's address; null if the cluster metadata does not have it
  * @param user who has sent it; the same
  * @param isUndone whether an undo of it has finished
  */

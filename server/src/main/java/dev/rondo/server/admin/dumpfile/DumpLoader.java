@@ -16,8 +16,8 @@ import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.config.consistency.ConsistencyPolicy;
+import dev.rondo.server.redis.bulk.BatchTarget;
 import dev.rondo.server.redis.bulk.BatchWriter;
-import dev.rondo.server.redis.bulk.Destination;
 import dev.rondo.server.redis.bulk.RetryPolicy;
 import dev.rondo.server.redis.rdb.DumpFile;
 import dev.rondo.server.redis.reply.RedisValue;
@@ -160,7 +160,7 @@ public final class DumpLoader implements DumpFile.Receiver {
   }
 
   /** Runs commands in this process, because the node has no open port yet. */
-  private final class OwnNode implements Destination {
+  private final class OwnNode implements BatchTarget {
     private final Deque<CompletableFuture<Optional<Throwable>>> inFlight = new ArrayDeque<>();
 
     @Override

@@ -3,7 +3,7 @@ package dev.rondo.server.admin.limits;
 import dev.rondo.cluster.StateFile;
 import dev.rondo.server.admin.commands.SharedSettings;
 import dev.rondo.server.admin.doctor.Facts;
-import dev.rondo.server.admin.metrics.NodeFigures;
+import dev.rondo.server.admin.metrics.NodeStats;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.EvictionRule;
@@ -201,8 +201,8 @@ public final class MaxMemoryConfig {
   }
 
   /** The stored data and their limits, for INFO and metrics. */
-  public NodeFigures.StoredData figures() {
-    return new NodeFigures.StoredData(
+  public NodeStats.StoredData stats() {
+    return new NodeStats.StoredData(
         storedBytes(),
         config.get(EvictionSettings.MAXMEMORY),
         config.format(EvictionSettings.MAXMEMORY_POLICY.name()).orElseThrow(),

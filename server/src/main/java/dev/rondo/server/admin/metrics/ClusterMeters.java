@@ -48,7 +48,7 @@ public final class ClusterMeters {
         registry,
         transactions,
         "repetitions",
-        TransactionCounts::repetitions,
+        TransactionCounts::retries,
         "Attempts of transactions after their first, because of conflicts or failures.");
     count(
         registry,

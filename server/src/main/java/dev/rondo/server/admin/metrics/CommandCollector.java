@@ -30,35 +30,35 @@ final class CommandCollector implements MultiCollector {
 
   @Override
   public MetricSnapshots collect() {
-    Map<String, CommandFigures> figures = commands.figures();
+    Map<String, CommandStats> stats = commands.stats();
     return MetricSnapshots.of(
-        durations(figures),
+        durations(stats),
         counter(
             "rondo_commands_failed",
             "Commands that ran and answered an error.",
             "command",
-            figures,
-            CommandFigures::failedCalls),
+            stats,
+            CommandStats::failedCalls),
         counter(
             "rondo_commands_rejected",
             "Requests refused before they ran.",
             "command",
-            figures,
-            CommandFigures::rejectedCalls),
+            stats,
+            CommandStats::rejectedCalls),
         counter(
             "rondo_errors",
             "Error replies by their first word.",
             "error",
-            errors.figures(),
+            errors.stats(),
             Long::doubleValue));
   }
 
-  private static HistogramSnapshot durations(Map<String, CommandFigures> figures) {
+  private static HistogramSnapshot durations(Map<String, CommandStats> stats) {
     HistogramSnapshot.Builder histogram =
         HistogramSnapshot.builder()
             .name("rondo_command_duration_seconds")
             .help("How long commands took.");
-    figures.forEach(
+    stats.forEach(
         (command, figure) ->
             histogram.dataPoint(
                 HistogramDataPointSnapshot.builder()
@@ -81,9 +81,9 @@ final class CommandCollector implements MultiCollector {
   }
 
   private static <T> CounterSnapshot counter(
-      String name, String help, String label, Map<String, T> figures, ToDoubleFunction<T> value) {
+      String name, String help, String label, Map<String, T> stats, ToDoubleFunction<T> value) {
     CounterSnapshot.Builder counter = CounterSnapshot.builder().name(name).help(help);
-    figures.forEach(
+    stats.forEach(
         (key, figure) ->
             counter.dataPoint(
                 CounterDataPointSnapshot.builder()

@@ -20,8 +20,8 @@ public final class CommandStatistics {
     final LongAdder failed = new LongAdder();
     final LongAdder rejected = new LongAdder();
 
-    CommandFigures figures() {
-      return new CommandFigures(failed.sum(), rejected.sum(), latency.distribution());
+    CommandStats stats() {
+      return new CommandStats(failed.sum(), rejected.sum(), latency.distribution());
     }
   }
 
@@ -50,11 +50,11 @@ public final class CommandStatistics {
     return cell == null ? cells.computeIfAbsent(name, key -> new Cell()) : cell;
   }
 
-  /** The figures of every command that was ever called, by name. */
-  public SortedMap<String, CommandFigures> figures() {
-    SortedMap<String, CommandFigures> figures = new TreeMap<>();
-    cells.forEach((name, cell) -> figures.put(name, cell.figures()));
-    return figures;
+  /** The statistics of every command that was ever called, by name. */
+  public SortedMap<String, CommandStats> stats() {
+    SortedMap<String, CommandStats> stats = new TreeMap<>();
+    cells.forEach((name, cell) -> stats.put(name, cell.stats()));
+    return stats;
   }
 
   /** The durations of some commands together. */

@@ -41,10 +41,10 @@ public final class ErrorStatistics {
   }
 
   /** How often each first word was answered, by word. */
-  public SortedMap<String, Long> figures() {
-    SortedMap<String, Long> figures = new TreeMap<>();
-    counts.forEach((prefix, counter) -> figures.put(prefix, counter.sum()));
-    return figures;
+  public SortedMap<String, Long> stats() {
+    SortedMap<String, Long> stats = new TreeMap<>();
+    counts.forEach((prefix, counter) -> stats.put(prefix, counter.sum()));
+    return stats;
   }
 
   /** Resets the counters, as CONFIG RESETSTAT does. */

@@ -1,7 +1,7 @@
 package dev.rondo.server.admin.metrics;
 
 import dev.rondo.server.acl.AccessLog.Reason;
-import dev.rondo.server.admin.metrics.NodeFigures.Database;
+import dev.rondo.server.admin.metrics.NodeStats.Database;
 import dev.rondo.server.config.Percentiles;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.store.StoreStatistics;
@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 final class InfoActivitySections {
   private InfoActivitySections() {}
 
-  static InfoSection persistence(NodeFigures figures) {
-    StoreStatistics store = figures.store();
-    NodeFigures.Saves saves = figures.saves();
+  static InfoSection persistence(NodeStats stats) {
+    StoreStatistics store = stats.store();
+    NodeStats.Saves saves = stats.saves();
     return new InfoSection("Persistence")
         .add("loading", 0)
         .add("async_loading", 0)
@@ -32,7 +32,7 @@ final class InfoActivitySections {
         .add("rdb_last_bgsave_time_sec", seconds(saves.lastTookMillis()))
         .add(
             "rdb_current_bgsave_time_sec",
-            saves.inProgress() ? seconds(figures.nowMicros() / 1000 - saves.startedMillis()) : -1)
+            saves.inProgress() ? seconds(stats.nowMicros() / 1000 - saves.startedMillis()) : -1)
         .add("rdb_saves", saves.count())
         .add("rdb_last_cow_size", 0)
         .add("rdb_last_load_keys_expired", 0)
@@ -67,12 +67,12 @@ final class InfoActivitySections {
     return millis < 0 ? -1 : millis / 1000;
   }
 
-  static InfoSection stats(NodeFigures figures) {
+  static InfoSection stats(NodeStats stats) {
     InfoSection section = new InfoSection("Stats");
-    addTraffic(section, figures.server());
-    addKeys(section, figures);
-    addTracking(section, figures);
-    ServerFigures server = figures.server();
+    addTraffic(section, stats.server());
+    addKeys(section, stats);
+    addTracking(section, stats);
+    ServerStats server = stats.server();
     return section
         .add("evicted_scripts", server.evictedScripts())
         .add("client_query_buffer_limit_disconnections", server.queryLimitDisconnections())
@@ -82,7 +82,7 @@ final class InfoActivitySections {
         .add("io_threaded_total_prefetch_entries", 0);
   }
 
-  private static void addTraffic(InfoSection section, ServerFigures server) {
+  private static void addTraffic(InfoSection section, ServerStats server) {
     section
         .add("total_connections_received", server.connectionsReceived())
         .add("total_commands_processed", server.commandsProcessed())
@@ -101,23 +101,21 @@ final class InfoActivitySections {
         .add("sync_partial_err", 0);
   }
 
-  private static void addKeys(InfoSection section, NodeFigures figures) {
+  private static void addKeys(InfoSection section, NodeStats stats) {
     section
-        .add(
-            "expired_keys",
-            figures.store().expiredRows() - figures.server().expiredKeysBeforeReset())
+        .add("expired_keys", stats.store().expiredRows() - stats.server().expiredKeysBeforeReset())
         .add("expired_stale_perc", "%.2f", 0.0)
         .add("expired_time_cap_reached_count", 0)
         .add("expire_cycle_cpu_milliseconds", 0)
-        .add("evicted_keys", figures.server().evictedKeys())
+        .add("evicted_keys", stats.server().evictedKeys())
         .add("evicted_clients", 0)
-        .add("total_eviction_exceeded_time", figures.data().exceededMillis())
-        .add("current_eviction_exceeded_time", figures.data().exceededNowMillis())
-        .add("keyspace_hits", figures.server().keyspaceHits())
-        .add("keyspace_misses", figures.server().keyspaceMisses())
-        .add("pubsub_channels", figures.clients().pubsubChannels())
-        .add("pubsub_patterns", figures.clients().pubsubPatterns())
-        .add("pubsubshard_channels", figures.clients().pubsubShardChannels())
+        .add("total_eviction_exceeded_time", stats.data().exceededMillis())
+        .add("current_eviction_exceeded_time", stats.data().exceededNowMillis())
+        .add("keyspace_hits", stats.server().keyspaceHits())
+        .add("keyspace_misses", stats.server().keyspaceMisses())
+        .add("pubsub_channels", stats.clients().pubsubChannels())
+        .add("pubsub_patterns", stats.clients().pubsubPatterns())
+        .add("pubsubshard_channels", stats.clients().pubsubShardChannels())
         .add("latest_fork_usec", 0)
         .add("total_forks", 0)
         .add("migrate_cached_sockets", 0)
@@ -130,16 +128,16 @@ final class InfoActivitySections {
         .add("current_active_defrag_time", 0);
   }
 
-  private static void addTracking(InfoSection section, NodeFigures figures) {
+  private static void addTracking(InfoSection section, NodeStats stats) {
     section
-        .add("tracking_total_keys", figures.clients().trackedKeys())
-        .add("tracking_total_items", figures.clients().trackedItems())
-        .add("tracking_total_prefixes", figures.clients().trackedPrefixes())
+        .add("tracking_total_keys", stats.clients().trackedKeys())
+        .add("tracking_total_items", stats.clients().trackedItems())
+        .add("tracking_total_prefixes", stats.clients().trackedPrefixes())
         .add("unexpected_error_replies", 0)
-        .add("total_error_replies", figures.server().errorReplies())
+        .add("total_error_replies", stats.server().errorReplies())
         .add("dump_payload_sanitizations", 0)
-        .add("total_reads_processed", figures.server().reads())
-        .add("total_writes_processed", figures.server().writes())
+        .add("total_reads_processed", stats.server().reads())
+        .add("total_writes_processed", stats.server().writes())
         .add("io_threaded_reads_processed", 0)
         .add("io_threaded_writes_processed", 0)
         .add("reply_buffer_shrinks", 0)
@@ -149,16 +147,16 @@ final class InfoActivitySections {
         .add("eventloop_duration_cmd_sum", 0)
         .add("instantaneous_eventloop_cycles_per_sec", 0)
         .add("instantaneous_eventloop_duration_usec", 0)
-        .add("acl_access_denied_auth", refused(figures, Reason.AUTH))
-        .add("acl_access_denied_cmd", refused(figures, Reason.COMMAND))
-        .add("acl_access_denied_key", refused(figures, Reason.KEY))
-        .add("acl_access_denied_channel", refused(figures, Reason.CHANNEL))
-        .add("acl_access_denied_tls_cert", refused(figures, Reason.CERTIFICATE));
+        .add("acl_access_denied_auth", refused(stats, Reason.AUTH))
+        .add("acl_access_denied_cmd", refused(stats, Reason.COMMAND))
+        .add("acl_access_denied_key", refused(stats, Reason.KEY))
+        .add("acl_access_denied_channel", refused(stats, Reason.CHANNEL))
+        .add("acl_access_denied_tls_cert", refused(stats, Reason.CERTIFICATE));
   }
 
-  static InfoSection commandStatistics(NodeFigures figures) {
+  static InfoSection commandStatistics(NodeStats stats) {
     InfoSection section = new InfoSection("Commandstats");
-    figures
+    stats
         .commands()
         .forEach(
             (name, command) ->
@@ -173,19 +171,19 @@ final class InfoActivitySections {
     return section;
   }
 
-  static InfoSection errorStatistics(NodeFigures figures) {
+  static InfoSection errorStatistics(NodeStats stats) {
     InfoSection section = new InfoSection("Errorstats");
-    figures
+    stats
         .errors()
         .forEach((prefix, count) -> section.add("errorstat_" + prefix, "count=%d", count));
     return section;
   }
 
-  static InfoSection latencyStatistics(NodeFigures figures) {
+  static InfoSection latencyStatistics(NodeStats stats) {
     InfoSection section = new InfoSection("Latencystats");
-    Percentiles percentiles = figures.percentiles();
+    Percentiles percentiles = stats.percentiles();
     if (percentiles != null) {
-      figures
+      stats
           .commands()
           .forEach(
               (name, command) -> {
@@ -211,9 +209,9 @@ final class InfoActivitySections {
         .collect(Collectors.joining(","));
   }
 
-  static InfoSection keyspace(NodeFigures figures) {
+  static InfoSection keyspace(NodeStats stats) {
     InfoSection section = new InfoSection("Keyspace");
-    for (Database database : figures.databases()) {
+    for (Database database : stats.databases()) {
       if (database.keys() > 0) {
         section.add(
             "db" + database.index(),
@@ -227,9 +225,9 @@ final class InfoActivitySections {
     return section;
   }
 
-  static InfoSection keySizes(NodeFigures figures) {
+  static InfoSection keySizes(NodeStats stats) {
     InfoSection section = new InfoSection("Keysizes");
-    for (Database database : figures.databases()) {
+    for (Database database : stats.databases()) {
       addSizes(section, database, DataType.STRING, "strings_sizes");
       addSizes(section, database, DataType.LIST, "lists_items");
       addSizes(section, database, DataType.SET, "sets_items");
@@ -255,10 +253,10 @@ final class InfoActivitySections {
     return (number >> (10 * unit)) + List.of("", "K", "M", "G", "T", "P", "E").get(unit);
   }
 
-  static InfoSection threads(NodeFigures figures) {
+  static InfoSection threads(NodeStats stats) {
     InfoSection section = new InfoSection("Threads");
-    for (int i = 0; i < figures.eventLoops().size(); i++) {
-      NodeFigures.EventLoop loop = figures.eventLoops().get(i);
+    for (int i = 0; i < stats.eventLoops().size(); i++) {
+      NodeStats.EventLoop loop = stats.eventLoops().get(i);
       section.add(
           "io_thread_" + i,
           "clients=%d,reads=%d,writes=%d",
@@ -269,7 +267,7 @@ final class InfoActivitySections {
     return section;
   }
 
-  private static long refused(NodeFigures figures, Reason reason) {
-    return figures.refusals().getOrDefault(reason, 0L);
+  private static long refused(NodeStats stats, Reason reason) {
+    return stats.refusals().getOrDefault(reason, 0L);
   }
 }

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  */
 public final class InfoReport {
   private record Section(
-      String name, boolean byDefault, Function<NodeFigures, InfoSection> renderer) {
+      String name, boolean byDefault, Function<NodeStats, InfoSection> renderer) {
     /** Whether an argument of INFO asks for this section. */
     boolean isSelectedBy(String argument) {
       return switch (argument.toLowerCase(Locale.ROOT)) {
@@ -32,7 +32,7 @@ public final class InfoReport {
           new Section("stats", true, InfoActivitySections::stats),
           new Section("replication", true, InfoSections::replication),
           new Section("cpu", true, InfoSections::cpu),
-          new Section("modules", true, figures -> new InfoSection("Modules")),
+          new Section("modules", true, stats -> new InfoSection("Modules")),
           new Section("commandstats", false, InfoActivitySections::commandStatistics),
           new Section("errorstats", true, InfoActivitySections::errorStatistics),
           new Section("latencystats", false, InfoActivitySections::latencyStatistics),
@@ -49,12 +49,12 @@ public final class InfoReport {
    * {@code everything}; none means default. Unknown names are ignored; sections come in Redis's
    * order and once.
    */
-  public static String render(NodeFigures figures, List<String> arguments) {
+  public static String render(NodeStats stats, List<String> arguments) {
     List<String> wanted = arguments.isEmpty() ? List.of("default") : arguments;
     return SECTIONS.stream()
         .filter(section -> wanted.stream().anyMatch(section::isSelectedBy))
-        .filter(section -> !section.name().equals("tls") || figures.certificates() != null)
-        .map(section -> section.renderer().apply(figures).text())
+        .filter(section -> !section.name().equals("tls") || stats.certificates() != null)
+        .map(section -> section.renderer().apply(stats).text())
         .collect(Collectors.joining("\r\n"));
   }
 }

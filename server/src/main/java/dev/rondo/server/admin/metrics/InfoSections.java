@@ -1,6 +1,6 @@
 package dev.rondo.server.admin.metrics;
 
-import dev.rondo.server.admin.metrics.NodeFigures.Node;
+import dev.rondo.server.admin.metrics.NodeStats.Node;
 import dev.rondo.server.edge.tls.TlsReport;
 import dev.rondo.storage.store.Compression;
 import java.util.stream.Collectors;
@@ -15,13 +15,13 @@ final class InfoSections {
 
   private InfoSections() {}
 
-  static InfoSection server(NodeFigures figures) {
-    Node node = figures.node();
-    long upSeconds = figures.nowMicros() / MICROS_A_SECOND - node.startedMillis() / 1000;
-    int hz = figures.limits().hz();
+  static InfoSection server(NodeStats stats) {
+    Node node = stats.node();
+    long upSeconds = stats.nowMicros() / MICROS_A_SECOND - node.startedMillis() / 1000;
+    int hz = stats.limits().hz();
     InfoSection section = new InfoSection("Server");
     section
-        .addText("redis_version", figures.limits().redisVersion())
+        .addText("redis_version", stats.limits().redisVersion())
         .addText("redis_git_sha1", "00000000")
         .add("redis_git_dirty", 0)
         .add("redis_build_id", 0)
@@ -37,12 +37,12 @@ final class InfoSections {
         .addText("process_supervised", "no")
         .addText("run_id", node.runId())
         .add("tcp_port", node.port())
-        .add("server_time_usec", figures.nowMicros())
+        .add("server_time_usec", stats.nowMicros())
         .add("uptime_in_seconds", upSeconds)
         .add("uptime_in_days", upSeconds / SECONDS_A_DAY)
         .add("hz", hz)
         .add("configured_hz", hz)
-        .add("lru_clock", figures.nowMicros() / MICROS_A_SECOND & 0xffffff)
+        .add("lru_clock", stats.nowMicros() / MICROS_A_SECOND & 0xffffff)
         .addText("executable", node.executable())
         .addText("config_file", node.configFile())
         .add("io_threads_active", node.eventLoops() > 1 ? 1 : 0);
@@ -67,22 +67,22 @@ final class InfoSections {
   }
 
   /** The fields are those of Valkey; Redis has none. */
-  static InfoSection tls(NodeFigures figures) {
+  static InfoSection tls(NodeStats stats) {
     InfoSection section = new InfoSection("TLS");
-    TlsReport certificates = figures.certificates();
+    TlsReport certificates = stats.certificates();
     if (certificates != null) {
-      addCertificate(section, "server", certificates.server(), figures);
-      addCertificate(section, "client", certificates.client(), figures);
+      addCertificate(section, "server", certificates.server(), stats);
+      addCertificate(section, "client", certificates.client(), stats);
       if (certificates.authority() != null) {
-        addCertificate(section, "ca", certificates.authority(), figures);
+        addCertificate(section, "ca", certificates.authority(), stats);
       }
     }
     return section;
   }
 
   private static void addCertificate(
-      InfoSection section, String role, TlsReport.Certificate certificate, NodeFigures figures) {
-    long nowSeconds = figures.nowMicros() / MICROS_A_SECOND;
+      InfoSection section, String role, TlsReport.Certificate certificate, NodeStats stats) {
+    long nowSeconds = stats.nowMicros() / MICROS_A_SECOND;
     section
         .addText("tls_" + role + "_cert_serial", certificate.serial())
         .add(
@@ -90,8 +90,8 @@ final class InfoSections {
             Math.max(0, certificate.expiry().getEpochSecond() - nowSeconds));
   }
 
-  static InfoSection cluster(NodeFigures figures) {
-    Node node = figures.node();
+  static InfoSection cluster(NodeStats stats) {
+    Node node = stats.node();
     InfoSection section =
         new InfoSection("Cluster").add("cluster_enabled", node.clusterEnabled() ? 1 : 0);
     return node.isMember() && !node.clusterEnabled()
@@ -99,29 +99,29 @@ final class InfoSections {
         : section;
   }
 
-  static InfoSection clients(NodeFigures figures) {
+  static InfoSection clients(NodeStats stats) {
     return new InfoSection("Clients")
-        .add("connected_clients", figures.clients().connected())
+        .add("connected_clients", stats.clients().connected())
         .add("cluster_connections", 0)
-        .add("maxclients", figures.limits().maxclients())
+        .add("maxclients", stats.limits().maxclients())
         .add("client_recent_max_input_buffer", 0)
         .add("client_recent_max_output_buffer", 0)
-        .add("blocked_clients", figures.clients().blocked())
-        .add("tracking_clients", figures.clients().tracking())
+        .add("blocked_clients", stats.clients().blocked())
+        .add("tracking_clients", stats.clients().tracking())
         .add("clients_in_timeout_table", 0)
-        .add("total_blocking_keys", figures.clients().blockingKeys())
+        .add("total_blocking_keys", stats.clients().blockingKeys())
         .add("total_blocking_keys_on_nokey", 0)
-        .add("pubsub_clients", figures.clients().subscribers())
-        .add("watching_clients", figures.clients().watching())
-        .add("total_watched_keys", figures.clients().watchedKeys());
+        .add("pubsub_clients", stats.clients().subscribers())
+        .add("watching_clients", stats.clients().watching())
+        .add("total_watched_keys", stats.clients().watchedKeys());
   }
 
-  static InfoSection memory(NodeFigures figures) {
+  static InfoSection memory(NodeStats stats) {
     InfoSection section = new InfoSection("Memory");
-    addUse(section, figures);
+    addUse(section, stats);
     addScripts(section);
-    addRatios(section, figures);
-    addCompression(section, figures.store().compression());
+    addRatios(section, stats);
+    addCompression(section, stats.store().compression());
     return section
         .add("mem_not_counted_for_evict", 0)
         .add("mem_replication_backlog", 0)
@@ -137,13 +137,13 @@ final class InfoSections {
         .add("allocator_muzzy", 0)
         .add("mem_overhead_db_hashtable_rehashing", 0)
         .add("mem_replica_full_sync_buffer", 0)
-        .add("used_memory_peak_time", peakMillis(figures) / 1000)
+        .add("used_memory_peak_time", peakMillis(stats) / 1000)
         .add("mem_cluster_slot_migration_output_buffer", 0)
         .add("mem_cluster_slot_migration_input_buffer", 0)
         .add("mem_cluster_slot_migration_input_buffer_peak", 0);
   }
 
-  private static void addCompression(InfoSection section, Compression.Figures compression) {
+  private static void addCompression(InfoSection section, Compression.Stats compression) {
     section
         .add("rondo_compression_ratio", "%.2f", compression.ratio())
         .add("rondo_compression_saved_bytes", compression.savedBytes())
@@ -152,24 +152,24 @@ final class InfoSections {
         .add("rondo_compression_rewrite_in_progress", compression.isRewriting() ? 1 : 0);
   }
 
-  private static long peakMillis(NodeFigures figures) {
-    return figures.usedMemoryBytes() > figures.server().peakMemoryBytes()
-        ? figures.nowMicros() / 1000
-        : figures.server().peakMemoryMillis();
+  private static long peakMillis(NodeStats stats) {
+    return stats.usedMemoryBytes() > stats.server().peakMemoryBytes()
+        ? stats.nowMicros() / 1000
+        : stats.server().peakMemoryMillis();
   }
 
-  private static void addUse(InfoSection section, NodeFigures figures) {
-    long used = figures.usedMemoryBytes();
-    long peak = Math.max(used, figures.server().peakMemoryBytes());
+  private static void addUse(InfoSection section, NodeStats stats) {
+    long used = stats.usedMemoryBytes();
+    long peak = Math.max(used, stats.server().peakMemoryBytes());
     long data =
-        figures.store().cacheBytes()
-            + figures.store().memtableBytes()
-            + figures.store().blockCacheBytes();
+        stats.store().cacheBytes()
+            + stats.store().memtableBytes()
+            + stats.store().blockCacheBytes();
     // alerts divide used_memory by maxmemory, which limits the stored data
-    long limited = figures.data().maxmemory() > 0 ? figures.data().bytes() : used;
+    long limited = stats.data().maxmemory() > 0 ? stats.data().bytes() : used;
     section
         .addMemory("used_memory", limited)
-        .addMemory("used_memory_rss", figures.process().residentBytes())
+        .addMemory("used_memory_rss", stats.process().residentBytes())
         .addMemory("used_memory_peak", peak)
         .add("used_memory_peak_perc", "%.2f%%", 100.0 * ratio(used, peak))
         .add("used_memory_overhead", Math.max(0, used - data))
@@ -177,9 +177,9 @@ final class InfoSections {
         .add("used_memory_dataset", Math.min(used, data))
         .add("used_memory_dataset_perc", "%.2f%%", 100.0 * ratio(Math.min(used, data), used))
         .add("allocator_allocated", used)
-        .add("allocator_active", activeBytes(figures))
-        .add("allocator_resident", figures.process().residentBytes())
-        .addMemory("total_system_memory", figures.process().machineBytes());
+        .add("allocator_active", activeBytes(stats))
+        .add("allocator_resident", stats.process().residentBytes())
+        .addMemory("total_system_memory", stats.process().machineBytes());
   }
 
   private static void addScripts(InfoSection section) {
@@ -197,15 +197,15 @@ final class InfoSections {
         .addMemory("used_memory_scripts", 0);
   }
 
-  private static void addRatios(InfoSection section, NodeFigures figures) {
-    long used = figures.usedMemoryBytes();
-    long active = activeBytes(figures);
-    long resident = figures.process().residentBytes();
+  private static void addRatios(InfoSection section, NodeStats stats) {
+    long used = stats.usedMemoryBytes();
+    long active = activeBytes(stats);
+    long resident = stats.process().residentBytes();
     section
-        .addMemory("maxmemory", figures.data().maxmemory())
-        .addText("maxmemory_policy", figures.data().maxmemoryPolicy())
-        .add("maxmemory_used", figures.data().bytes())
-        .add("maxmemory_in_force", figures.data().isLimitInForce() ? 1 : 0)
+        .addMemory("maxmemory", stats.data().maxmemory())
+        .addText("maxmemory_policy", stats.data().maxmemoryPolicy())
+        .add("maxmemory_used", stats.data().bytes())
+        .add("maxmemory_in_force", stats.data().isLimitInForce() ? 1 : 0)
         .add("allocator_frag_ratio", "%.2f", ratio(active, used))
         .add("allocator_frag_bytes", active - used)
         .add("allocator_rss_ratio", "%.2f", ratio(resident, active))
@@ -217,22 +217,22 @@ final class InfoSections {
   }
 
   /** Committed memory: the heap including its unused part, direct buffers, and RocksDB. */
-  private static long activeBytes(NodeFigures figures) {
-    return figures.process().heapCommittedBytes()
-        + figures.process().directBytes()
-        + NodeFigures.rocksBytes(figures.store());
+  private static long activeBytes(NodeStats stats) {
+    return stats.process().heapCommittedBytes()
+        + stats.process().directBytes()
+        + NodeStats.rocksBytes(stats.store());
   }
 
   private static double ratio(long part, long whole) {
     return whole == 0 ? 0 : (double) part / whole;
   }
 
-  static InfoSection replication(NodeFigures figures) {
+  static InfoSection replication(NodeStats stats) {
     return new InfoSection("Replication")
         .addText("role", "master")
         .add("connected_slaves", 0)
         .addText("master_failover_state", "no-failover")
-        .addText("master_replid", figures.node().runId())
+        .addText("master_replid", stats.node().runId())
         .addText("master_replid2", "0".repeat(40))
         .add("master_repl_offset", 0)
         .add("second_repl_offset", -1)
@@ -242,10 +242,10 @@ final class InfoSections {
         .add("repl_backlog_histlen", 0);
   }
 
-  static InfoSection cpu(NodeFigures figures) {
+  static InfoSection cpu(NodeStats stats) {
     return new InfoSection("CPU")
-        .add("used_cpu_sys", "%.6f", figures.process().systemCpuSeconds())
-        .add("used_cpu_user", "%.6f", figures.process().userCpuSeconds())
+        .add("used_cpu_sys", "%.6f", stats.process().systemCpuSeconds())
+        .add("used_cpu_user", "%.6f", stats.process().userCpuSeconds())
         .add("used_cpu_sys_children", "%.6f", 0.0)
         .add("used_cpu_user_children", "%.6f", 0.0)
         .add("used_cpu_sys_main_thread", "%.6f", 0.0)

@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a recent sample of each database for INFO, because exact figures would cost every write.
+ * Keeps a recent sample of each database for INFO, because exact statistics would cost every write.
  * One database is read at a time, and pauses keep the work below 0.5% of a thread. Thread-safe.
  */
 public final class KeySampler {

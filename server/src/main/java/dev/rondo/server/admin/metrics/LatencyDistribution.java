@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * An immutable snapshot of a {@link LatencyHistogram}. It is a separate class so that all figures
- * of a report come from the same counts while recording continues.
+ * An immutable snapshot of a {@link LatencyHistogram}. It is a separate class so that all
+ * statistics of a report come from the same counts while recording continues.
  */
 public final class LatencyDistribution {
   /** Durations shorter than 2^7 ns share a bucket. */

@@ -18,7 +18,7 @@ public final class LoadMetrics {
   private LoadMetrics() {}
 
   /**
-   * Where the figures come from.
+   * Where the statistics come from.
    *
    * @param capacity how much of the node is used now
    * @param liveNodes how many nodes the cluster has that can be reached; 1 for a node alone

@@ -18,7 +18,7 @@ public final class NodeIdentity {
    *
    * @param actor the node's id in vector clocks
    */
-  public static NodeFigures.Node of(
+  public static NodeStats.Node of(
       Config config,
       @Nullable InetSocketAddress address,
       int eventLoops,
@@ -26,7 +26,7 @@ public final class NodeIdentity {
       long actor) {
     ProcessHandle process = ProcessHandle.current();
     Path file = config.file();
-    return new NodeFigures.Node(
+    return new NodeStats.Node(
         Version.TEXT,
         "%s %s %s"
             .formatted(

@@ -1,6 +1,6 @@
 package dev.rondo.server.admin.metrics;
 
-import dev.rondo.server.admin.metrics.NodeFigures.Clients;
+import dev.rondo.server.admin.metrics.NodeStats.Clients;
 import dev.rondo.storage.store.StoreStatistics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -18,17 +18,17 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /**
- * A node's figures as Micrometer meters, and as Prometheus's text. Meters read the figures when
- * they are scraped; nothing is counted twice. Other parts of the node may put meters of their own
- * into {@link #registry}.
+ * A node's statistics as Micrometer meters, and as Prometheus's text. Meters read the statistics
+ * when they are scraped; nothing is counted twice. Other parts of the node may put meters of their
+ * own into {@link #registry}.
  */
 public final class NodeMetrics implements AutoCloseable {
   /**
-   * Where the figures come from.
+   * Where the statistics come from.
    *
    * @param server the node's counters
-   * @param commands figures by command
-   * @param errors figures by error
+   * @param commands statistics by command
+   * @param errors statistics by error
    * @param store asks the store; called once a scrape
    * @param clients counts the clients
    */
@@ -79,32 +79,24 @@ public final class NodeMetrics implements AutoCloseable {
 
   private void bindServer(ServerStatistics statistics) {
     counter(
-        "connections.received",
-        "Clients accepted.",
-        statistics,
-        ServerFigures::connectionsReceived);
+        "connections.received", "Clients accepted.", statistics, ServerStats::connectionsReceived);
     counter(
-        "connections.rejected",
-        "Clients rejected.",
-        statistics,
-        ServerFigures::connectionsRejected);
-    counter(
-        "commands.processed", "Commands that ran.", statistics, ServerFigures::commandsProcessed);
-    counter("net.input.bytes", "Bytes read from clients.", statistics, ServerFigures::inputBytes);
-    counter(
-        "net.output.bytes", "Bytes written to clients.", statistics, ServerFigures::outputBytes);
-    counter("keyspace.hits", "Keys that reads found.", statistics, ServerFigures::keyspaceHits);
+        "connections.rejected", "Clients rejected.", statistics, ServerStats::connectionsRejected);
+    counter("commands.processed", "Commands that ran.", statistics, ServerStats::commandsProcessed);
+    counter("net.input.bytes", "Bytes read from clients.", statistics, ServerStats::inputBytes);
+    counter("net.output.bytes", "Bytes written to clients.", statistics, ServerStats::outputBytes);
+    counter("keyspace.hits", "Keys that reads found.", statistics, ServerStats::keyspaceHits);
     counter(
         "keyspace.misses",
         "Keys that reads did not find.",
         statistics,
-        ServerFigures::keyspaceMisses);
+        ServerStats::keyspaceMisses);
     counter(
         "evicted.keys",
         "Keys deleted to keep stored data within its limits.",
         statistics,
-        ServerFigures::evictedKeys);
-    Gauge.builder("rondo.memory.peak.bytes", statistics, s -> s.figures().peakMemoryBytes())
+        ServerStats::evictedKeys);
+    Gauge.builder("rondo.memory.peak.bytes", statistics, s -> s.stats().peakMemoryBytes())
         .description("Peak memory usage.")
         .register(registry);
   }
@@ -113,8 +105,8 @@ public final class NodeMetrics implements AutoCloseable {
       String name,
       String description,
       ServerStatistics statistics,
-      ToDoubleFunction<ServerFigures> value) {
-    FunctionCounter.builder("rondo." + name, statistics, s -> value.applyAsDouble(s.figures()))
+      ToDoubleFunction<ServerStats> value) {
+    FunctionCounter.builder("rondo." + name, statistics, s -> value.applyAsDouble(s.stats()))
         .description(description)
         .register(registry);
   }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Reads the process's figures from the Java runtime and, on Linux, from /proc. Where /proc is
+ * Reads the process's statistics from the Java runtime and, on Linux, from /proc. Where /proc is
  * missing, the resident set is 0 and all CPU time counts as user time. Any thread may call it; a
  * call reads two small files.
  */
@@ -58,10 +58,10 @@ public final class ProcessProbe {
         : Long.MAX_VALUE;
   }
 
-  /** The current figures. */
-  public ProcessFigures figures() {
+  /** The current statistics. */
+  public ProcessStats stats() {
     double[] cpu = cpuSeconds();
-    return new ProcessFigures(
+    return new ProcessStats(
         memory.getHeapMemoryUsage().getUsed(),
         memory.getHeapMemoryUsage().getCommitted(),
         memory.getHeapMemoryUsage().getMax(),

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How fast a total grows, as Redis's instantaneous figures: the average over the last {@value
+ * How fast a total grows, as Redis's instantaneous statistics: the average over the last {@value
  * #SAMPLES} samples. Thread-safe.
  */
 final class RateSampler {

@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/** Figures of anti-entropy as meters. */
+/** Statistics of anti-entropy as meters. */
 public final class RepairMeters {
   private final MeterRegistry registry;
   private final Supplier<RepairStatus> status;

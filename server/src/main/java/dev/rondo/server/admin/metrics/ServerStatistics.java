@@ -149,7 +149,7 @@ public final class ServerStatistics {
     overOutputLimit.increment();
   }
 
-  /** Takes a sample for the peak of memory, see {@link NodeFigures#usedMemoryBytes}. */
+  /** Takes a sample for the peak of memory, see {@link NodeStats#usedMemoryBytes}. */
   public synchronized void sampleMemory(long usedBytes, long nowMillis) {
     if (usedBytes > peakMemory.bytes()) {
       peakMemory = new Peak(usedBytes, nowMillis);
@@ -164,10 +164,10 @@ public final class ServerStatistics {
     outputRate.sample(outputBytes.total(), now);
   }
 
-  /** The current figures. */
-  public ServerFigures figures() {
+  /** The current statistics. */
+  public ServerStats stats() {
     Peak peak = peakMemory;
-    return new ServerFigures(
+    return new ServerStats(
         connected.sinceReset(),
         rejected.sinceReset(),
         commands.sinceReset(),

@@ -4,8 +4,8 @@
  * <p>Event loops write to {@link dev.rondo.server.admin.metrics.ServerStatistics}, {@link
  * dev.rondo.server.admin.metrics.CommandStatistics} and {@link
  * dev.rondo.server.admin.metrics.ErrorStatistics}, which take no locks. Readers take immutable
- * figures: {@link dev.rondo.server.admin.metrics.InfoReport} writes {@link
- * dev.rondo.server.admin.metrics.NodeFigures} as INFO, {@link
+ * statistics: {@link dev.rondo.server.admin.metrics.InfoReport} writes {@link
+ * dev.rondo.server.admin.metrics.NodeStats} as INFO, {@link
  * dev.rondo.server.admin.metrics.NodeMetrics} publishes them through Micrometer, and {@link
  * dev.rondo.server.admin.metrics.AdminServer} serves that over HTTP.
  *

@@ -74,7 +74,7 @@ public final class LoadHistory {
     StoreStatistics statistics = store.statistics();
     return new Totals(
         metrics.commands().latency(name -> !MAINTENANCE.matcher(name).matches()),
-        metrics.server().figures().errorReplies(),
+        metrics.server().stats().errorReplies(),
         statistics.cacheHits() + statistics.cacheMisses(),
         store.diskReads(),
         statistics.diskBytes());

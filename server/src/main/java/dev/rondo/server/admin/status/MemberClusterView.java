@@ -27,7 +27,7 @@ import dev.rondo.server.routing.peer.DoctorQuestion;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.store.HintStore;
-import dev.rondo.storage.version.Mark;
+import dev.rondo.storage.version.WriteIntent;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -295,11 +295,11 @@ public final class MemberClusterView implements ClusterView {
     if (stuck == null) {
       return null;
     }
-    Mark mark = stuck.mark();
+    WriteIntent intent = stuck.intent();
     return new Facts.OpenTransaction(
-        "%x-%x".formatted(mark.time(), mark.origin()),
-        mark.ledgerSlot(),
-        node.hybridTime().millisSince(mark.time()),
+        "%x-%x".formatted(intent.time(), intent.origin()),
+        intent.recordSlot(),
+        node.hybridTime().millisSince(intent.time()),
         stuck.reason());
   }
 

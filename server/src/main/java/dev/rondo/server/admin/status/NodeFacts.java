@@ -12,7 +12,7 @@ import dev.rondo.server.admin.doctor.Facts;
 import dev.rondo.server.admin.doctor.FlushReport;
 import dev.rondo.server.admin.doctor.History;
 import dev.rondo.server.admin.limits.MaxMemoryConfig;
-import dev.rondo.server.admin.metrics.NodeFigures;
+import dev.rondo.server.admin.metrics.NodeStats;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MemoryPlan;
@@ -155,11 +155,11 @@ public final class NodeFacts implements Supplier<Facts> {
   }
 
   private Facts.Memory memory() {
-    NodeFigures.StoredData data = parts.dataLimits().figures();
+    NodeStats.StoredData data = parts.dataLimits().stats();
     MemoryPlan plan = parts.memory();
     MaxMemory limits = parts.dataLimits().maxMemory();
     boolean refuses = data.isLimitInForce() && !limits.mayEvictAny();
-    double ratio = store.compression().figures().overallRatio(data.bytes());
+    double ratio = store.compression().stats().overallRatio(data.bytes());
     return new Facts.Memory(
         data.bytes(),
         (long) (plan.rowBytes() * ratio) + plan.blockCacheBytes(),

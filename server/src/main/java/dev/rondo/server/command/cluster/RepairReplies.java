@@ -19,7 +19,7 @@ final class RepairReplies {
   static void run(Invocation call, RepairControl repair) {
     Arguments in = new Arguments(call.arguments(), 2);
     if (!in.hasNext()) {
-      call.reply(figures(repair.status().get()));
+      call.reply(stats(repair.status().get()));
       return;
     }
     Arguments.require(in.remaining() == 1);
@@ -32,25 +32,25 @@ final class RepairReplies {
   }
 
   /** A map of numbers; times in milliseconds. */
-  static Reply figures(RepairStatus status) {
-    Map<String, Long> figures = new LinkedHashMap<>();
-    figures.put("pressed", status.urgent() ? 1L : 0L);
-    figures.put("under-way", status.underWay() ? 1L : 0L);
-    figures.put("slots-done", (long) status.slotsDone());
-    figures.put("slots", (long) status.slots());
-    figures.put("remaining-millis", status.remainingMillis());
-    figures.put("passes", status.passes());
-    figures.put("last-pass", status.lastPassMillis());
-    figures.put("oldest-compared", status.oldestMillis());
-    figures.put("incomplete-slots", (long) status.incomplete());
-    figures.put("differences", status.differences());
-    figures.put("mended", status.repaired());
-    figures.put("failures", status.failures());
-    figures.put("bytes", status.bytes());
-    figures.put("purged", status.purged());
+  static Reply stats(RepairStatus status) {
+    Map<String, Long> stats = new LinkedHashMap<>();
+    stats.put("pressed", status.urgent() ? 1L : 0L);
+    stats.put("under-way", status.underWay() ? 1L : 0L);
+    stats.put("slots-done", (long) status.slotsDone());
+    stats.put("slots", (long) status.slots());
+    stats.put("remaining-millis", status.remainingMillis());
+    stats.put("passes", status.passes());
+    stats.put("last-pass", status.lastPassMillis());
+    stats.put("oldest-compared", status.oldestMillis());
+    stats.put("incomplete-slots", (long) status.incomplete());
+    stats.put("differences", status.differences());
+    stats.put("mended", status.repaired());
+    stats.put("failures", status.failures());
+    stats.put("bytes", status.bytes());
+    stats.put("purged", status.purged());
     return out -> {
-      out.map(figures.size());
-      figures.forEach(
+      out.map(stats.size());
+      stats.forEach(
           (name, value) -> {
             out.bulk(name);
             out.integer(value);

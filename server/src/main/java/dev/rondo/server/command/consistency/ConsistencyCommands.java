@@ -12,7 +12,7 @@ import static dev.rondo.server.command.table.CommandGroup.RONDO;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.dispatch.Verdict;
+import dev.rondo.server.command.dispatch.RequestOutcome;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.config.consistency.ConsistencyChoice;
 import dev.rondo.server.config.consistency.ConsistencyPolicy;
@@ -74,8 +74,8 @@ public final class ConsistencyCommands {
     if (spec == call.spec()) {
       throw new CommandException("ERR AT cannot be nested");
     }
-    Verdict verdict = call.dispatchAs(command, asked);
-    if (verdict == Verdict.HELD_BACK) {
+    RequestOutcome verdict = call.dispatchAs(command, asked);
+    if (verdict == RequestOutcome.HELD_BACK) {
       throw new CommandException("BUSY commands are held back by CLIENT PAUSE, try again later");
     }
   }

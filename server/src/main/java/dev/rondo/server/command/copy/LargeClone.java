@@ -1,6 +1,6 @@
 package dev.rondo.server.command.copy;
 
-import dev.rondo.cluster.keyspace.Claims;
+import dev.rondo.cluster.keyspace.KeyLocks;
 import dev.rondo.cluster.keyspace.NewCollection;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.server.command.CommandException;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class LargeClone {
 
   /**
-   * Only a script that had claimed a key, or a change of the whole database makes an attempt fail.
+   * Only a script that had locked a key, or a change of the whole database makes an attempt fail.
    */
   private static final int MAX_ATTEMPTS = 10;
 
@@ -36,10 +36,10 @@ final class LargeClone {
 
   /** Returns whether the target was written. */
   boolean run() {
-    try (Claims.Claim claim = call.keyspace().openClaim()) {
+    try (KeyLocks.KeyLock lock = call.keyspace().openLock()) {
       for (int i = 0; i < MAX_ATTEMPTS; i++) {
-        claim.add(transfer.keys());
-        Optional<Boolean> written = attempt(claim);
+        lock.add(transfer.keys());
+        Optional<Boolean> written = attempt(lock);
         if (written.isPresent()) {
           return written.get();
         }
@@ -48,12 +48,12 @@ final class LargeClone {
     }
   }
 
-  private Optional<Boolean> attempt(Claims.Claim claim) {
+  private Optional<Boolean> attempt(KeyLocks.KeyLock lock) {
     try (StoreTransaction.Held held =
         Steps.read(call, transfer.keys(), view -> view.hold(transfer.source()))) {
       Entry source = held.entry();
       if (source == null || !transfer.isLarge(source, call.largeValues())) {
-        return finish(claim, view -> transfer.runIfQuick(view, call.largeValues()));
+        return finish(lock, view -> transfer.runIfQuick(view, call.largeValues()));
       }
       try (NewCollection collection =
           call.keyspace().newCollection(transfer.target(), source.type())) {
@@ -64,7 +64,7 @@ final class LargeClone {
         }
         Entry clone = collection.finish().orElseThrow();
         return finish(
-            claim,
+            lock,
             view ->
                 isSame(source, view.read(transfer.source()))
                     ? Optional.of(transfer.run(view, clone))
@@ -79,7 +79,7 @@ final class LargeClone {
         && now.clock().equals(cloned.clock());
   }
 
-  private Optional<Boolean> finish(Claims.Claim claim, Transaction<Optional<Boolean>> work) {
-    return Steps.transact(call, transfer.keys(), work.under(claim));
+  private Optional<Boolean> finish(KeyLocks.KeyLock lock, Transaction<Optional<Boolean>> work) {
+    return Steps.transact(call, transfer.keys(), work.under(lock));
   }
 }

@@ -40,7 +40,8 @@ public interface CommandContext {
    *
    * @param asked the consistency that the request specifies
    */
-  Verdict dispatch(Session session, Command command, ConsistencyChoice asked, ReplyTarget target);
+  RequestOutcome dispatch(
+      Session session, Command command, ConsistencyChoice asked, ReplyTarget target);
 
   /**
    * Runs a checked command on the given keyspace; EXEC passes that of its transaction. An exception

@@ -118,12 +118,12 @@ public final class Dispatcher implements CommandContext {
   }
 
   /** Dispatches a request that specifies no consistency. */
-  public Verdict dispatch(Session session, Command command, ReplyTarget target) {
+  public RequestOutcome dispatch(Session session, Command command, ReplyTarget target) {
     return dispatch(session, command, ConsistencyChoice.NONE, target);
   }
 
   @Override
-  public Verdict dispatch(
+  public RequestOutcome dispatch(
       Session session, Command command, ConsistencyChoice asked, ReplyTarget target) {
     return dispatch(session, command, asked, target, null);
   }
@@ -133,7 +133,7 @@ public final class Dispatcher implements CommandContext {
    *
    * @param queue takes the request if it passes the checks; null to run it at once
    */
-  public Verdict dispatch(
+  public RequestOutcome dispatch(
       Session session,
       Command command,
       ConsistencyChoice asked,
@@ -142,7 +142,7 @@ public final class Dispatcher implements CommandContext {
     CommandSpec spec = command.spec();
     byte[][] arguments = command.arguments();
     if (!command.isKnown() && checks.closeIfHttp(session, command)) {
-      return Verdict.ACCEPTED;
+      return RequestOutcome.ACCEPTED;
     }
     if (!command.isKnown()) {
       return refuse(session, null, UnknownCommand.reply(table, arguments), target);
@@ -154,7 +154,7 @@ public final class Dispatcher implements CommandContext {
     }
     TransactionState transaction = session.multi().transaction();
     if (checks.isHeldBack(session, command, routes())) {
-      return Verdict.HELD_BACK;
+      return RequestOutcome.HELD_BACK;
     }
     if (transaction != null && !spec.is(CONTROLS_TRANSACTION)) {
       // in a cluster the node that runs the transaction decides
@@ -167,7 +167,7 @@ public final class Dispatcher implements CommandContext {
       track(session, command);
     }
     start(session, command, asked.orElse(session.levels().ownConsistency()), target, queue);
-    return Verdict.ACCEPTED;
+    return RequestOutcome.ACCEPTED;
   }
 
   /**
@@ -311,7 +311,7 @@ public final class Dispatcher implements CommandContext {
     }
   }
 
-  private Verdict queue(
+  private RequestOutcome queue(
       Session session, TransactionState transaction, Command command, ReplyTarget target) {
     if (!transaction.isAborted()
         && !session.connection().holdQueued(TransactionState.memoryOf(command.arguments()))) {
@@ -324,10 +324,10 @@ public final class Dispatcher implements CommandContext {
     transaction.add(command.arguments(), command.mayWrite());
     session.multi().transactionChanged();
     target.deliver(out -> out.simple("QUEUED"));
-    return Verdict.ACCEPTED;
+    return RequestOutcome.ACCEPTED;
   }
 
-  private Verdict refuse(
+  private RequestOutcome refuse(
       Session session, @Nullable CommandSpec spec, String error, ReplyTarget target) {
     TransactionState transaction = session.multi().transaction();
     if (transaction != null) {
@@ -342,6 +342,6 @@ public final class Dispatcher implements CommandContext {
     byte[] reply = Bytes.of(replyText);
     reports.rejected(spec, replyText);
     target.deliverFailure(new CommandException(replyText), out -> out.error(reply));
-    return Verdict.ACCEPTED;
+    return RequestOutcome.ACCEPTED;
   }
 }

@@ -78,7 +78,7 @@ public final class DumpCommands {
   private CommandSpec restoring(String name, CommandGroup group) {
     return CommandSpec.named(name, -4, group, this::restore)
         .flags(WRITE, DENYOOM)
-        .repeatableWhen(arguments -> Bytes.containsWord(arguments, 4, "REPLACE"))
+        .idempotentWhen(arguments -> Bytes.containsWord(arguments, 4, "REPLACE"))
         .largePayloadWhen(DumpCommands::isLarge)
         .categories("dangerous")
         .keys(KeySpec.one("OW", "update"))

@@ -46,7 +46,7 @@ final class LargeRestore implements AutoCloseable {
     }
     var put = (Change.PutCollection) DumpedValue.put(true, part, Entry.NO_EXPIRY).effect();
     if (part instanceof RestoredValue.StreamValue stream && !stream.entries().isEmpty()) {
-      put.edits().remove(StreamKeys.figures()); // the last part has the metadata
+      put.edits().remove(StreamKeys.metadata()); // the last part has the metadata
     }
     put.edits().forEachPut(adding(put.type()));
   }

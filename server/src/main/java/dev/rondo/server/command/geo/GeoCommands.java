@@ -34,7 +34,7 @@ public final class GeoCommands {
     return List.of(
         row("geoadd", -5, PlaceCommands::geoadd)
             .flags(WRITE, DENYOOM)
-            .repeatableWhen(args -> !Bytes.containsWord(args, 2, "NX", "XX"))
+            .idempotentWhen(args -> !Bytes.containsWord(args, 2, "NX", "XX"))
             .keys(KeySpec.one("RW", "update"))
             .complexity("O(N) with N places, whatever is written")
             .summary("Adds places to a sorted set, or moves them."),
@@ -65,7 +65,7 @@ public final class GeoCommands {
             .summary("Finds the places in a circle or a box."),
         row("geosearchstore", -8, SearchCommands.search(GeoForm.GEOSEARCHSTORE))
             .flags(WRITE, DENYOOM)
-            .repeatableWhen(args -> !Arrays.equals(args[1], args[2]))
+            .idempotentWhen(args -> !Arrays.equals(args[1], args[2]))
             .keys(KeySpec.one("OW", "update"), KeySpec.at(2, "RO", "access"))
             .since("6.2.0")
             .complexity(PER_SEARCH)

@@ -30,14 +30,14 @@ final class FieldAccessCommands {
         row("hgetex", -5, FieldAccessCommands::hgetex)
             // a time that has passed removes the fields, and a second attempt would miss their
             // values
-            .repeatableWhen(args -> !Bytes.containsWord(args, 2, "EXAT", "PXAT", "0"))
+            .idempotentWhen(args -> !Bytes.containsWord(args, 2, "EXAT", "PXAT", "0"))
             .keys(
                 KeySpec.one("RW", "access", "update")
                     .withNotes("RW and UPDATE because it changes the TTL"))
             .summary("Returns the values of fields, and sets or removes their expiry."),
         row("hsetex", -6, FieldAccessCommands::hsetex)
             .flags(CommandFlag.DENYOOM)
-            .repeatableWhen(args -> !Bytes.containsWord(args, 2, "FNX", "FXX"))
+            .idempotentWhen(args -> !Bytes.containsWord(args, 2, "FNX", "FXX"))
             .keys(KeySpec.one("RW", "update"))
             .summary("Sets fields, optionally with a condition and an expiry."));
   }

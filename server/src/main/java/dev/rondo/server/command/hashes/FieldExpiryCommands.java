@@ -49,7 +49,7 @@ final class FieldExpiryCommands {
         expiring("hpexpireat", false, 1, "Lets fields expire at a Unix time in milliseconds."),
         row("hpersist", -5, this::hpersist)
             .flags(WRITE, FAST)
-            .repeatable()
+            .idempotent()
             .keys(KeySpec.one("RW", "update"))
             .summary("Removes the expiry of fields."),
         query("hexpiretime", at -> (at + 999) / 1000)

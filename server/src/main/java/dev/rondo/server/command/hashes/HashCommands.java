@@ -74,7 +74,7 @@ public final class HashCommands {
     return List.of(
         row("hdel", -3, HashWrites::hdel)
             .flags(WRITE, FAST)
-            .repeatable()
+            .idempotent()
             .keys(KeySpec.one("RW", "delete"))
             .complexity(PER_FIELD)
             .summary("Removes fields, and with the last one the hash."),
@@ -93,7 +93,7 @@ public final class HashCommands {
     Handler handler = name.equals("hset") ? HashWrites::hset : HashWrites::hmset;
     return row(name, -4, handler)
         .flags(WRITE, DENYOOM, FAST)
-        .repeatable()
+        .idempotent()
         .keys(KeySpec.one("RW", "update"))
         .complexity(PER_FIELD);
   }

@@ -39,7 +39,7 @@ public final class HyperLogLogCommands {
     return List.of(
         row("pfadd", this::pfadd)
             .flags(WRITE, DENYOOM, FAST)
-            .repeatable()
+            .idempotent()
             .keys(KeySpec.one("RW", "insert"))
             .complexity("O(1) for each element")
             .summary("Adds elements to a HyperLogLog."),
@@ -54,7 +54,7 @@ public final class HyperLogLogCommands {
             .summary("Estimates the number of distinct elements in HyperLogLogs."),
         row("pfmerge", this::pfmerge)
             .flags(WRITE, DENYOOM)
-            .repeatable()
+            .idempotent()
             .keys(KeySpec.one("RW", "access", "insert"), KeySpec.allFrom(2, 1, "RO", "access"))
             .complexity("O(N) for N keys")
             .summary("Merges HyperLogLogs into one."));

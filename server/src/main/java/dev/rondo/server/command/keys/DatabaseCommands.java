@@ -50,7 +50,7 @@ final class DatabaseCommands {
   private static CommandSpec flush(String name, Handler handler) {
     return CommandSpec.named(name, -1, SERVER, handler)
         .flags(WRITE, WHOLE_KEYSPACE)
-        .repeatable()
+        .idempotent()
         .categories("keyspace", "dangerous")
         .tips("request_policy:all_shards", "response_policy:all_succeeded")
         .since("1.0.0");

@@ -30,7 +30,7 @@ final class ExistenceCommands {
     return List.of(
         CommandSpec.named("del", -2, GENERIC, ExistenceCommands::delete)
             .flags(WRITE)
-            .repeatable()
+            .idempotent()
             .keys(KeySpec.allFrom(1, 1, "RM", "delete"))
             .complexity("O(N) with N keys")
             .tips("request_policy:multi_shard", "response_policy:agg_sum")
@@ -38,7 +38,7 @@ final class ExistenceCommands {
             .summary("Deletes keys."),
         CommandSpec.named("unlink", -2, GENERIC, ExistenceCommands::delete)
             .flags(WRITE, FAST)
-            .repeatable()
+            .idempotent()
             .keys(KeySpec.allFrom(1, 1, "RM", "delete"))
             .complexity("O(N) with N keys")
             .tips("request_policy:multi_shard", "response_policy:agg_sum")

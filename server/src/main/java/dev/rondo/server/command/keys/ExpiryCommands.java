@@ -44,7 +44,7 @@ final class ExpiryCommands {
             .summary("Sets a key's expiry as a Unix time in milliseconds."),
         CommandSpec.named("persist", 2, GENERIC, ExpiryCommands::persist)
             .flags(WRITE, FAST)
-            .repeatable()
+            .idempotent()
             .keys(KeySpec.one("RW", "update"))
             .since("2.2.0")
             .summary("Removes a key's expiry."),
@@ -67,7 +67,7 @@ final class ExpiryCommands {
   private static CommandSpec expire(String name, ExpireTime time) {
     return CommandSpec.named(name, -3, GENERIC, call -> expire(call, time))
         .flags(WRITE, FAST)
-        .repeatableWhen(arguments -> arguments.length == 3)
+        .idempotentWhen(arguments -> arguments.length == 3)
         .keys(KeySpec.one("RW", "update"));
   }
 

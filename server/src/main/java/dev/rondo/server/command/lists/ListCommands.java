@@ -174,7 +174,7 @@ public final class ListCommands {
             .summary("Removes items that have a value."),
         row("lset", 4, ItemCommands::lset)
             .flags(WRITE, DENYOOM)
-            .repeatable()
+            .idempotent()
             .keys(KeySpec.one("RW", "update"))
             .complexity(PER_WRITE)
             .summary("Sets the item at an index."),

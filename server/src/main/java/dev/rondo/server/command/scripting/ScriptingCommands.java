@@ -160,7 +160,7 @@ public final class ScriptingCommands {
                 .summary("Returns which of the given scripts are cached."),
             row("flush", -2, this::flush)
                 .flags(NOSCRIPT, EVERYWHERE)
-                .repeatable()
+                .idempotent()
                 .tips("request_policy:all_nodes", "response_policy:all_succeeded")
                 .complexity("O(N) with N known scripts")
                 .since("2.6.0")
@@ -177,7 +177,7 @@ public final class ScriptingCommands {
             row("load", 3, eval::load)
                 .flags(NOSCRIPT, STALE, EVERYWHERE)
                 .transactionsRunBy(transactions)
-                .repeatable()
+                .idempotent()
                 .tips("request_policy:all_nodes", "response_policy:all_succeeded")
                 .complexity("O(N) with N bytes of script")
                 .since("2.6.0")

@@ -51,7 +51,7 @@ public final class SetCommands {
     return List.of(
         row("sadd", -3, MemberCommands::sadd)
             .flags(WRITE, DENYOOM, FAST)
-            .repeatable()
+            .idempotent()
             .keys(KeySpec.one("RW", "insert"))
             .complexity(PER_MEMBER)
             .summary("Adds members to a set, and returns how many are new."),
@@ -61,7 +61,7 @@ public final class SetCommands {
             .summary("Moves a member from one set to another."),
         row("srem", -3, MemberCommands::srem)
             .flags(WRITE, FAST)
-            .repeatable()
+            .idempotent()
             .keys(KeySpec.one("RW", "delete"))
             .complexity(PER_MEMBER)
             .summary("Removes members, and with the last one the set."));
@@ -158,7 +158,7 @@ public final class SetCommands {
       KeyEvent event, KeySpec target, SetAlgebra.Operation operation) {
     return row(event.name(), -3, AlgebraCommands.storing(operation, event))
         .flags(WRITE, DENYOOM)
-        .repeatableWhen(SetCommands::targetIsNoSource)
+        .idempotentWhen(SetCommands::targetIsNoSource)
         .keys(target, KeySpec.allFrom(2, 1, "RO", "access"));
   }
 

@@ -69,7 +69,7 @@ public final class SortedSetCommands {
         row("zadd", -4, ScoreCommands::zadd)
             .flags(WRITE, DENYOOM, FAST)
             .keys(UPDATE)
-            .repeatableWhen(args -> !Bytes.containsWord(args, 2, "NX", "XX", "INCR"))
+            .idempotentWhen(args -> !Bytes.containsWord(args, 2, "NX", "XX", "INCR"))
             .since("1.2.0")
             .complexity(PER_WRITE)
             .summary("Adds members to a sorted set, or gives them other scores."),
@@ -82,7 +82,7 @@ public final class SortedSetCommands {
         row("zrem", -3, ScoreCommands::zrem)
             .flags(WRITE, FAST)
             .keys(DELETE)
-            .repeatable()
+            .idempotent()
             .since("1.2.0")
             .complexity(PER_WRITE)
             .summary("Removes members from a sorted set."));
@@ -146,7 +146,7 @@ public final class SortedSetCommands {
         row("zrangestore", -5, RangeCommands::zrangestore)
             .flags(WRITE, DENYOOM)
             .keys(REPLACE, KeySpec.at(2, "RO", "access"))
-            .repeatableWhen(args -> !Arrays.equals(args[1], args[2]))
+            .idempotentWhen(args -> !Arrays.equals(args[1], args[2]))
             .since("6.2.0")
             .complexity(PER_RANGE)
             .summary("Stores the members of a range of one sorted set in another."),
@@ -198,14 +198,14 @@ public final class SortedSetCommands {
   private static List<CommandSpec> removals() {
     return List.of(
         removal("zremrangebylex", RangeCommands::zremrangebylex)
-            .repeatable()
+            .idempotent()
             .since("2.8.9")
             .summary("Removes the members of a lexicographic range."),
         removal("zremrangebyrank", RangeCommands::zremrangebyrank)
             .since("2.0.0")
             .summary("Removes the members of a range of ranks."),
         removal("zremrangebyscore", RangeCommands::zremrangebyscore)
-            .repeatable()
+            .idempotent()
             .since("1.2.0")
             .summary("Removes the members of a range of scores."));
   }
@@ -262,7 +262,7 @@ public final class SortedSetCommands {
     return row(name, -4, handler)
         .flags(WRITE, DENYOOM)
         .keys(REPLACE, numbered(2, "RO", "access"))
-        .repeatableWhen(SortedSetCommands::targetIsNoSource)
+        .idempotentWhen(SortedSetCommands::targetIsNoSource)
         .complexity(PER_COMBINATION);
   }
 

@@ -75,7 +75,7 @@ final class DeleteCommands {
 
   private static Change<List<Integer>> delete(StreamView stream, Options options) {
     StreamEdits edits = new StreamEdits(stream);
-    Removals removals = new Removals(stream, edits, options.references());
+    EntryRemovals removals = new EntryRemovals(stream, edits, options.references());
     List<Integer> answers = new ArrayList<>();
     for (StreamId id : options.parsedIds()) {
       if (!removals.release(id)) {
@@ -111,7 +111,7 @@ final class DeleteCommands {
   private static Change<List<Integer>> acknowledgeAndDelete(
       StreamView stream, GroupView group, Options options) {
     StreamEdits edits = new StreamEdits(stream);
-    Removals removals = new Removals(stream, edits, options.references());
+    EntryRemovals removals = new EntryRemovals(stream, edits, options.references());
     GroupEdits pending = removals.editsOf(group, edits);
     List<Integer> answers = new ArrayList<>();
     for (StreamId id : options.parsedIds()) {

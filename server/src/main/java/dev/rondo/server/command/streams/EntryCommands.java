@@ -9,8 +9,8 @@ import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.replies.LongReply;
 import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.server.redis.syntax.Numbers;
-import dev.rondo.storage.stream.StreamFigures;
 import dev.rondo.storage.stream.StreamId;
+import dev.rondo.storage.stream.StreamMetadata;
 import java.util.List;
 import java.util.Optional;
 
@@ -128,10 +128,10 @@ final class EntryCommands {
         }
       }
     }
-    StreamFigures asked = new StreamFigures(id, entriesAdded, maxDeletedId);
+    StreamMetadata asked = new StreamMetadata(id, entriesAdded, maxDeletedId);
     call.update(
         call.key(1),
-        (current, nowMillis) -> setFigures(StreamView.of(current), asked),
+        (current, nowMillis) -> setMetadata(StreamView.of(current), asked),
         (done, out) -> out.ok());
   }
 
@@ -140,11 +140,11 @@ final class EntryCommands {
    *
    * @param asked the new values; -1 or 0-0 means unchanged, except for the last id
    */
-  private static Change<Boolean> setFigures(StreamView stream, StreamFigures asked) {
+  private static Change<Boolean> setMetadata(StreamView stream, StreamMetadata asked) {
     if (!stream.exists()) {
       throw CommandException.noSuchKey();
     }
-    if (asked.lastId().isBefore(stream.figures().maxDeletedId())) {
+    if (asked.lastId().isBefore(stream.metadata().maxDeletedId())) {
       throw new CommandException(
           "ERR The ID specified in XSETID is smaller than current max_deleted_entry_id");
     }
@@ -158,10 +158,10 @@ final class EntryCommands {
             "ERR The entries_added specified in XSETID is smaller than the target stream length");
       }
     }
-    StreamFigures before = stream.figures();
+    StreamMetadata before = stream.metadata();
     StreamEdits edits = new StreamEdits(stream);
-    edits.putFigures(
-        new StreamFigures(
+    edits.putMetadata(
+        new StreamMetadata(
             asked.lastId(),
             asked.entriesAdded() == -1 ? before.entriesAdded() : asked.entriesAdded(),
             asked.maxDeletedId().equals(StreamId.MIN)

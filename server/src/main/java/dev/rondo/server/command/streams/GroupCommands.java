@@ -94,7 +94,7 @@ final class GroupCommands {
           }
           StreamEdits edits = new StreamEdits(stream);
           if (!stream.exists()) {
-            edits.putFigures(stream.figures());
+            edits.putMetadata(stream.metadata());
           }
           stream.keysOfGroup(name).forEach(edits.elements()::remove);
           edits.elements().put(StreamKeys.group(name), state.encode());
@@ -125,7 +125,7 @@ final class GroupCommands {
   private static StreamId idOf(
       Invocation call, StreamView stream, Function<byte[], StreamId> parser) {
     byte[] id = call.argument(4);
-    return call.argumentIs(4, "$") ? stream.figures().lastId() : parser.apply(id);
+    return call.argumentIs(4, "$") ? stream.metadata().lastId() : parser.apply(id);
   }
 
   static void destroy(Invocation call) {
@@ -142,7 +142,7 @@ final class GroupCommands {
           edits.elements().remove(StreamKeys.group(name));
           // A merge may leave a stream without metadata. Write it, so that the stream does not
           // vanish with its last group.
-          edits.putFigures(stream.figures());
+          edits.putMetadata(stream.metadata());
           edits.publish(Events.XGROUP_DESTROY);
           return edits.change(true);
         },

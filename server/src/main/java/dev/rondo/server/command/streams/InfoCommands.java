@@ -10,9 +10,9 @@ import dev.rondo.server.command.table.HelpReply;
 import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.stream.StreamConsumer;
-import dev.rondo.storage.stream.StreamFigures;
 import dev.rondo.storage.stream.StreamGroup;
 import dev.rondo.storage.stream.StreamId;
+import dev.rondo.storage.stream.StreamMetadata;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.OptionalLong;
@@ -76,7 +76,7 @@ final class InfoCommands {
 
   private static void write(StreamView stream, ReplyWriter out) {
     out.map(10);
-    writeFigures(stream, out);
+    writeMetadata(stream, out);
     out.bulk("groups");
     out.integer(stream.groupCount());
     int length = stream.length();
@@ -94,8 +94,8 @@ final class InfoCommands {
     }
   }
 
-  private static void writeFigures(StreamView stream, ReplyWriter out) {
-    StreamFigures figures = stream.figures();
+  private static void writeMetadata(StreamView stream, ReplyWriter out) {
+    StreamMetadata metadata = stream.metadata();
     int blocks = (stream.length() + BLOCK_ENTRIES - 1) / BLOCK_ENTRIES;
     out.bulk("length");
     out.integer(stream.length());
@@ -103,10 +103,10 @@ final class InfoCommands {
     out.integer(blocks);
     out.bulk("radix-tree-nodes");
     out.integer(blocks + 1L);
-    writeId("last-generated-id", figures.lastId(), out);
-    writeId("max-deleted-entry-id", figures.maxDeletedId(), out);
+    writeId("last-generated-id", metadata.lastId(), out);
+    writeId("max-deleted-entry-id", metadata.maxDeletedId(), out);
     out.bulk("entries-added");
-    out.integer(figures.entriesAdded());
+    out.integer(metadata.entriesAdded());
     writeId("recorded-first-entry-id", stream.firstId(), out);
   }
 
@@ -117,7 +117,7 @@ final class InfoCommands {
 
   private static void writeFull(StreamView stream, long count, ReplyWriter out) {
     out.map(9);
-    writeFigures(stream, out);
+    writeMetadata(stream, out);
     out.bulk("entries");
     StreamEntry.writeAll(stream.range(StreamId.MIN, StreamId.MAX, count, false), out);
     out.bulk("groups");

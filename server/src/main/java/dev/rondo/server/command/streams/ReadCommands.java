@@ -92,7 +92,7 @@ final class ReadCommands {
         // Resolve $ only once, before the client blocks.
         StreamId after =
             call.argumentIs(idAt, "$")
-                ? stream.figures().lastId()
+                ? stream.metadata().lastId()
                 : StreamIds.parse(call.argument(idAt));
         again[idAt] = after.toText();
         entries = stream.after(after, options.count());

@@ -56,14 +56,14 @@ public final class StreamCommands {
             .summary("Appends an entry, and creates the stream if necessary."),
         row("xtrim", -4, EntryCommands::xtrim)
             .flags(WRITE)
-            .repeatable()
+            .idempotent()
             .keys(DELETE)
             .tips(UNCERTAIN)
             .complexity("O(log(N)) for each entry that is cut off")
             .summary("Removes the oldest entries."),
         row("xdel", -3, EntryCommands::xdel)
             .flags(WRITE, FAST)
-            .repeatable()
+            .idempotent()
             .keys(DELETE)
             .complexity(PER_ID)
             .summary("Deletes entries by their ids."),
@@ -81,7 +81,7 @@ public final class StreamCommands {
             .summary("Acknowledges pending entries of a group, and deletes them."),
         row("xsetid", -3, EntryCommands::xsetid)
             .flags(WRITE, DENYOOM, FAST)
-            .repeatable()
+            .idempotent()
             .keys(UPDATE)
             .complexity(LOOK_UP)
             .summary("Sets the last id of a stream, for copying one."));
@@ -133,7 +133,7 @@ public final class StreamCommands {
     return List.of(
         row("xack", -4, GroupCommands::xack)
             .flags(WRITE, FAST)
-            .repeatable()
+            .idempotent()
             .keys(UPDATE)
             .complexity(PER_ID)
             .summary("Acknowledges pending entries of a group."),
@@ -169,20 +169,20 @@ public final class StreamCommands {
                 .summary("Makes a group."),
             row("xgroup|createconsumer", 5, GroupCommands::createConsumer)
                 .flags(WRITE, DENYOOM)
-                .repeatable()
+                .idempotent()
                 .keys(KeySpec.at(2, "RW", "insert"))
                 .since("6.2.0")
                 .complexity(LOOK_UP)
                 .summary("Creates a consumer in a group."),
             row("xgroup|delconsumer", 5, GroupCommands::deleteConsumer)
                 .flags(WRITE)
-                .repeatable()
+                .idempotent()
                 .keys(KeySpec.at(2, "RW", "delete"))
                 .complexity("O(log(N)) for each entry that is pending for it")
                 .summary("Removes a consumer from a group, with what is pending for it."),
             row("xgroup|destroy", 4, GroupCommands::destroy)
                 .flags(WRITE)
-                .repeatable()
+                .idempotent()
                 .keys(KeySpec.at(2, "RW", "delete"))
                 .complexity("O(log(N)) for each entry that is pending")
                 .summary("Removes a group."),
@@ -191,7 +191,7 @@ public final class StreamCommands {
                 .summary("Explains the subcommands."),
             row("xgroup|setid", -5, GroupCommands::setId)
                 .flags(WRITE)
-                .repeatable()
+                .idempotent()
                 .keys(KeySpec.at(2, "RW", "update"))
                 .complexity(LOOK_UP)
                 .summary("Sets the last delivered id of a group."))

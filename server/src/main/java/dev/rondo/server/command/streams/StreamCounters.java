@@ -1,8 +1,8 @@
 package dev.rondo.server.command.streams;
 
-import dev.rondo.storage.stream.StreamFigures;
 import dev.rondo.storage.stream.StreamGroup;
 import dev.rondo.storage.stream.StreamId;
+import dev.rondo.storage.stream.StreamMetadata;
 import java.util.OptionalLong;
 
 /**
@@ -14,12 +14,12 @@ final class StreamCounters {
 
   /** How many entries a group has not read yet; empty when that is not known. */
   static OptionalLong lag(StreamView stream, StreamGroup group) {
-    long added = stream.figures().entriesAdded();
+    long added = stream.metadata().entriesAdded();
     if (added == 0 || stream.length() == 0) {
       return OptionalLong.of(0);
     }
     if (group.lastDeliveredId().isBefore(stream.firstId())
-        && stream.figures().maxDeletedId().isBefore(stream.firstId())) {
+        && stream.metadata().maxDeletedId().isBefore(stream.firstId())) {
       return OptionalLong.of(stream.length());
     }
     if (group.entriesRead() != StreamGroup.UNKNOWN
@@ -39,7 +39,7 @@ final class StreamCounters {
         && !from.isBefore(stream.firstId())
         && !hasDeletedFrom(stream, from)) {
       read++;
-    } else if (stream.figures().entriesAdded() != 0) {
+    } else if (stream.metadata().entriesAdded() != 0) {
       read = entriesUpTo(stream, to);
     }
     return new StreamGroup(to, read);
@@ -47,34 +47,34 @@ final class StreamCounters {
 
   /** Whether an entry may be missing between an id and the end. */
   private static boolean hasDeletedFrom(StreamView stream, StreamId start) {
-    StreamId deleted = stream.figures().maxDeletedId();
+    StreamId deleted = stream.metadata().maxDeletedId();
     return stream.length() > 0 && !deleted.equals(StreamId.MIN) && !start.isAfter(deleted);
   }
 
   /** How many entries were ever added up to an id, or {@link StreamGroup#UNKNOWN}. */
   private static long entriesUpTo(StreamView stream, StreamId id) {
-    StreamFigures figures = stream.figures();
-    if (figures.entriesAdded() == 0) {
+    StreamMetadata metadata = stream.metadata();
+    if (metadata.entriesAdded() == 0) {
       return 0;
     }
-    int order = id.compareTo(figures.lastId());
+    int order = id.compareTo(metadata.lastId());
     if (stream.length() == 0 && order <= 0) {
-      return figures.entriesAdded();
+      return metadata.entriesAdded();
     }
-    if (!id.equals(StreamId.MIN) && id.isBefore(figures.maxDeletedId())) {
+    if (!id.equals(StreamId.MIN) && id.isBefore(metadata.maxDeletedId())) {
       return StreamGroup.UNKNOWN;
     }
     if (order >= 0) {
-      return order == 0 ? figures.entriesAdded() : StreamGroup.UNKNOWN;
+      return order == 0 ? metadata.entriesAdded() : StreamGroup.UNKNOWN;
     }
     StreamId first = stream.firstId();
-    StreamId deleted = figures.maxDeletedId();
+    StreamId deleted = metadata.maxDeletedId();
     if (deleted.equals(StreamId.MIN) || deleted.isBefore(first)) {
       if (id.isBefore(first)) {
-        return figures.entriesAdded() - stream.length();
+        return metadata.entriesAdded() - stream.length();
       }
       if (id.equals(first)) {
-        return figures.entriesAdded() - stream.length() + 1;
+        return metadata.entriesAdded() - stream.length() + 1;
       }
     }
     return StreamGroup.UNKNOWN;

@@ -34,7 +34,7 @@ public final class StreamDump {
                     stream.id(i),
                     StreamFields.decode(Objects.requireNonNull(stream.entry(i).stored()))));
     return new StreamValue(
-        entries, stream.figures(), stream.groups().stream().map(StreamDump::group).toList());
+        entries, stream.metadata(), stream.groups().stream().map(StreamDump::group).toList());
   }
 
   private static StreamValue.Group group(GroupView group) {
@@ -55,7 +55,7 @@ public final class StreamDump {
   /** Edits that make a stream. */
   public static ElementEdits edits(StreamValue stream) {
     ElementEdits edits = new ElementEdits();
-    edits.put(StreamKeys.figures(), stream.figures().encode());
+    edits.put(StreamKeys.metadata(), stream.metadata().encode());
     stream
         .entries()
         .forEach(

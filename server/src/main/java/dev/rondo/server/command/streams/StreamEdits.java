@@ -7,9 +7,9 @@ import dev.rondo.server.command.Events;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.stream.StreamFields;
-import dev.rondo.storage.stream.StreamFigures;
 import dev.rondo.storage.stream.StreamId;
 import dev.rondo.storage.stream.StreamKeys;
+import dev.rondo.storage.stream.StreamMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,7 @@ final class StreamEdits {
   private final StreamView stream;
   private final ElementEdits edits = new ElementEdits();
   private final List<KeyEvent> events = new ArrayList<>();
-  private StreamFigures figures;
+  private StreamMetadata metadata;
   private @Nullable StreamId added;
 
   /**
@@ -27,7 +27,7 @@ final class StreamEdits {
    */
   StreamEdits(StreamView stream) {
     this.stream = stream;
-    this.figures = stream.figures();
+    this.metadata = stream.metadata();
   }
 
   /**
@@ -38,7 +38,7 @@ final class StreamEdits {
    * @throws CommandException if the id is not above the stream's last id
    */
   StreamId add(StreamIds.@Nullable Partial asked, List<byte[]> fieldsAndValues, long nowMillis) {
-    StreamId last = figures.lastId();
+    StreamId last = metadata.lastId();
     if (last.equals(StreamId.MAX)) {
       throw new CommandException(
           "ERR The stream has exhausted the last possible ID, unable to add more items");
@@ -49,7 +49,7 @@ final class StreamEdits {
           "ERR The ID specified in XADD is equal or smaller than the target stream top item");
     }
     edits.put(StreamKeys.entry(id), StreamFields.encode(fieldsAndValues));
-    putFigures(new StreamFigures(id, figures.entriesAdded() + 1, figures.maxDeletedId()));
+    putMetadata(new StreamMetadata(id, metadata.entriesAdded() + 1, metadata.maxDeletedId()));
     added = id;
     publish(Events.XADD);
     return id;
@@ -73,7 +73,7 @@ final class StreamEdits {
     StreamId last = added;
     int length = stream.length() + (last == null ? 0 : 1);
     Trim.Ids ids = place -> last != null && place == stream.length() ? last : stream.id(place);
-    Removals removals = new Removals(stream, this, trim.references());
+    EntryRemovals removals = new EntryRemovals(stream, this, trim.references());
     int end = trim.end(length, ids);
     int removed = 0;
     for (int place = 0; place < end && trim.wantsMore(length, removed); place++) {
@@ -102,15 +102,15 @@ final class StreamEdits {
     if (!events.contains(Events.XDEL)) {
       publish(Events.XDEL);
     }
-    if (id.isAfter(figures.maxDeletedId())) {
-      putFigures(new StreamFigures(figures.lastId(), figures.entriesAdded(), id));
+    if (id.isAfter(metadata.maxDeletedId())) {
+      putMetadata(new StreamMetadata(metadata.lastId(), metadata.entriesAdded(), id));
     }
     return true;
   }
 
-  void putFigures(StreamFigures changed) {
-    figures = changed;
-    edits.put(StreamKeys.figures(), changed.encode());
+  void putMetadata(StreamMetadata changed) {
+    metadata = changed;
+    edits.put(StreamKeys.metadata(), changed.encode());
   }
 
   /** Publishes an event. */

@@ -6,10 +6,10 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
-import dev.rondo.storage.stream.StreamFigures;
 import dev.rondo.storage.stream.StreamGroup;
 import dev.rondo.storage.stream.StreamId;
 import dev.rondo.storage.stream.StreamKeys;
+import dev.rondo.storage.stream.StreamMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BinaryOperator;
@@ -58,17 +58,17 @@ final class StreamView {
     return endOfEntries - firstEntry;
   }
 
-  StreamFigures figures() {
-    byte[] key = StreamKeys.figures();
-    StreamFigures stored =
+  StreamMetadata metadata() {
+    byte[] key = StreamKeys.metadata();
+    StreamMetadata stored =
         elements == null || !elements.contains(key)
-            ? StreamFigures.NONE
+            ? StreamMetadata.NONE
             : merged(
                 elements.element(elements.indexOf(key)),
-                StreamFigures::decode,
-                StreamFigures::merge);
+                StreamMetadata::decode,
+                StreamMetadata::merge);
     StreamId highest = length() == 0 ? StreamId.MIN : id(length() - 1);
-    return new StreamFigures(
+    return new StreamMetadata(
         StreamId.max(stored.lastId(), highest),
         Math.max(stored.entriesAdded(), length()),
         stored.maxDeletedId());

@@ -58,13 +58,13 @@ public final class StringCommands {
             .summary("Returns the value of a string, and deletes the key."),
         row("getex", -2, GetCommand::getex)
             .flags(WRITE, FAST)
-            .repeatableWhen(args -> !Bytes.containsWord(args, 2, "EXAT", "PXAT"))
+            .idempotentWhen(args -> !Bytes.containsWord(args, 2, "EXAT", "PXAT"))
             .keys(READ_AND_UPDATE.withNotes("RW and UPDATE because it changes the TTL"))
             .since("6.2.0")
             .summary("Returns the value of a string, and sets or removes its expiry."),
         row("set", -3, SetCommand::set)
             .flags(WRITE, DENYOOM)
-            .repeatableWhen(
+            .idempotentWhen(
                 args -> !Bytes.containsWord(args, 3, "NX", "XX", "GET") && !compares(args))
             .keys(
                 KeySpec.one("RW", "access", "update", "variable_flags")
@@ -91,7 +91,7 @@ public final class StringCommands {
     return List.of(
         row("delex", -2, CompareCommands::delex)
             .flags(WRITE, FAST)
-            .repeatableWhen(args -> args.length == 2)
+            .idempotentWhen(args -> args.length == 2)
             .keys(KeySpec.one("RW", "delete", "variable_flags"))
             .keyFlags(args -> KeySpec.one(args.length == 2 ? "RM" : "RW", "delete"))
             .since("8.4.0")
@@ -120,14 +120,14 @@ public final class StringCommands {
             .summary("Sets a string and returns its old value."),
         row("psetex", 4, SetCommand::psetex)
             .flags(WRITE, DENYOOM)
-            .repeatable()
+            .idempotent()
             .keys(REPLACE)
             .deprecated("2.6.12", "`SET` with the `PX` argument")
             .since("2.6.0")
             .summary("Sets a string with a time to live in milliseconds."),
         row("setex", 4, SetCommand::setex)
             .flags(WRITE, DENYOOM)
-            .repeatable()
+            .idempotent()
             .keys(REPLACE)
             .deprecated("2.6.12", "`SET` with the `EX` argument")
             .since("2.0.0")
@@ -155,7 +155,7 @@ public final class StringCommands {
             .summary("Returns the values of several strings."),
         row("mset", -3, MultiKeyCommands::mset)
             .flags(WRITE, DENYOOM)
-            .repeatable()
+            .idempotent()
             .keys(KeySpec.allFrom(1, 2, "OW", "update"))
             .since("1.0.1")
             .complexity("O(N) for N keys")
@@ -163,7 +163,7 @@ public final class StringCommands {
             .summary("Sets several strings at once."),
         row("msetex", -4, MultiKeyCommands::msetex)
             .flags(WRITE, DENYOOM)
-            .repeatableWhen(args -> !Bytes.containsWord(args, 4, "NX", "XX"))
+            .idempotentWhen(args -> !Bytes.containsWord(args, 4, "NX", "XX"))
             .keys(
                 new KeySpec(
                     Set.of("OW", "update"),
@@ -210,7 +210,7 @@ public final class StringCommands {
         substring("getrange").since("2.4.0").summary("Returns a part of a string."),
         row("setrange", 4, ranges::setrange)
             .flags(WRITE, DENYOOM)
-            .repeatable()
+            .idempotent()
             .keys(KeySpec.one("RW", "update"))
             .since("2.2.0")
             .complexity("O(N) for a new value of N bytes")

@@ -78,8 +78,8 @@ public final class Command {
   }
 
   /** Whether it may be repeated when its outcome is unknown. */
-  public boolean isRepeatable() {
-    return spec.isRepeatable(arguments);
+  public boolean isIdempotent() {
+    return spec.isIdempotent(arguments);
   }
 
   /** The keys that the arguments name; must not be changed. */

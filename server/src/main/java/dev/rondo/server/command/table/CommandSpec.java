@@ -74,7 +74,7 @@ public final class CommandSpec {
   private @Nullable Function<byte[][], List<KeyUse>> movableKeys;
   private @Nullable Function<byte[][], KeySpec> actualKeys;
   private ToIntFunction<byte[][]> otherDatabase = arguments -> OWN_DATABASE_ONLY;
-  private Predicate<byte[][]> repeatable = arguments -> false;
+  private Predicate<byte[][]> idempotent = arguments -> false;
   private BiPredicate<byte[][], LargeValues> largePayload = (arguments, limits) -> false;
   private Predicate<byte[][]> mayWrite = arguments -> true;
   private @Nullable Deprecation deprecation;
@@ -217,13 +217,13 @@ public final class CommandSpec {
    * Declares a write idempotent: it may be retried when its outcome is unknown. The reply may be
    * that of the retry, so DEL may then count 0.
    */
-  public CommandSpec repeatable() {
-    return repeatableWhen(arguments -> true);
+  public CommandSpec idempotent() {
+    return idempotentWhen(arguments -> true);
   }
 
-  /** As {@link #repeatable()}, but only for calls that meet the condition. */
-  public CommandSpec repeatableWhen(Predicate<byte[][]> condition) {
-    repeatable = condition;
+  /** As {@link #idempotent()}, but only for calls that meet the condition. */
+  public CommandSpec idempotentWhen(Predicate<byte[][]> condition) {
+    idempotent = condition;
     return this;
   }
 
@@ -522,8 +522,8 @@ public final class CommandSpec {
   }
 
   /** Whether a call may be retried when its outcome is unknown. */
-  public boolean isRepeatable(byte[][] args) {
-    return !changesData() || repeatable.test(args);
+  public boolean isIdempotent(byte[][] args) {
+    return !changesData() || idempotent.test(args);
   }
 
   /** The arguments of a call as MONITOR and the slow log show them: without secrets. */

@@ -108,7 +108,7 @@ public final class QueuedTransaction {
   private final boolean changesData;
   private final boolean mayWrite;
   private final boolean runsScripts;
-  private final boolean isRepeatable;
+  private final boolean isIdempotent;
   private final boolean onlyUsesKeys;
   private final Set<Key> writtenKeys = new LinkedHashSet<>();
 
@@ -125,7 +125,7 @@ public final class QueuedTransaction {
     boolean writes = false;
     boolean scripts = false;
     boolean reads = false;
-    boolean repeatable = watched.size() == 0;
+    boolean idempotent = watched.size() == 0;
     for (Queued queued : commands) {
       List<Key> named = queued.keys(database);
       allHaveKeys &= !named.isEmpty() && queued.spec().group() != CommandGroup.PUBSUB;
@@ -138,12 +138,12 @@ public final class QueuedTransaction {
       }
       writes |= queued.command().mayWrite() && !queued.spec().publishes();
       scripts |= queued.spec().transactionRunner() != null;
-      repeatable &= queued.command().isRepeatable();
+      idempotent &= queued.command().isIdempotent();
     }
     this.changesData = changes;
     this.mayWrite = writes;
     this.runsScripts = scripts;
-    this.isRepeatable = repeatable && (writtenKeys.isEmpty() || !reads);
+    this.isIdempotent = idempotent && (writtenKeys.isEmpty() || !reads);
     this.onlyUsesKeys = allHaveKeys;
   }
 
@@ -231,8 +231,8 @@ public final class QueuedTransaction {
    * Whether it may be retried when its outcome is unknown. A read beside a write could return what
    * the first attempt has written.
    */
-  public boolean isRepeatable() {
-    return isRepeatable;
+  public boolean isIdempotent() {
+    return isIdempotent;
   }
 
   /**

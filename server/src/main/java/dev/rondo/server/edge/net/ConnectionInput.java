@@ -5,7 +5,7 @@ import dev.rondo.resp.RequestDecoder;
 import dev.rondo.resp.RequestSink;
 import dev.rondo.server.command.dispatch.Audit;
 import dev.rondo.server.command.dispatch.CheckedCommand;
-import dev.rondo.server.command.dispatch.Verdict;
+import dev.rondo.server.command.dispatch.RequestOutcome;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.StreamTarget;
 import dev.rondo.server.command.table.Command;
@@ -265,7 +265,7 @@ final class ConnectionInput implements RequestSink {
     session.nextReply();
     PendingReply reply = new PendingReply();
     if (order.dispatch(command, ConsistencyChoice.NONE, reply, replies.pending() > 0)
-        == Verdict.HELD_BACK) {
+        == RequestOutcome.HELD_BACK) {
       session.replyMode(replyMode);
       holdBack();
       return;

@@ -1,7 +1,7 @@
 package dev.rondo.server.edge.net;
 
 import dev.rondo.server.command.dispatch.Dispatcher;
-import dev.rondo.server.command.dispatch.Verdict;
+import dev.rondo.server.command.dispatch.RequestOutcome;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
@@ -110,7 +110,7 @@ public final class PipelineOrder {
    *
    * @param overlaps whether others are unanswered, which needs {@link #mayOverlap}
    */
-  public Verdict dispatch(
+  public RequestOutcome dispatch(
       Command command, ConsistencyChoice asked, ReplyTarget target, boolean overlaps) {
     executed = queueableTransaction();
     queued = null;

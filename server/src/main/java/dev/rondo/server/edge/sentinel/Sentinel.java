@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 public final class Sentinel {
   /**
    * @param losses how often a node has ceased to be a candidate
-   * @param tick counts the updates, which are {@link SentinelDuty#TICK_MILLIS} apart
+   * @param tick counts the updates, which are {@link SentinelAvailability#TICK_MILLIS} apart
    */
   record State(Masters masters, long losses, long tick) {}
 

@@ -29,7 +29,7 @@ public final class SentinelClient {
       List.of("GETNAME", "ID", "SETINFO <attribute> <value>", "SETNAME <name>");
 
   /** For so long after a move, other sentinels may still name another master. */
-  static final int DOUBT_TICKS = 10_000 / SentinelDuty.TICK_MILLIS;
+  static final int DOUBT_TICKS = 10_000 / SentinelAvailability.TICK_MILLIS;
 
   private final Sentinel sentinel;
   private final long id;
@@ -55,7 +55,7 @@ public final class SentinelClient {
 
   /** Answers a request, and returns whether the connection stays open. */
   public boolean answer(byte[][] arguments, ReplyWriter out) {
-    Request request = Request.of(arguments);
+    SentinelRequest request = SentinelRequest.of(arguments);
     String command = request.keyword(0);
     try {
       checkAllowed(command, out);
@@ -81,7 +81,7 @@ public final class SentinelClient {
     return subscriptions.any() && out.version() == RespVersion.RESP2;
   }
 
-  private void run(String command, Request request, ReplyWriter out) {
+  private void run(String command, SentinelRequest request, ReplyWriter out) {
     switch (command) {
       case "sentinel" -> sentinel(request, out);
       case "subscribe", "psubscribe" -> subscribe(command.equals("psubscribe"), request, out);
@@ -110,7 +110,7 @@ public final class SentinelClient {
 
   // The master.
 
-  private void sentinel(Request request, ReplyWriter out) {
+  private void sentinel(SentinelRequest request, ReplyWriter out) {
     switch (request.subcommand()) {
       case "get-master-addr-by-name" -> address(request, out);
       case "master" -> SentinelReplies.master(masterName(request), giveMaster(), others(), out);
@@ -145,7 +145,7 @@ public final class SentinelClient {
     }
   }
 
-  private void address(Request request, ReplyWriter out) {
+  private void address(SentinelRequest request, ReplyWriter out) {
     request.requireSubcommandSize(3);
     if (!sentinel.names().contains(new String(request.bytes(2), UTF_8))) {
       out.nilArray();
@@ -157,7 +157,7 @@ public final class SentinelClient {
     out.bulk(Integer.toString(master.port()));
   }
 
-  private String masterName(Request request) {
+  private String masterName(SentinelRequest request) {
     request.requireSubcommandSize(3);
     String asked = new String(request.bytes(2), UTF_8);
     if (!sentinel.names().contains(asked)) {
@@ -193,7 +193,7 @@ public final class SentinelClient {
   }
 
   /** The master may have changed between the client's question and its subscription. */
-  private void subscribe(boolean arePatterns, Request request, ReplyWriter out) {
+  private void subscribe(boolean arePatterns, SentinelRequest request, ReplyWriter out) {
     request.requireSize(2, Integer.MAX_VALUE);
     if (known == null) {
       remember(sentinel.state());
@@ -238,7 +238,7 @@ public final class SentinelClient {
 
   // The connection.
 
-  private void hello(Request request, ReplyWriter out) {
+  private void hello(SentinelRequest request, ReplyWriter out) {
     RespVersion version = request.size() > 1 ? version(request.word(1)) : out.version();
     String newName = name;
     int at = 2;
@@ -285,7 +285,7 @@ public final class SentinelClient {
     isLoggedIn = true;
   }
 
-  private void ping(Request request, ReplyWriter out) {
+  private void ping(SentinelRequest request, ReplyWriter out) {
     request.requireSize(1, 2);
     if (readsOnlyMessages(out)) {
       out.array(2);
@@ -298,7 +298,7 @@ public final class SentinelClient {
     }
   }
 
-  private void client(Request request, ReplyWriter out) {
+  private void client(SentinelRequest request, ReplyWriter out) {
     switch (request.subcommand()) {
       case "setname" -> {
         request.requireSubcommandSize(3);
@@ -326,7 +326,7 @@ public final class SentinelClient {
     }
   }
 
-  private void info(Request request, ReplyWriter out) {
+  private void info(SentinelRequest request, ReplyWriter out) {
     List<String> sections = new ArrayList<>();
     if (asksFor("server", request)) {
       sections.add(SentinelReplies.serverInfo(sentinel));
@@ -338,7 +338,7 @@ public final class SentinelClient {
     out.verbatim("txt", String.join("\r\n", sections));
   }
 
-  private static boolean asksFor(String section, Request request) {
+  private static boolean asksFor(String section, SentinelRequest request) {
     for (int at = 1; at < request.size(); at++) {
       if (request.keyword(at).equals(section) || ALL_SECTIONS.contains(request.keyword(at))) {
         return true;

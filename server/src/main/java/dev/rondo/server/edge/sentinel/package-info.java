@@ -4,9 +4,9 @@
  *
  * <p>{@link dev.rondo.server.edge.sentinel.Masters} chooses the node. All nodes choose the same one
  * for the same client, because some clients ask several sentinels and follow the last answer.
- * {@link dev.rondo.server.edge.sentinel.SentinelDuty} decides when this node answers and when it
- * may be named. {@link dev.rondo.server.edge.sentinel.SentinelClient} is one connection to the
- * port. The package has no threads, clocks or sockets.
+ * {@link dev.rondo.server.edge.sentinel.SentinelAvailability} decides when this node answers and
+ * when it may be named. {@link dev.rondo.server.edge.sentinel.SentinelClient} is one connection to
+ * the port. The package has no threads, clocks or sockets.
  *
  * <p>Some clients ask several sentinels and follow the last answer, so a node must not simply name
  * itself. The port is separate because clients subscribe to all its channels, and send it no

@@ -240,7 +240,7 @@ final class Evictor {
     Limits now = limits.get();
     long nowMillis = clock.millis();
     for (ScanChunk.Row row : chunk.rows()) {
-      if (row.key().isHidden() || row.entry().isMarked()) {
+      if (row.key().isHidden() || row.entry().hasIntent()) {
         continue;
       }
       EvictionPolicy policy = now.policyOf(row.key());

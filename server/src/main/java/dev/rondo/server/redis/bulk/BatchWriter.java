@@ -66,7 +66,7 @@ public final class BatchWriter {
     }
   }
 
-  private final Destination destination;
+  private final BatchTarget destination;
   private final RetryPolicy retries;
   private final Deque<Request> inFlight = new ArrayDeque<>();
   private final List<Request> failed = new ArrayList<>();
@@ -82,7 +82,7 @@ public final class BatchWriter {
   /**
    * @param destination which nothing else may use while commands are in flight
    */
-  public BatchWriter(Destination destination, RetryPolicy retries) {
+  public BatchWriter(BatchTarget destination, RetryPolicy retries) {
     this.destination = destination;
     this.retries = retries;
   }

@@ -5,9 +5,9 @@ import dev.rondo.server.redis.syntax.InvalidValueException;
 import dev.rondo.server.redis.syntax.Numbers;
 import dev.rondo.storage.stream.StreamConsumer;
 import dev.rondo.storage.stream.StreamDelivery;
-import dev.rondo.storage.stream.StreamFigures;
 import dev.rondo.storage.stream.StreamGroup;
 import dev.rondo.storage.stream.StreamId;
+import dev.rondo.storage.stream.StreamMetadata;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -89,7 +89,7 @@ final class RdbStreamReader {
     parts.accept(
         read(
             () -> {
-              parts.accept(new StreamValue(List.copyOf(entries), StreamFigures.NONE, List.of()));
+              parts.accept(new StreamValue(List.copyOf(entries), StreamMetadata.NONE, List.of()));
               entries.clear();
             }));
   }
@@ -103,15 +103,15 @@ final class RdbStreamReader {
       }
       // the number of entries, which early versions of Redis 5 counted wrong
       from.readLength();
-      StreamFigures figures = readFigures();
+      StreamMetadata metadata = readMetadata();
       List<StreamValue.Group> groups = new ArrayList<>();
       TreeMap<byte[], Boolean> names = new TreeMap<>(Arrays::compareUnsigned);
       for (long i = count(); i > 0; i--) {
-        StreamValue.Group group = readGroup(figures);
+        StreamValue.Group group = readGroup(metadata);
         require(names.put(group.name(), true) == null);
         groups.add(group);
       }
-      return new StreamValue(entries, figures, groups);
+      return new StreamValue(entries, metadata, groups);
     } catch (InvalidValueException e) {
       throw BadPayloadException.dataFormat();
     }
@@ -196,14 +196,14 @@ final class RdbStreamReader {
     }
   }
 
-  private StreamFigures readFigures() {
+  private StreamMetadata readMetadata() {
     StreamId lastId = readId();
     if (type == RdbType.STREAM_1) {
-      return new StreamFigures(lastId, length, StreamId.MIN);
+      return new StreamMetadata(lastId, length, StreamId.MIN);
     }
     StreamId unused = readId();
     StreamId maxDeletedId = readId();
-    return new StreamFigures(lastId, from.readLength(), maxDeletedId);
+    return new StreamMetadata(lastId, from.readLength(), maxDeletedId);
   }
 
   private StreamId readId() {
@@ -214,10 +214,10 @@ final class RdbStreamReader {
     return new StreamId(from.readBigEndian(Long.BYTES), from.readBigEndian(Long.BYTES));
   }
 
-  private StreamValue.Group readGroup(StreamFigures figures) {
+  private StreamValue.Group readGroup(StreamMetadata metadata) {
     byte[] name = from.readString();
     StreamId lastId = readId();
-    long entriesRead = type == RdbType.STREAM_1 ? estimate(figures, lastId) : from.readLength();
+    long entriesRead = type == RdbType.STREAM_1 ? estimate(metadata, lastId) : from.readLength();
     TreeMap<StreamId, StreamDelivery> pending = new TreeMap<>();
     for (long i = count(); i > 0; i--) {
       StreamId id = readRawId();
@@ -231,8 +231,8 @@ final class RdbStreamReader {
   }
 
   /** Estimates how many entries a group has read, assuming that none were deleted. */
-  private long estimate(StreamFigures figures, StreamId lastId) {
-    int order = lastId.compareTo(figures.lastId());
+  private long estimate(StreamMetadata metadata, StreamId lastId) {
+    int order = lastId.compareTo(metadata.lastId());
     if (order == 0 || (length == 0 && order < 0)) {
       return length;
     }

@@ -34,30 +34,30 @@ final class RdbStreamWriter {
   /**
    * The type byte and the stream.
    *
-   * @param figures whether to write it as Redis 7.0, with all metadata, or as Redis 5
+   * @param metadata whether to write it as Redis 7.0, with all metadata, or as Redis 5
    */
-  static Stream<Piece> pieces(StreamValue stream, boolean figures) {
+  static Stream<Piece> pieces(StreamValue stream, boolean metadata) {
     Piece header =
         into -> {
-          into.writeByte(figures ? RdbType.STREAM_2 : RdbType.STREAM_1);
+          into.writeByte(metadata ? RdbType.STREAM_2 : RdbType.STREAM_1);
           into.writeLength(blocks(stream.entries()).count());
         };
     return Stream.concat(
         Stream.concat(Stream.of(header), blocks(stream.entries())),
-        Stream.<Piece>of(into -> writeEnd(stream, figures, into)));
+        Stream.<Piece>of(into -> writeEnd(stream, metadata, into)));
   }
 
-  private static void writeEnd(StreamValue stream, boolean figures, RdbWriter into) {
+  private static void writeEnd(StreamValue stream, boolean metadata, RdbWriter into) {
     StreamId first = stream.entries().isEmpty() ? StreamId.MIN : stream.entries().get(0).getKey();
     into.writeLength(stream.entries().size());
-    writeId(stream.figures().lastId(), into);
-    if (figures) {
+    writeId(stream.metadata().lastId(), into);
+    if (metadata) {
       writeId(first, into);
-      writeId(stream.figures().maxDeletedId(), into);
-      into.writeLength(stream.figures().entriesAdded());
+      writeId(stream.metadata().maxDeletedId(), into);
+      into.writeLength(stream.metadata().entriesAdded());
     }
     into.writeLength(stream.groups().size());
-    stream.groups().forEach(group -> write(group, figures, into));
+    stream.groups().forEach(group -> write(group, metadata, into));
   }
 
   private static void writeId(StreamId id, RdbWriter into) {
@@ -70,10 +70,10 @@ final class RdbStreamWriter {
     into.writeBigEndian(id.sequence(), Long.BYTES);
   }
 
-  private static void write(StreamValue.Group group, boolean figures, RdbWriter into) {
+  private static void write(StreamValue.Group group, boolean metadata, RdbWriter into) {
     into.writeString(group.name());
     writeId(group.state().lastDeliveredId(), into);
-    if (figures) {
+    if (metadata) {
       into.writeLength(group.state().entriesRead());
     }
     into.writeLength(group.pending().size());

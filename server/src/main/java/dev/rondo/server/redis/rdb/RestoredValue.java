@@ -3,9 +3,9 @@ package dev.rondo.server.redis.rdb;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.stream.StreamConsumer;
 import dev.rondo.storage.stream.StreamDelivery;
-import dev.rondo.storage.stream.StreamFigures;
 import dev.rondo.storage.stream.StreamGroup;
 import dev.rondo.storage.stream.StreamId;
+import dev.rondo.storage.stream.StreamMetadata;
 import java.util.List;
 import java.util.Map;
 
@@ -64,7 +64,7 @@ public sealed interface RestoredValue {
    * @param entries in ascending order, each with alternating fields and values
    */
   record StreamValue(
-      List<Map.Entry<StreamId, List<byte[]>>> entries, StreamFigures figures, List<Group> groups)
+      List<Map.Entry<StreamId, List<byte[]>>> entries, StreamMetadata metadata, List<Group> groups)
       implements RestoredValue {
     /**
      * A consumer group.

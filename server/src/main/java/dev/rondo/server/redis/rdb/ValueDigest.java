@@ -52,9 +52,9 @@ public final class ValueDigest {
   }
 
   private static long ofStream(StreamValue stream) {
-    long digest = with(RdbType.STREAM_1, stream.figures().lastId());
-    digest = with(digest, stream.figures().entriesAdded());
-    digest = with(digest, stream.figures().maxDeletedId());
+    long digest = with(RdbType.STREAM_1, stream.metadata().lastId());
+    digest = with(digest, stream.metadata().entriesAdded());
+    digest = with(digest, stream.metadata().maxDeletedId());
     for (Map.Entry<StreamId, List<byte[]>> entry : stream.entries()) {
       digest = inOrder(with(digest, entry.getKey()), entry.getValue());
     }

@@ -17,8 +17,8 @@ public final class ForwardCodec {
 
   // Prefixes of a command or transaction.
   private static final int FOR_USER = 18;
-  private static final int REPEATED = 19;
-  private static final int REPEATABLE = 71;
+  private static final int RETRIED = 19;
+  private static final int IDEMPOTENT = 71;
 
   private static final int MAX_USER_BYTES = 1 << 20;
 
@@ -43,13 +43,13 @@ public final class ForwardCodec {
    *
    * @param since a hybrid time before an attempt that may have run
    */
-  public static byte[] repeated(ForwardRequest request, long since) {
-    return withTime(REPEATED, since, request);
+  public static byte[] retried(ForwardRequest request, long since) {
+    return withTime(RETRIED, since, request);
   }
 
   /** The same for the first attempt. */
-  public static byte[] repeatable(ForwardRequest request, long since) {
-    return withTime(REPEATABLE, since, request);
+  public static byte[] idempotent(ForwardRequest request, long since) {
+    return withTime(IDEMPOTENT, since, request);
   }
 
   private static byte[] withTime(int prefix, long since, ForwardRequest request) {
@@ -66,10 +66,10 @@ public final class ForwardCodec {
     RequestReader in = new RequestReader(bytes, limits);
     in.expectVersion(VERSION);
     int kind = in.u8();
-    boolean hasTime = kind == REPEATED || kind == REPEATABLE;
+    boolean hasTime = kind == RETRIED || kind == IDEMPOTENT;
     boolean hasPrefix = hasTime || kind == FOR_USER;
     if (hasTime) {
-      in.isRepeated = kind == REPEATED;
+      in.isRetry = kind == RETRIED;
       in.since = in.i64();
       require(in.since > 0, "a repeatable request without a time");
       kind = in.u8();
@@ -98,7 +98,7 @@ public final class ForwardCodec {
     FieldReader in = new FieldReader(request);
     try {
       int kind = in.u8() == VERSION ? in.u8() : 0;
-      if (kind == REPEATABLE) {
+      if (kind == IDEMPOTENT) {
         var unusedTime = in.i64();
         kind = in.u8();
       }

@@ -46,8 +46,8 @@ public sealed interface ForwardRequest {
    * @param clientAddress {@code host:port}, for MONITOR and the slow log
    * @param user the permissions of its scripts, see {@link ForeignAccounts#textOf}; empty if
    *     unrestricted
-   * @param since a hybrid time before the first attempt of a repeatable write; 0 for none
-   * @param isRepeated whether an earlier attempt may have run
+   * @param since a hybrid time before the first attempt of an idempotent write; 0 for none
+   * @param isRetry whether an earlier attempt may have run
    */
   record Caller(
       int database,
@@ -57,7 +57,7 @@ public sealed interface ForwardRequest {
       String clientAddress,
       String user,
       long since,
-      boolean isRepeated) {
+      boolean isRetry) {
     /** A level's index is its wire code, so new levels must be appended. */
     private static final List<Level.Named> NAMED_LEVELS =
         List.of(
@@ -137,7 +137,7 @@ public sealed interface ForwardRequest {
           in.text(),
           in.user,
           in.since,
-          in.isRepeated);
+          in.isRetry);
     }
 
     /** Passes over a caller, and returns its database. */

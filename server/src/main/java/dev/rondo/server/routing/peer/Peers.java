@@ -26,7 +26,7 @@ public final class Peers {
 
   private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
 
-  private static final int REPETITIONS_AT_ONCE = 1000;
+  private static final int RETRIES_AT_ONCE = 1000;
 
   /** Decodes an answer without contents. */
   public static final Function<byte[], Done> NOTHING = reply -> Done.DONE;
@@ -49,7 +49,7 @@ public final class Peers {
     this.scheduler = scheduler;
     this.nanoClock = nanoClock;
     this.settings = settings;
-    this.budget = new RetryBudget(settings.retryPercent(), REPETITIONS_AT_ONCE);
+    this.budget = new RetryBudget(settings.retryPercent(), RETRIES_AT_ONCE);
   }
 
   public ClusterState state() {
@@ -64,7 +64,7 @@ public final class Peers {
     return settings;
   }
 
-  /** Limits the repetitions of requests that may have run to a share of all requests. */
+  /** Limits the retries of requests that may have run to a share of all requests. */
   public RetryBudget budget() {
     return budget;
   }
@@ -98,14 +98,14 @@ public final class Peers {
     forwarder.forward(node, ForwardCodec.encode(request), Completions.attempt(done, decoder));
   }
 
-  /** As {@link #ask}, with repetitions while the answer is wanted; the request may run twice. */
+  /** As {@link #ask}, with retries while the answer is wanted; the request may run twice. */
   public <T> void insist(
       NodeId node,
       ForwardRequest request,
       Function<byte[], T> decoder,
       BooleanSupplier isWanted,
       Completion<T> done) {
-    Repetition repetition = new Repetition(this);
+    ForwardRetries retries = new ForwardRetries(this);
     new Loop(
             loop ->
                 ask(
@@ -116,7 +116,7 @@ public final class Peers {
                         done::success,
                         cause -> {
                           if (!isWanted.getAsBoolean()
-                              || !repetition.schedule(cause, true, loop::next)) {
+                              || !retries.schedule(cause, true, loop::next)) {
                             done.failure(cause);
                           }
                         })))

@@ -21,7 +21,7 @@ final class RequestReader extends FieldReader {
   // The parts of a caller that precede the request's number.
   String user = "";
   long since;
-  boolean isRepeated;
+  boolean isRetry;
 
   RequestReader(byte[] bytes, RequestLimits limits) {
     super(bytes);

@@ -3,10 +3,10 @@ package dev.rondo.server.routing.peer;
 /**
  * The settings of forwarded commands.
  *
- * @param requestTimeoutMillis how long a client's request may take, with repetitions
- * @param firstBackoffMillis the pause before the first repetition; doubled each time
+ * @param requestTimeoutMillis how long a client's request may take, with retries
+ * @param firstBackoffMillis the pause before the first retry; doubled each time
  * @param maxAttempts the most attempts of a command
- * @param retryPercent how many of a hundred forwarded commands may be repeated
+ * @param retryPercent how many of a hundred forwarded commands may be retried
  * @param maxReplyBytes the longest reply between nodes
  */
 public record RoutingSettings(
@@ -31,9 +31,9 @@ public record RoutingSettings(
     }
   }
 
-  /** How long to wait before the n-th repetition, counting from 1. */
-  long backoffMillis(int repetition) {
-    int doublings = Math.min(repetition - 1, 30);
+  /** How long to wait before the n-th retry, counting from 1. */
+  long backoffMillis(int retries) {
+    int doublings = Math.min(retries - 1, 30);
     return Math.min(firstBackoffMillis << doublings, MAX_BACKOFF_MILLIS);
   }
 }

@@ -1,7 +1,7 @@
 package dev.rondo.server.tools.bench;
 
 import dev.rondo.server.redis.reply.RedisValue;
-import dev.rondo.server.tools.client.ClientLoop;
+import dev.rondo.server.tools.client.ConnectionLoop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -74,7 +74,7 @@ public final class Bench {
     default void ended() {}
   }
 
-  private final ClientLoop loop;
+  private final ConnectionLoop loop;
   private final Workload workload;
   private final Load load;
   private final Client[] clients;
@@ -89,7 +89,7 @@ public final class Bench {
   private long maintainedNanos;
   private long lost;
 
-  public Bench(ClientLoop loop, Routes routes, Workload workload, Load load) {
+  public Bench(ConnectionLoop loop, Routes routes, Workload workload, Load load) {
     this.loop = loop;
     this.workload = workload;
     this.load = load;
@@ -138,7 +138,7 @@ public final class Bench {
   }
 
   /** Sends the load, and passes on each interval when it is complete. */
-  public Report measure(Consumer<Figures> progress, Period period) throws IOException {
+  public BenchReport measure(Consumer<IntervalStats> progress, Period period) throws IOException {
     complete(
         new Bulk(IntStream.range(0, load.clients()).mapToObj(workload::probe).iterator(), 1),
         "cannot connect: ");
@@ -147,8 +147,8 @@ public final class Bench {
     period.ended();
     Bulk readBack = new Bulk(workload.readBack(), BULK_PIPELINE);
     run(readBack);
-    Report.Writes writes =
-        new Report.Writes(
+    BenchReport.Writes writes =
+        new BenchReport.Writes(
             measurement.acknowledged, lost, workload.updatedSessions() - readBack.succeeded);
     return measurement.timeline.report(workload.isChecked() ? writes : null, measurement.errors);
   }
@@ -241,7 +241,8 @@ public final class Bench {
   }
 
   private final class Measurement extends Stage {
-    private final long beginNanos = loop.nanos() / ClientLoop.TICK_NANOS * ClientLoop.TICK_NANOS;
+    private final long beginNanos =
+        loop.nanos() / ConnectionLoop.TICK_NANOS * ConnectionLoop.TICK_NANOS;
     private final long endNanos = beginNanos + load.warmUp().plus(load.duration()).toNanos();
     private final Map<String, Long> errors = new LinkedHashMap<>();
     private final Timeline timeline;
@@ -252,7 +253,7 @@ public final class Bench {
     private long acknowledged;
     private boolean hasEnded;
 
-    Measurement(Consumer<Figures> progress, Period period) {
+    Measurement(Consumer<IntervalStats> progress, Period period) {
       this.period = period;
       timeline =
           new Timeline(beginNanos + load.warmUp().toNanos(), load.interval().toNanos(), progress);
@@ -285,7 +286,10 @@ public final class Bench {
     /** Requests are due at ticks, so that waiting for the next tick adds no latency. */
     private long nextDueNanos() {
       return beginNanos
-          + issued * (1_000_000_000 / ClientLoop.TICK_NANOS) / load.rate() * ClientLoop.TICK_NANOS;
+          + issued
+              * (1_000_000_000 / ConnectionLoop.TICK_NANOS)
+              / load.rate()
+              * ConnectionLoop.TICK_NANOS;
     }
 
     private void sendBatch(int client, long dueNanos) {

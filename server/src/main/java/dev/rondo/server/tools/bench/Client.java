@@ -2,7 +2,7 @@ package dev.rondo.server.tools.bench;
 
 import dev.rondo.server.redis.reply.RedisValue;
 import dev.rondo.server.redis.reply.ServerAddress;
-import dev.rondo.server.tools.client.ClientLoop;
+import dev.rondo.server.tools.client.ConnectionLoop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -29,7 +29,7 @@ final class Client {
   }
 
   private final int number;
-  private final ClientLoop loop;
+  private final ConnectionLoop loop;
   private final Routes routes;
   private final long timeoutNanos;
   private final Results results;
@@ -37,7 +37,7 @@ final class Client {
   private final Deque<Request> toRetry = new ArrayDeque<>();
   private String lastFailure = "";
 
-  Client(int number, ClientLoop loop, Routes routes, long timeoutNanos, Results results) {
+  Client(int number, ConnectionLoop loop, Routes routes, long timeoutNanos, Results results) {
     this.number = number;
     this.loop = loop;
     this.routes = routes;
@@ -83,9 +83,9 @@ final class Client {
     return connection;
   }
 
-  private final class Connection implements ClientLoop.Listener {
+  private final class Connection implements ConnectionLoop.Listener {
     private final ServerAddress server;
-    private final ClientLoop.Link link;
+    private final ConnectionLoop.Link link;
 
     /** In flight if the connection is ready, otherwise unsent. */
     private final Deque<Request> requests = new ArrayDeque<>();

@@ -177,11 +177,11 @@ public final class CpuMeter implements Bench.Period {
   }
 
   /** The result of a run that has ended; null if it is unknown. */
-  public @Nullable CpuUse use(Figures total, CpuUse.Traffic traffic) {
+  public @Nullable CpuCost use(IntervalStats total, CpuCost.Traffic traffic) {
     if (servers.isEmpty() || Double.isNaN(seconds) || total.requests() == 0) {
       return null;
     }
-    return new CpuUse(
+    return new CpuCost(
         servers.size(),
         Math.round(seconds * 1e9 / total.requests()),
         Math.round(total.perSecond()),

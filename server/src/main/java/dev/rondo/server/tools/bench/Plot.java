@@ -23,20 +23,20 @@ public final class Plot {
       List.of("0.1 ms", "1 ms", "10 ms", "100 ms", "1 s", "10 s", "100 s");
 
   private final StringBuilder svg = new StringBuilder();
-  private final Report report;
+  private final BenchReport report;
   private final double seconds;
 
-  private Plot(Report report) {
+  private Plot(BenchReport report) {
     this.report = report;
     this.seconds = Math.max(1, report.total().seconds());
   }
 
-  public static String svg(String title, Report report) {
+  public static String svg(String title, BenchReport report) {
     return new Plot(report).draw(title);
   }
 
   private String draw(String title) {
-    Figures total = report.total();
+    IntervalStats total = report.total();
     svg.append(
         "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 960 484' role='img' font-family='sans-serif' font-size='12'>\n");
     svg.append(
@@ -57,10 +57,10 @@ public final class Plot {
                 ? ""
                 : "; missing: " + total.missing() + "; " + report.writes()));
     axes();
-    series(2, "maximum", "#9aa4af", Figures::maxMillis);
-    series(1, "99th percentile", "#0969da", Figures::p99Millis);
-    series(0, "median", "#1a7f37", Figures::p50Millis);
-    bars(3, "later than " + Figures.LATE_MILLIS + " ms", LATE, Figures::late);
+    series(2, "maximum", "#9aa4af", IntervalStats::maxMillis);
+    series(1, "99th percentile", "#0969da", IntervalStats::p99Millis);
+    series(0, "median", "#1a7f37", IntervalStats::p50Millis);
+    bars(3, "later than " + IntervalStats.LATE_MILLIS + " ms", LATE, IntervalStats::late);
     bars(4, "failed or missing", FAILED, interval -> interval.errors() + interval.missing());
     phases();
     return svg.append("</svg>\n").toString();
@@ -86,10 +86,11 @@ public final class Plot {
     text(LEFT - 8, y + 4, "text-anchor='end'", label);
   }
 
-  private void series(int place, String name, String colour, ToDoubleFunction<Figures> millis) {
+  private void series(
+      int place, String name, String colour, ToDoubleFunction<IntervalStats> millis) {
     StringBuilder line = new StringBuilder();
     boolean continues = false;
-    for (Figures interval : report.intervals()) {
+    for (IntervalStats interval : report.intervals()) {
       if (interval.requests() > 0) {
         line.append(continues ? "L" : "M")
             .append(point(middle(interval), y(millis.applyAsDouble(interval))))
@@ -105,8 +106,8 @@ public final class Plot {
   }
 
   /** A single failure must be visible, so bars have a minimum size. */
-  private void bars(int place, String name, String colour, ToLongFunction<Figures> count) {
-    for (Figures interval : report.intervals()) {
+  private void bars(int place, String name, String colour, ToLongFunction<IntervalStats> count) {
+    for (IntervalStats interval : report.intervals()) {
       if (count.applyAsLong(interval) > 0) {
         double height =
             Math.max(
@@ -128,7 +129,7 @@ public final class Plot {
 
   private void phases() {
     for (int i = 0; i < report.phases().size(); i++) {
-      Figures phase = report.phases().get(i);
+      IntervalStats phase = report.phases().get(i);
       double x = x(phase.startSeconds());
       int y = TOP - 34 + 14 * (i % 3);
       boolean isNearEdge = x + 7 * phase.name().length() > RIGHT;
@@ -137,7 +138,7 @@ public final class Plot {
     }
   }
 
-  private double middle(Figures interval) {
+  private double middle(IntervalStats interval) {
     return x(interval.startSeconds() + interval.seconds() / 2);
   }
 

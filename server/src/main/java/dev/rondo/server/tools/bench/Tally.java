@@ -34,7 +34,7 @@ final class Tally {
     histogram[bucketOf((int) Math.min(Integer.MAX_VALUE, micros))]++;
     ended++;
     maxMicros = Math.max(maxMicros, micros);
-    late += failed || micros > Figures.LATE_MILLIS * 1000L ? 1 : 0;
+    late += failed || micros > IntervalStats.LATE_MILLIS * 1000L ? 1 : 0;
     errors += failed ? 1 : 0;
     missing += isMissing ? 1 : 0;
     lost += lostWrites;
@@ -60,8 +60,8 @@ final class Tally {
     return Math.min(highest, maxMicros) / 1e3;
   }
 
-  Figures figures(long originNanos) {
-    return new Figures(
+  IntervalStats stats(long originNanos) {
+    return new IntervalStats(
         name,
         (startNanos - originNanos) / 1e9,
         (endNanos - startNanos) / 1e9,

@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class Timeline {
   private final long intervalNanos;
-  private final Consumer<Figures> progress;
+  private final Consumer<IntervalStats> progress;
   private final Tally total;
   private final Deque<Tally> open = new ArrayDeque<>();
   private final Deque<Tally> phases = new ArrayDeque<>();
-  private final List<Figures> intervals = new ArrayList<>();
+  private final List<IntervalStats> intervals = new ArrayList<>();
   private List<Tally> current = List.of();
 
-  Timeline(long startNanos, long intervalNanos, Consumer<Figures> progress) {
+  Timeline(long startNanos, long intervalNanos, Consumer<IntervalStats> progress) {
     this.intervalNanos = intervalNanos;
     this.progress = progress;
     this.total = new Tally("total", startNanos);
@@ -66,18 +66,18 @@ final class Timeline {
 
   void reportComplete() {
     while (!open.isEmpty() && open.element().isComplete()) {
-      Figures figures = open.remove().figures(total.startNanos);
-      intervals.add(figures);
-      progress.accept(figures);
+      IntervalStats stats = open.remove().stats(total.startNanos);
+      intervals.add(stats);
+      progress.accept(stats);
     }
   }
 
-  Report report(Report.@Nullable Writes writes, Map<String, Long> errors) {
-    return new Report(
-        total.figures(total.startNanos),
+  BenchReport report(BenchReport.@Nullable Writes writes, Map<String, Long> errors) {
+    return new BenchReport(
+        total.stats(total.startNanos),
         writes,
         errors,
-        phases.stream().map(phase -> phase.figures(total.startNanos)).toList(),
+        phases.stream().map(phase -> phase.stats(total.startNanos)).toList(),
         intervals,
         null);
   }

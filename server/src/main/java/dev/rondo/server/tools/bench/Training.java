@@ -1,7 +1,7 @@
 package dev.rondo.server.tools.bench;
 
 import dev.rondo.server.redis.reply.ServerAddress;
-import dev.rondo.server.tools.client.NettyClientLoop;
+import dev.rondo.server.tools.client.NettyConnectionLoop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -95,7 +95,7 @@ public final class Training {
   }
 
   private void fill(Workload workload) {
-    try (NettyClientLoop loop = new NettyClientLoop()) {
+    try (NettyConnectionLoop loop = new NettyConnectionLoop()) {
       new Bench(loop, routes(), workload, Bench.Load.of(CLIENTS, CLIENTS, 0, Duration.ZERO)).fill();
     } catch (IOException e) {
       log.accept("continuing with less data: " + e.getMessage());
@@ -105,7 +105,7 @@ public final class Training {
   @SuppressWarnings("try") // the subscribers only need to exist
   private void send(Workload workload, int connections, int rate, int millis) throws IOException {
     Bench.Load load = Bench.Load.of(CLIENTS, connections, rate, Duration.ofMillis(millis));
-    try (NettyClientLoop loop = new NettyClientLoop();
+    try (NettyConnectionLoop loop = new NettyConnectionLoop();
         SessionEvents events = new SessionEvents(workload, cluster.addresses, log)) {
       // Failed requests on a busy machine do not spoil the profile.
       new Bench(loop, routes(), workload, load).measure(interval -> {}, new Bench.Period() {});

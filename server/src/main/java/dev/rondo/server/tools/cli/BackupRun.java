@@ -2,8 +2,8 @@ package dev.rondo.server.tools.cli;
 
 import dev.rondo.server.admin.backup.BackupName;
 import dev.rondo.server.admin.backup.BackupRing;
+import dev.rondo.server.admin.backup.BackupSummary;
 import dev.rondo.server.admin.backup.NodeBackups;
-import dev.rondo.server.admin.backup.Summary;
 import dev.rondo.server.redis.reply.RedisValue;
 import dev.rondo.server.redis.reply.ServerErrorException;
 import dev.rondo.server.tools.cli.ClusterSnapshot.Outcome;
@@ -184,11 +184,11 @@ final class BackupRun {
     boolean hasAllRings = !rings.isEmpty() && rings.size() == snapshot.participants().size();
     long found = rings.stream().mapToLong(BackupRing::keys).sum();
     Long expected =
-        hasAllRings && Summary.shortfall(keys, found).isPresent() ? recount(keys) : keys;
+        hasAllRings && BackupSummary.shortfall(keys, found).isPresent() ? recount(keys) : keys;
     if (hasAllRings
         && isReported(
             gap(rings, rings.stream().map(BackupRing::node).toList())
-                .or(() -> Summary.shortfall(expected, found)))) {
+                .or(() -> BackupSummary.shortfall(expected, found)))) {
       snapshot.cancel(); // no retention would delete the parts of scheduled runs that keep failing
     } else if (outcome == Outcome.TAKEN) {
       parts = snapshot.write();
@@ -198,7 +198,7 @@ final class BackupRun {
               + " one snapshot, and no old backup is deleted");
       parts = snapshot.writeIndependently(List.of());
     }
-    Summary summary = summaryOf(parts, expected);
+    BackupSummary summary = summaryOf(parts, expected);
     boolean hasAllKeys =
         !parts.isEmpty()
             && snapshot.failures().isEmpty()
@@ -248,7 +248,7 @@ final class BackupRun {
         : Optional.of("some slots lack a majority of their replicas");
   }
 
-  private Summary summaryOf(Map<Address, RedisValue> parts, @Nullable Long keys)
+  private BackupSummary summaryOf(Map<Address, RedisValue> parts, @Nullable Long keys)
       throws IOException {
     List<String> nodes = new ArrayList<>();
     long bytes = 0;
@@ -256,7 +256,7 @@ final class BackupRun {
       nodes.add(ClusterQueries.field(part.fields(), "node").toString());
       bytes += ClusterQueries.field(part.fields(), "bytes").number();
     }
-    Summary summary = Summary.of(nodes, bytes, parts.isEmpty() ? keys : recount(keys));
+    BackupSummary summary = BackupSummary.of(nodes, bytes, parts.isEmpty() ? keys : recount(keys));
     return region == null ? summary : summary.limitedTo(region);
   }
 

@@ -5,18 +5,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.rondo.server.json.Json;
 import dev.rondo.server.redis.reply.ServerAddress;
 import dev.rondo.server.tools.bench.Bench;
+import dev.rondo.server.tools.bench.BenchReport;
+import dev.rondo.server.tools.bench.CpuCost;
 import dev.rondo.server.tools.bench.CpuMeter;
-import dev.rondo.server.tools.bench.CpuUse;
 import dev.rondo.server.tools.bench.DiscoveredRoutes;
-import dev.rondo.server.tools.bench.Figures;
+import dev.rondo.server.tools.bench.IntervalStats;
 import dev.rondo.server.tools.bench.Plot;
 import dev.rondo.server.tools.bench.RealisticSessions;
-import dev.rondo.server.tools.bench.Report;
 import dev.rondo.server.tools.bench.Routes;
 import dev.rondo.server.tools.bench.SessionEvents;
 import dev.rondo.server.tools.bench.SessionWorkload;
 import dev.rondo.server.tools.bench.Workload;
-import dev.rondo.server.tools.client.NettyClientLoop;
+import dev.rondo.server.tools.client.NettyConnectionLoop;
 import dev.rondo.server.tools.client.RedisConnection;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -202,9 +202,9 @@ final class BenchCommand implements Callable<Integer> {
     Path directory = svg == null ? null : svg.toAbsolutePath().getParent();
     require(
         directory == null || Files.isWritable(directory), "--svg: cannot write to " + directory);
-    Report report;
+    BenchReport report;
     try (Routes routes = routes();
-        NettyClientLoop loop = new NettyClientLoop();
+        NettyConnectionLoop loop = new NettyConnectionLoop();
         SessionEvents events = new SessionEvents(workload, serversOf(routes), this::note)) {
       Bench bench = new Bench(loop, routes, workload, load);
       if (!skipsFill) {
@@ -220,7 +220,7 @@ final class BenchCommand implements Callable<Integer> {
       CpuMeter cpu = new CpuMeter(serversOf(routes), this::note);
       printTable(HEADER);
       report = bench.measure(this::printRow, cpu);
-      report = report.with(cpu.use(report.total(), new CpuUse.Traffic(mix(), bytes, isCluster)));
+      report = report.with(cpu.use(report.total(), new CpuCost.Traffic(mix(), bytes, isCluster)));
     }
     print(report);
     if (svg != null) {
@@ -330,7 +330,7 @@ final class BenchCommand implements Callable<Integer> {
     }
   }
 
-  private void print(Report report) {
+  private void print(BenchReport report) {
     if (json) {
       spec.commandLine().getOut().println(Json.of(report));
     }
@@ -347,7 +347,7 @@ final class BenchCommand implements Callable<Integer> {
     }
   }
 
-  private void printRow(Figures row) {
+  private void printRow(IntervalStats row) {
     printTable(
         String.format(
             Locale.ROOT,

@@ -207,7 +207,7 @@ final class ClusterQueries {
     }
   }
 
-  /** The figures of CLUSTER REPAIR of a node. */
+  /** The statistics of CLUSTER REPAIR of a node. */
   Map<String, Object> repairOf(String host, int port) throws IOException, InterruptedException {
     return plain(node.ask(host, port, List.of(List.of("CLUSTER", "REPAIR"))).get(0));
   }

@@ -3,7 +3,7 @@ package dev.rondo.server.tools.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.server.json.JsonReader;
-import dev.rondo.server.tools.bench.CpuUse;
+import dev.rondo.server.tools.bench.CpuCost;
 import dev.rondo.server.tools.bench.Workload;
 import dev.rondo.server.tools.sizing.Costs;
 import dev.rondo.server.tools.sizing.SizePlan;
@@ -28,7 +28,7 @@ final class CostsFile {
   static Costs.Run read(Path file) {
     try (InputStream in = Files.newInputStream(file)) {
       String text = new String(in.readNBytes(MAX_BYTES), UTF_8);
-      return run(JsonReader.readField(text, "cpu", CpuUse.class));
+      return run(JsonReader.readField(text, "cpu", CpuCost.class));
     } catch (IOException e) {
       throw new IllegalArgumentException("--costs: cannot read " + file, e);
     } catch (IllegalArgumentException e) {
@@ -39,7 +39,7 @@ final class CostsFile {
     }
   }
 
-  private static Costs.Run run(CpuUse cpu) {
+  private static Costs.Run run(CpuCost cpu) {
     Long replicas = cpu.replicas();
     if (replicas == null) {
       throw new IllegalArgumentException("the servers were not Rondo, or refused CONFIG GET");

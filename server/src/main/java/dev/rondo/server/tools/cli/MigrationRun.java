@@ -94,15 +94,15 @@ final class MigrationRun implements Callable<Integer> {
     if (progress.phase() == Phase.ENDED) {
       return;
     }
-    String figures = "%,d keys copied".formatted(progress.copied());
+    String stats = "%,d keys copied".formatted(progress.copied());
     display.show(
         progress.phase().name().toLowerCase(Locale.ROOT),
         progress.phase() == Phase.FOLLOWING
             ? -1
             : (double) progress.done() / Math.max(1, progress.total()),
         progress.waiting() == 0
-            ? figures
-            : figures + ", %,d changed keys wait".formatted(progress.waiting()),
+            ? stats
+            : stats + ", %,d changed keys wait".formatted(progress.waiting()),
         progress.stallReason());
   }
 

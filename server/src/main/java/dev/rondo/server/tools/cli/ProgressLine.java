@@ -39,10 +39,10 @@ final class ProgressLine {
    *
    * @param activity such as "copying"; the estimate starts again when it changes
    * @param fraction of the activity that is done, 0 to 1; negative if it has no end
-   * @param figures such as "12 keys"
+   * @param stats such as "12 keys"
    * @param stall why there is no progress; empty if there is
    */
-  void show(String activity, double fraction, String figures, String stall) {
+  void show(String activity, double fraction, String stats, String stall) {
     long now = nanoClock.getAsLong();
     boolean isNew = !activity.equals(phase) || (!stall.isEmpty() && !stall.equals(stallReason));
     if (!activity.equals(phase)) {
@@ -54,18 +54,18 @@ final class ProgressLine {
       shownNanos = now;
       String line =
           fraction < 0
-              ? activity + ": " + figures
-              : withBar(Math.min(1, fraction), figures, (now - phaseNanos) / 1e9);
+              ? activity + ": " + stats
+              : withBar(Math.min(1, fraction), stats, (now - phaseNanos) / 1e9);
       print(stall.isEmpty() ? line : line + "; retrying: " + stall);
     }
   }
 
-  private String withBar(double fraction, String figures, double seconds) {
+  private String withBar(double fraction, String stats, double seconds) {
     int bars = (int) (fraction * BAR);
     String line =
         "%-9s [%s%s] %3d %%, %s"
             .formatted(
-                phase, "#".repeat(bars), ".".repeat(BAR - bars), (int) (fraction * 100), figures);
+                phase, "#".repeat(bars), ".".repeat(BAR - bars), (int) (fraction * 100), stats);
     return fraction > 0 && seconds > 1
         ? line + ", %,d s left".formatted((long) Math.ceil(seconds * (1 - fraction) / fraction))
         : line;

@@ -151,7 +151,7 @@ final class StatusCommand implements Callable<Integer> {
     try {
       repair = questions.repairOf(host, port);
     } catch (IOException e) {
-      return; // an older version without these figures
+      return; // an older version without these statistics
     }
     boolean underWay = Long.valueOf(1).equals(repair.get("under-way"));
     row.put(

@@ -8,8 +8,8 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * Decodes the shortened replies of a {@link ClientLoop}. It skips values without looking at them;
- * Netty's decoder would take as much CPU time as the server under test.
+ * Decodes the shortened replies of a {@link ConnectionLoop}. It skips values without looking at
+ * them; Netty's decoder would take as much CPU time as the server under test.
  */
 final class ReplyOutline {
   private static final int MAX_LINE_BYTES = 256;
@@ -80,7 +80,7 @@ final class ReplyOutline {
     } else if (number < 0) {
       return new RedisValue.Nil();
     }
-    beginning = new byte[(int) Math.min(number, ClientLoop.KEPT_BYTES)];
+    beginning = new byte[(int) Math.min(number, ConnectionLoop.KEPT_BYTES)];
     kept = 0;
     return new RedisValue.Text(beginning);
   }

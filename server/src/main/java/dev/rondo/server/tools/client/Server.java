@@ -1,6 +1,6 @@
 package dev.rondo.server.tools.client;
 
-import dev.rondo.server.redis.bulk.Destination;
+import dev.rondo.server.redis.bulk.BatchTarget;
 import dev.rondo.server.redis.reply.RedisValue;
 import dev.rondo.server.redis.reply.ServerAddress;
 import dev.rondo.server.redis.reply.ServerErrorException;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * key. Each database has its own connection, which is opened on first use and never selects another
  * database: so a key alone decides where its command runs. Not thread-safe.
  */
-public final class Server implements Destination, Closeable {
+public final class Server implements BatchTarget, Closeable {
   /** A key stores its database number in one byte. */
   public static final int MAX_DATABASES = 256;
 

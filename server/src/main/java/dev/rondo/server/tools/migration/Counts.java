@@ -56,7 +56,7 @@ final class Counts {
   }
 
   /**
-   * All figures.
+   * All statistics.
    *
    * @param waiting changed keys that are not copied yet
    */

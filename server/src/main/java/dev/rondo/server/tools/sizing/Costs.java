@@ -63,8 +63,8 @@ public record Costs(double readMicros, double writeMicros, double busyCpus) {
 
   /** The costs with which the model gives the result of a run. */
   public static Costs of(Run run) {
-    Traffic traffic =
-        new Traffic(
+    PeerTraffic traffic =
+        new PeerTraffic(
             run.nodes(),
             run.loops(),
             run.copies(),
@@ -81,7 +81,7 @@ public record Costs(double readMicros, double writeMicros, double busyCpus) {
    * A node with less load wakes up for fewer requests at a time, so their cost rises with the
    * square root. No credit is taken for more load than {@link #busyCpus}.
    */
-  Prices prices(Traffic traffic) {
+  Prices prices(PeerTraffic traffic) {
     Prices busy = whenBusy(traffic);
     double micros = traffic.reads() * busy.read() + traffic.writes() * busy.write();
     double cpusPerLoop = micros / MICROS_PER_SECOND / traffic.nodes() / traffic.loops();
@@ -94,7 +94,7 @@ public record Costs(double readMicros, double writeMicros, double busyCpus) {
   }
 
   /** More nodes have more links, whose messages then carry fewer requests. */
-  private Prices whenBusy(Traffic traffic) {
+  private Prices whenBusy(PeerTraffic traffic) {
     double perLink = Math.max(SPARSE_LINK, Math.min(FULL_LINK, traffic.perLink()));
     double thinning = Math.pow(FULL_LINK / perLink, LINK_EXPONENT);
     return new Prices(

@@ -187,8 +187,8 @@ public record SizePlan(
   /** The cost of a load on the given number of nodes. */
   public static SizePlan withNodes(int nodes, Load load, Machine machine) {
     int loops = ThreadPlan.eventLoops(Config.defaults(), machine.cores());
-    Traffic traffic =
-        new Traffic(
+    PeerTraffic traffic =
+        new PeerTraffic(
             nodes, loops, load.copies(), load.clusterClients(), load.reads(), load.writes());
     Costs.Prices prices = machine.costs().prices(traffic);
     double fromDisk = Math.max(0, machine.diskReadMicros() - machine.costs().readMicros());

@@ -89,13 +89,13 @@ final class BackupWriterTest {
         .isEqualTo(
             "{\"version\":1,\"users\":[\"user default on nopass\"],\"settings\":{\"timeout\":\"300\"}}");
     String summary = "{\"version\":1,\"nodes\":[\"a\",\"b\"],\"bytes\":7,\"keys\":5}";
-    assertThat(Summary.of(List.of("a", "b"), 7, 5L).encode()).isEqualTo(summary);
-    assertThat(Summary.of(List.of("a"), 7, null).limitedTo("east").encode())
+    assertThat(BackupSummary.of(List.of("a", "b"), 7, 5L).encode()).isEqualTo(summary);
+    assertThat(BackupSummary.of(List.of("a"), 7, null).limitedTo("east").encode())
         .isEqualTo("{\"version\":2,\"nodes\":[\"a\"],\"bytes\":7,\"data-centre\":\"east\"}");
-    assertThat(Summary.decode(summary.replace(",\"keys\":5", ""), "it").keys()).isNull();
-    assertThatThrownBy(() -> Summary.decode(summary.substring(0, 20), "it"))
+    assertThat(BackupSummary.decode(summary.replace(",\"keys\":5", ""), "it").keys()).isNull();
+    assertThatThrownBy(() -> BackupSummary.decode(summary.substring(0, 20), "it"))
         .hasMessageStartingWith("it is damaged");
-    assertThatThrownBy(() -> Summary.decode(summary.replace(":1,", ":3,"), "it"))
+    assertThatThrownBy(() -> BackupSummary.decode(summary.replace(":1,", ":3,"), "it"))
         .hasMessage("it has a version that this program does not know");
   }
 

@@ -127,7 +127,7 @@ final class NodeBackupsTest {
     CompletableFuture<Done> done = new CompletableFuture<>();
     backups.commit(
         NAME,
-        Summary.of(List.of("a"), 1, 1L),
+        BackupSummary.of(List.of("a"), 1, 1L),
         PLAIN,
         Completions.of(done::complete, done::completeExceptionally));
     return done;

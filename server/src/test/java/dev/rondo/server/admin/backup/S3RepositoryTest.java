@@ -65,14 +65,14 @@ final class S3RepositoryTest {
           .write(repository, name, CheckpointMoment.NOW, false);
     }
     repository.write(
-        repository.locationOf(name) + "/COMPLETE", Summary.of(List.of(ring), 1, 1L).encode());
+        repository.locationOf(name) + "/COMPLETE", BackupSummary.of(List.of(ring), 1, 1L).encode());
     return name;
   }
 
   private void backUp(String... ring) throws IOException {
     String name = write(ring);
     for (String node : ring) {
-      new Retention(repository, node).keepComplete(name, 1, 0);
+      new BackupRetention(repository, node).keepComplete(name, 1, 0);
     }
   }
 
@@ -129,9 +129,9 @@ final class S3RepositoryTest {
   void onlyOneNodeReadsAllManifests() throws IOException {
     write("a", "b", "c", "d", "e");
     String name = write("a", "b", "c", "d", "e");
-    new Retention(repository, "a").keepComplete(name, 1, 0);
+    new BackupRetention(repository, "a").keepComplete(name, 1, 0);
     store.requests.clear();
-    new Retention(repository, "b").keepComplete(name, 1, 0);
+    new BackupRetention(repository, "b").keepComplete(name, 1, 0);
     assertThat(store.requests).filteredOn(request -> request.endsWith("MANIFEST")).hasSize(2);
     verifyTheOnlyBackup();
   }

@@ -4,9 +4,9 @@ import dev.rondo.server.admin.metrics.CommandStatistics;
 import dev.rondo.server.admin.metrics.InfoReport;
 import dev.rondo.server.admin.metrics.KeySample;
 import dev.rondo.server.admin.metrics.LatencyMonitor;
-import dev.rondo.server.admin.metrics.NodeFigures;
-import dev.rondo.server.admin.metrics.ProcessFigures;
-import dev.rondo.server.admin.metrics.ServerFigures;
+import dev.rondo.server.admin.metrics.NodeStats;
+import dev.rondo.server.admin.metrics.ProcessStats;
+import dev.rondo.server.admin.metrics.ServerStats;
 import dev.rondo.server.admin.metrics.SlowLog;
 import dev.rondo.server.command.Background;
 import dev.rondo.server.command.CommandHarness;
@@ -85,7 +85,7 @@ final class AdminClient implements AutoCloseable {
                     new Background(this::execute),
                     SharedSettings.NONE)
                 .rows(),
-            new InfoCommand(sections -> InfoReport.render(figures(), sections)).rows(),
+            new InfoCommand(sections -> InfoReport.render(stats(), sections)).rows(),
             new PersistenceCommands(checkpoints).rows(),
             new LatencyCommands(
                     latency,
@@ -95,7 +95,7 @@ final class AdminClient implements AutoCloseable {
                 .rows(),
             new SlowlogCommands(slowLog).rows(),
             new MemoryCommands(
-                    AdminClient::figures, () -> events.add("purge"), new Background(this::execute))
+                    AdminClient::stats, () -> events.add("purge"), new Background(this::execute))
                 .rows(),
             new LolwutCommand(() -> VERSION, new Random(1)).rows(),
             new MonitorCommand(monitors).rows(),
@@ -139,10 +139,10 @@ final class AdminClient implements AutoCloseable {
     return harness.runLine(line).replace("\r\n", " ").stripTrailing();
   }
 
-  /** Figures in which each number is different. */
-  static NodeFigures figures() {
-    return new NodeFigures(
-        new NodeFigures.Node(
+  /** Statistics in which each number is different. */
+  static NodeStats stats() {
+    return new NodeStats(
+        new NodeStats.Node(
             "0.1",
             "an os",
             "0".repeat(40),
@@ -159,11 +159,11 @@ final class AdminClient implements AutoCloseable {
             false,
             false),
         1_700_000_000_000_000L,
-        new NodeFigures.Clients(3, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0),
-        new NodeFigures.Limits(10_000, 10, "7.2.5"),
-        new NodeFigures.StoredData(0, 0, "noeviction", true, 0, 0),
-        new ProcessFigures(100, 200, 1000, 10, 20, 300, 10_000, 1, 2),
-        new ServerFigures(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 14, 11, 12, 13, 400, 0, 0, 0, 0, 0, 0),
+        new NodeStats.Clients(3, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0),
+        new NodeStats.Limits(10_000, 10, "7.2.5"),
+        new NodeStats.StoredData(0, 0, "noeviction", true, 0, 0),
+        new ProcessStats(100, 200, 1000, 10, 20, 300, 10_000, 1, 2),
+        new ServerStats(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 14, 11, 12, 13, 400, 0, 0, 0, 0, 0, 0),
         new StoreStatistics(
             60,
             40,
@@ -182,13 +182,13 @@ final class AdminClient implements AutoCloseable {
             10,
             11,
             true,
-            Compression.Figures.NONE),
-        new NodeFigures.Saves(false, 0, true, -1, -1, 0, 0),
+            Compression.Stats.NONE),
+        new NodeStats.Saves(false, 0, true, -1, -1, 0, 0),
         new TreeMap<>(),
         new TreeMap<>(),
         Map.of(),
         null,
-        List.of(new NodeFigures.Database(0, 4, 1, 0, new KeySample())),
+        List.of(new NodeStats.Database(0, 4, 1, 0, new KeySample())),
         List.of(),
         null);
   }

@@ -2,8 +2,8 @@ package dev.rondo.server.admin.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.server.admin.metrics.NodeFigures;
-import dev.rondo.server.admin.metrics.ProcessFigures;
+import dev.rondo.server.admin.metrics.NodeStats;
+import dev.rondo.server.admin.metrics.ProcessStats;
 import dev.rondo.storage.store.Compression;
 import dev.rondo.storage.store.StoreStatistics;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,7 @@ final class MemoryReportTest {
 
   @Test
   void namesEachPart() {
-    assertThat(MemoryReport.parts(AdminClient.figures()).lines())
+    assertThat(MemoryReport.parts(AdminClient.stats()).lines())
         .contains(
             "Java heap in use:                         100 bytes",
             "RocksDB block cache:                       40 bytes",
@@ -35,15 +35,15 @@ final class MemoryReportTest {
 
   /** The heap has at most 100 MB, the machine 1000. */
   private static String doctor(long heapMib, long residentMib, long hits, long misses) {
-    NodeFigures any = AdminClient.figures();
+    NodeStats any = AdminClient.stats();
     return MemoryReport.doctor(
-        new NodeFigures(
+        new NodeStats(
             any.node(),
             any.nowMicros(),
             any.clients(),
             any.limits(),
             any.data(),
-            new ProcessFigures(
+            new ProcessStats(
                 heapMib * MIB, 0, 100 * MIB, 0, 0, residentMib * MIB, 1000 * MIB, 0, 0),
             any.server(),
             new StoreStatistics(
@@ -64,7 +64,7 @@ final class MemoryReportTest {
                 0,
                 0,
                 true,
-                Compression.Figures.NONE),
+                Compression.Stats.NONE),
             any.saves(),
             any.commands(),
             any.errors(),

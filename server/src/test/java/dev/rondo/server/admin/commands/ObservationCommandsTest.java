@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** INFO, LATENCY, SLOWLOG, MEMORY and MONITOR over figures that the test makes up. */
+/** INFO, LATENCY, SLOWLOG, MEMORY and MONITOR over statistics that the test makes up. */
 final class ObservationCommandsTest {
   private static final long START_SECONDS = 1_700_000_000L;
 

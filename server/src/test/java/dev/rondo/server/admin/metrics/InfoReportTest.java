@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class InfoReportTest {
-  private static final NodeFigures FIGURES = NodeFiguresFixture.figures();
+  private static final NodeStats STATS = NodeStatsFixture.stats();
 
   private static List<String> resourceLines(String name) throws IOException {
     try (InputStream in = requireNonNull(InfoReportTest.class.getResourceAsStream(name))) {
@@ -25,7 +25,7 @@ class InfoReportTest {
   }
 
   private static List<String> titles(String... arguments) {
-    return InfoReport.render(FIGURES, List.of(arguments))
+    return InfoReport.render(STATS, List.of(arguments))
         .lines()
         .filter(line -> line.startsWith("#"))
         .map(line -> line.substring(2))
@@ -34,7 +34,7 @@ class InfoReportTest {
 
   @Test
   void looksAsItAlwaysDid() throws IOException {
-    assertThat(InfoReport.render(FIGURES, List.of("everything")).split("\r\n", -1))
+    assertThat(InfoReport.render(STATS, List.of("everything")).split("\r\n", -1))
         .containsExactly(
             Stream.concat(resourceLines("info-everything.txt").stream(), Stream.of(""))
                 .toArray(String[]::new));
@@ -44,7 +44,7 @@ class InfoReportTest {
   @Test
   void hasTheFieldsOfRedisInItsOrder() throws IOException {
     List<String> ours =
-        InfoReport.render(FIGURES, List.of("all"))
+        InfoReport.render(STATS, List.of("all"))
             .lines()
             .map(line -> line.startsWith("#") ? line : line.replaceAll(":.*", ""))
             .toList();
@@ -78,7 +78,7 @@ class InfoReportTest {
             new TlsReport.Certificate("0A1B", Instant.ofEpochSecond(1_700_000_190)),
             new TlsReport.Certificate("0C", Instant.ofEpochSecond(1_700_000_000)),
             null);
-    assertThat(InfoReport.render(NodeFiguresFixture.figures(certificates), List.of("tls")))
+    assertThat(InfoReport.render(NodeStatsFixture.stats(certificates), List.of("tls")))
         .hasLineCount(5)
         .startsWith("# TLS\r\ntls_server_cert_serial:0A1B\r\n")
         .contains("\r\ntls_server_cert_expires_in_seconds:100\r\n")
@@ -93,12 +93,12 @@ class InfoReportTest {
 
   @Test
   void showsNothingForAnUnknownSection() {
-    assertThat(InfoReport.render(FIGURES, List.of("foo"))).isEmpty();
+    assertThat(InfoReport.render(STATS, List.of("foo"))).isEmpty();
   }
 
   @Test
   void separatesSectionsByABlankLine() {
-    assertThat(InfoReport.render(FIGURES, List.of("modules", "cluster")))
+    assertThat(InfoReport.render(STATS, List.of("modules", "cluster")))
         .isEqualTo("# Modules\r\n\r\n# Cluster\r\ncluster_enabled:0\r\n");
   }
 

@@ -2,7 +2,7 @@ package dev.rondo.server.admin.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.server.admin.metrics.NodeFigures.Clients;
+import dev.rondo.server.admin.metrics.NodeStats.Clients;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ class NodeMetricsTest {
               errors,
               () -> {
                 storeReads.incrementAndGet();
-                return NodeFiguresFixture.store();
+                return NodeStatsFixture.store();
               },
               () -> new Clients(7, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0)),
           "1.2.3");
@@ -31,7 +31,7 @@ class NodeMetricsTest {
   }
 
   @Test
-  void showsTheNodesFigures() {
+  void showsTheNodesStats() {
     server.received(0, 1_000);
     server.lookedUp(true);
 

@@ -18,40 +18,36 @@ class ProcessProbeTest {
     Files.writeString(
         proc.resolve("stat"), "42 (a (b) c) S 1 2 3 4 5 6 7 8 9 10 250 75 0 0 20 0\n");
 
-    ProcessFigures figures = new ProcessProbe(proc, () -> 0).figures();
+    ProcessStats stats = new ProcessProbe(proc, () -> 0).stats();
 
-    assertThat(figures.residentBytes()).isEqualTo(12345L * 1024);
-    assertThat(figures.userCpuSeconds()).isEqualTo(2.5);
-    assertThat(figures.systemCpuSeconds()).isEqualTo(0.75);
+    assertThat(stats.residentBytes()).isEqualTo(12345L * 1024);
+    assertThat(stats.userCpuSeconds()).isEqualTo(2.5);
+    assertThat(stats.systemCpuSeconds()).isEqualTo(0.75);
   }
 
   @Test
   void doesWithoutProc() {
-    ProcessFigures figures = new ProcessProbe(proc.resolve("missing"), () -> 0).figures();
+    ProcessStats stats = new ProcessProbe(proc.resolve("missing"), () -> 0).stats();
 
-    assertThat(figures.residentBytes()).isZero();
-    assertThat(figures.userCpuSeconds()).isPositive();
-    assertThat(figures.systemCpuSeconds()).isZero();
+    assertThat(stats.residentBytes()).isZero();
+    assertThat(stats.userCpuSeconds()).isPositive();
+    assertThat(stats.systemCpuSeconds()).isZero();
   }
 
   @Test
   void countsDirectMemoryThatTheRuntimeDoesNotSee() {
-    long without = new ProcessProbe(proc, () -> 0).figures().directBytes();
+    long without = new ProcessProbe(proc, () -> 0).stats().directBytes();
 
-    assertThat(new ProcessProbe(proc, () -> 1L << 40).figures().directBytes() - without)
+    assertThat(new ProcessProbe(proc, () -> 1L << 40).stats().directBytes() - without)
         .isGreaterThan((1L << 40) - (1L << 30));
   }
 
   @Test
   void readsTheRuntime() {
-    ProcessFigures figures = new ProcessProbe(() -> 0).figures();
+    ProcessStats stats = new ProcessProbe(() -> 0).stats();
 
-    assertThat(figures.heapUsedBytes())
-        .isPositive()
-        .isLessThanOrEqualTo(figures.heapCommittedBytes());
-    assertThat(figures.heapMaxBytes()).isGreaterThanOrEqualTo(figures.heapCommittedBytes());
-    assertThat(figures.machineBytes())
-        .isEqualTo(ProcessProbe.machineBytes())
-        .isGreaterThan(1L << 20);
+    assertThat(stats.heapUsedBytes()).isPositive().isLessThanOrEqualTo(stats.heapCommittedBytes());
+    assertThat(stats.heapMaxBytes()).isGreaterThanOrEqualTo(stats.heapCommittedBytes());
+    assertThat(stats.machineBytes()).isEqualTo(ProcessProbe.machineBytes()).isGreaterThan(1L << 20);
   }
 }

@@ -21,18 +21,18 @@ class StatisticsTest {
     statistics.completed("get", 1_500, true);
     statistics.rejected("set");
 
-    CommandFigures get = requireNonNull(statistics.figures().get("get"));
+    CommandStats get = requireNonNull(statistics.stats().get("get"));
     assertThat(get.calls()).isEqualTo(2);
     assertThat(get.totalMicros()).isEqualTo(5);
     assertThat(get.failedCalls()).isEqualTo(1);
-    assertThat(statistics.figures().get("set"))
+    assertThat(statistics.stats().get("set"))
         .satisfies(
             set -> {
               assertThat(set.calls()).isZero();
               assertThat(set.rejectedCalls()).isEqualTo(1);
             });
     statistics.reset();
-    assertThat(statistics.figures()).isEmpty();
+    assertThat(statistics.stats()).isEmpty();
   }
 
   @ParameterizedTest
@@ -50,7 +50,7 @@ class StatisticsTest {
 
     statistics.count(error);
 
-    assertThat(statistics.figures()).containsExactly(entry(prefix, 1L));
+    assertThat(statistics.stats()).containsExactly(entry(prefix, 1L));
   }
 
   @Test
@@ -63,7 +63,7 @@ class StatisticsTest {
     statistics.count("STILL more");
     statistics.count("E5 text");
 
-    assertThat(statistics.figures())
+    assertThat(statistics.stats())
         .hasSize(ErrorStatistics.MAX_PREFIXES + 1)
         .containsEntry(ErrorStatistics.OVERFLOW, 2L)
         .containsEntry("E5", 2L);
@@ -116,9 +116,9 @@ class StatisticsTest {
     statistics.sampleMemory(66, 6);
     statistics.sampleRates();
 
-    assertThat(statistics.figures())
+    assertThat(statistics.stats())
         .isEqualTo(
-            new ServerFigures(
+            new ServerStats(
                 1, 1, 1, 1, 160, 1_600, 2, 1, 1, 2, 1, 10.0 / 16, 100, 1_000, 77, 0, 0, 0, 5, 3,
                 0));
     assertThat(List.of(statistics.reads(1), statistics.writes(0))).containsExactly(1L, 0L);
@@ -131,7 +131,7 @@ class StatisticsTest {
     statistics.reset(0);
     statistics.received(0, 7);
 
-    assertThat(statistics.figures().inputBytes()).isEqualTo(7);
-    assertThat(statistics.figures().reads()).isEqualTo(1);
+    assertThat(statistics.stats().inputBytes()).isEqualTo(7);
+    assertThat(statistics.stats().reads()).isEqualTo(1);
   }
 }

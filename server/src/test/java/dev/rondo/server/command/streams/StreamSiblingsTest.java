@@ -74,7 +74,7 @@ final class StreamSiblingsTest {
                 "*2\r\n$3\r\n5-0\r\n*2\r\n$1\r\nf\r\n$3\r\none\r\n"));
   }
 
-  /** The later write to the figures is the other's, and the higher id is this one's. */
+  /** The later write to the metadata is the other's, and the higher id is this one's. */
   @Test
   void theLastIdIsTheHighestOne() {
     both("XADD s 1 f v");
@@ -129,7 +129,7 @@ final class StreamSiblingsTest {
 
   /** The one claims what the other gets again: whose it is, its index says, too. */
   @Test
-  void claimIsConcurrentWithRepetition() {
+  void claimIsConcurrentWithRetry() {
     both("XADD s 1 f v", "XGROUP CREATE s g 0", "XREADGROUP GROUP g a STREAMS s >");
     one.runLine("XCLAIM s g b 0 1");
     other.runLine("XREADGROUP GROUP g a STREAMS s 0");

@@ -73,7 +73,7 @@ class PrivateKeysTest {
   }
 
   @Test
-  void refusesACutKey() {
+  void rejectsTruncatedKey() {
     String cut = "-----BEGIN EC PRIVATE KEY-----\nMHcCAQEE\n-----END EC PRIVATE KEY-----\n";
     assertThatThrownBy(() -> PrivateKeys.read(cut, ""))
         .isInstanceOf(IOException.class)

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-class BatchWriterTest implements Destination {
+class BatchWriterTest implements BatchTarget {
   private final Deque<byte[]> sent = new ArrayDeque<>();
   private final Deque<String> errors = new ArrayDeque<>();
   private final Map<Key, Integer> storedSizes = new HashMap<>();

@@ -12,8 +12,8 @@ import dev.rondo.server.redis.rdb.RestoredValue.StreamValue;
 import dev.rondo.server.redis.rdb.RestoredValue.StringValue;
 import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.stream.StreamFigures;
 import dev.rondo.storage.stream.StreamId;
+import dev.rondo.storage.stream.StreamMetadata;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -195,13 +195,13 @@ class RdbPayloadTest {
     List<byte[]> one = List.of(ascii("a"));
     Field stays = new Field(ascii("f"), ascii("v"), Entry.NO_EXPIRY);
     Field expires = new Field(ascii("g"), ascii("w"), 1_700_000_000_000L);
-    StreamFigures figures = new StreamFigures(new StreamId(1, 1), 1, StreamId.MIN);
+    StreamMetadata metadata = new StreamMetadata(new StreamId(1, 1), 1, StreamId.MIN);
     assertThat(version(new StringValue(ascii("a")))).isEqualTo(6);
     assertThat(version(new ListValue(one))).isEqualTo(6);
     assertThat(version(new SetValue(one))).isEqualTo(6);
     assertThat(version(new HashValue(List.of(stays)))).isEqualTo(6);
     assertThat(version(new SortedSetValue(List.of(Map.entry(ascii("a"), 1.5))))).isEqualTo(8);
-    assertThat(version(new StreamValue(List.of(), figures, List.of()))).isEqualTo(10);
+    assertThat(version(new StreamValue(List.of(), metadata, List.of()))).isEqualTo(10);
     assertThat(version(new HashValue(List.of(stays, expires)))).isEqualTo(12);
   }
 
@@ -215,15 +215,15 @@ class RdbPayloadTest {
   void omitsWhatAnOlderServerDoesNotKnow() {
     Field field = new Field(ascii("g"), ascii("w"), 1_700_000_000_000L);
     RestoredValue hash = new HashValue(List.of(field));
-    StreamFigures figures = new StreamFigures(new StreamId(5, 1), 9, new StreamId(4, 1));
-    RestoredValue stream = new StreamValue(List.of(), figures, List.of());
+    StreamMetadata metadata = new StreamMetadata(new StreamId(5, 1), 9, new StreamId(4, 1));
+    RestoredValue stream = new StreamValue(List.of(), metadata, List.of());
 
     HashValue plain = (HashValue) version10.restore(version10.dump(hash));
     assertThat(plain.fields().get(0).hasExpiry()).isFalse();
     HashValue whole = (HashValue) version10.restore(new RdbPayload(12).dump(hash));
     assertThat(whole.fields().get(0).expireAtMillis()).isEqualTo(field.expireAtMillis());
     StreamValue old = (StreamValue) version10.restore(new RdbPayload(9).dump(stream));
-    assertThat(old.figures()).isEqualTo(new StreamFigures(new StreamId(5, 1), 0, StreamId.MIN));
+    assertThat(old.metadata()).isEqualTo(new StreamMetadata(new StreamId(5, 1), 0, StreamId.MIN));
   }
 
   @Test

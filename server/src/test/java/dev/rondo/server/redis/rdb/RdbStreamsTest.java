@@ -104,9 +104,9 @@ class RdbStreamsTest {
         + stream.entries().stream().map(RdbStreamsTest::entry).collect(joining(" "))
         + " | last %s added %d deleted %s"
             .formatted(
-                stream.figures().lastId(),
-                stream.figures().entriesAdded(),
-                stream.figures().maxDeletedId())
+                stream.metadata().lastId(),
+                stream.metadata().entriesAdded(),
+                stream.metadata().maxDeletedId())
         + stream.groups().stream().map(RdbStreamsTest::group).collect(joining());
   }
 

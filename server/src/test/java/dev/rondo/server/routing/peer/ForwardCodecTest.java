@@ -115,7 +115,7 @@ final class ForwardCodecTest {
     Key key = new Key(5, Bytes.of("k"));
 
     assertThat(ForwardCodec.guessKey(command)).isEqualTo(key);
-    assertThat(ForwardCodec.guessKey(ForwardCodec.repeatable(COMMAND, 7))).isEqualTo(key);
+    assertThat(ForwardCodec.guessKey(ForwardCodec.idempotent(COMMAND, 7))).isEqualTo(key);
     assertThat(ForwardCodec.guessKey(ForwardCodec.encode(PUBLISH))).isNull();
     for (int length = 0; length < command.length - 1; length++) {
       assertThat(ForwardCodec.guessKey(Arrays.copyOf(command, length))).isNull();
@@ -231,22 +231,22 @@ final class ForwardCodecTest {
   }
 
   @Test
-  void repeatedRequestSaysSinceWhen() {
-    byte[] bytes = ForwardCodec.repeated(FOR_USER, 0x1234);
+  void retriedRequestSaysSinceWhen() {
+    byte[] bytes = ForwardCodec.retried(FOR_USER, 0x1234);
     assertThat(hex(bytes)).startsWith("0113" + "0000000000001234" + "12");
     Caller caller = ((ForwardRequest.Command) decode(bytes)).caller();
     assertThat(caller.since()).isEqualTo(0x1234);
-    assertThat(caller.isRepeated()).isTrue();
+    assertThat(caller.isRetry()).isTrue();
     assertThat(caller.user()).isEqualTo("al ~a");
   }
 
   @Test
   void firstAttemptSaysSinceWhen() {
-    byte[] bytes = ForwardCodec.repeatable(FOR_USER, 0x1234);
+    byte[] bytes = ForwardCodec.idempotent(FOR_USER, 0x1234);
     assertThat(hex(bytes)).startsWith("0147" + "0000000000001234" + "12");
     Caller caller = ((ForwardRequest.Command) decode(bytes)).caller();
     assertThat(caller.since()).isEqualTo(0x1234);
-    assertThat(caller.isRepeated()).isFalse();
+    assertThat(caller.isRetry()).isFalse();
   }
 
   @Test

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.server.redis.reply.RedisValue;
 import dev.rondo.server.redis.reply.ServerAddress;
-import dev.rondo.server.tools.client.ClientLoop;
+import dev.rondo.server.tools.client.ConnectionLoop;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,7 +44,7 @@ class BenchTest {
   private int connections = 4;
   private int rate = 1000;
 
-  private static final class Servers implements ClientLoop {
+  private static final class Servers implements ConnectionLoop {
     final Map<String, byte[]> values = new HashMap<>();
     final Set<String> keys = new HashSet<>();
     final List<Wire> wires = new ArrayList<>();
@@ -165,8 +165,8 @@ class BenchTest {
     return bench;
   }
 
-  private static Report measure(Bench bench) throws IOException {
-    List<Figures> printed = new ArrayList<>();
+  private static BenchReport measure(Bench bench) throws IOException {
+    List<IntervalStats> printed = new ArrayList<>();
     List<String> bounds = new ArrayList<>();
     Bench.Period period =
         new Bench.Period() {
@@ -180,10 +180,10 @@ class BenchTest {
             bounds.add("ended");
           }
         };
-    Report report = bench.measure(printed::add, period);
+    BenchReport report = bench.measure(printed::add, period);
     assertThat(bounds).containsExactly("began", "ended");
     assertThat(printed).isEqualTo(report.intervals());
-    assertThat(printed.stream().mapToLong(Figures::requests).sum())
+    assertThat(printed.stream().mapToLong(IntervalStats::requests).sum())
         .isEqualTo(report.total().requests());
     return report;
   }
@@ -192,7 +192,7 @@ class BenchTest {
   @EnumSource(names = {"STRINGS", "HASHES", "GROWING", "CHURN"})
   void keepsItsRateAndItsPrefix(Workload.Mix each) throws IOException {
     mix = each;
-    Report report = measure(filled());
+    BenchReport report = measure(filled());
     assertThat(report.intervals()).hasSize(5).allMatch(second -> second.requests() == 1000);
     assertThat(report.total().maxMillis()).isEqualTo(1);
     assertThat(servers.keys).isNotEmpty().allMatch(key -> key.startsWith("own:"));
@@ -216,7 +216,7 @@ class BenchTest {
   void aWebRequestWaitsForEachStep(Workload.Mix each, int roundTrips) throws IOException {
     mix = each;
     rate = 20;
-    Figures total = measure(filled()).total();
+    IntervalStats total = measure(filled()).total();
     assertThat(total.requests()).isEqualTo(100);
     assertThat(total.maxMillis()).isEqualTo(roundTrips);
     assertThat(total.errors() + total.missing()).isZero();
@@ -253,7 +253,7 @@ class BenchTest {
     Bench bench = filled();
     servers.after(1002, () -> servers.isStalled = true);
     servers.after(2001, () -> servers.isStalled = false);
-    Report report = measure(bench);
+    BenchReport report = measure(bench);
     assertThat(report.total().late()).isEqualTo(990);
     assertThat(report.intervals().get(1).p50Millis()).isBetween(500.0, 510.0);
     assertThat(report.intervals().get(1).maxMillis()).isEqualTo(1000);
@@ -264,7 +264,7 @@ class BenchTest {
   void withoutARateEachClientWaitsForItsReply() throws IOException {
     rate = 0;
     sessions = 2;
-    Report report = measure(filled());
+    BenchReport report = measure(filled());
     assertThat(report.total().perSecond()).isEqualTo(4000);
     assertThat(report.writes().lost()).isZero();
   }
@@ -274,7 +274,7 @@ class BenchTest {
     Bench bench = filled();
     Map<String, byte[]> replica = Map.copyOf(servers.values);
     servers.after(5002, () -> servers.values.putAll(replica));
-    Report.Writes writes = measure(bench).writes();
+    BenchReport.Writes writes = measure(bench).writes();
     assertThat(writes.lost()).isEqualTo(writes.acknowledged()).isGreaterThan(300);
   }
 
@@ -285,7 +285,7 @@ class BenchTest {
     servers.values.clear();
     servers.interception =
         (wire, command) -> command.equals("SET") ? new RedisValue.Failure("OOM full") : null;
-    Report report = measure(bench);
+    BenchReport report = measure(bench);
     assertThat(report.total().missing()).isGreaterThan(4000);
     assertThat(report.writes().lost()).isEqualTo(10);
     assertThat(report.errors()).isEqualTo(Map.of("OOM full", report.total().errors()));
@@ -329,7 +329,7 @@ class BenchTest {
           servers.down.add(FIRST);
           servers.isStalled = false;
         });
-    Report report = measure(bench);
+    BenchReport report = measure(bench);
     assertThat(report.total().errors()).isEqualTo(writes.get()).isPositive();
     assertThat(report.total().disconnects()).isEqualTo(2);
     assertThat(report.writes().lost()).isZero();
@@ -339,7 +339,7 @@ class BenchTest {
   void endsAndSaysWhatIsUnverifiedIfNoServerAnswers() throws IOException {
     Bench bench = filled();
     servers.after(1002, () -> servers.isStalled = true);
-    Report report = measure(bench);
+    BenchReport report = measure(bench);
     assertThat(report.total().errors()).isEqualTo(4000);
     assertThat(report.writes().unverifiedSessions()).isPositive();
   }
@@ -370,7 +370,7 @@ class BenchTest {
             return true;
           }
         };
-    Report report = measure(filled());
+    BenchReport report = measure(filled());
     assertThat(report.errors()).isEmpty();
     assertThat(report.writes().lost()).isZero();
   }
@@ -380,8 +380,8 @@ class BenchTest {
     Bench bench = filled();
     bench.beginPhase("<kill & restart>");
     servers.after(2001, bench::stop);
-    Report report = measure(bench);
-    assertThat(report.phases()).extracting(Figures::requests).containsExactly(2000L);
+    BenchReport report = measure(bench);
+    assertThat(report.phases()).extracting(IntervalStats::requests).containsExactly(2000L);
     InputStream svg = new ByteArrayInputStream(Plot.svg("a < b", report).getBytes(UTF_8));
     assertThat(
             DocumentBuilderFactory.newInstance()

@@ -3,7 +3,7 @@ package dev.rondo.server.tools.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.json.Json;
-import dev.rondo.server.tools.bench.CpuUse;
+import dev.rondo.server.tools.bench.CpuCost;
 import dev.rondo.server.tools.bench.Workload;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -21,10 +21,10 @@ class PlanCommandTest {
   private static final String LARGE = "--sessions 50m --reads 1m --writes 200k ";
   private static final String AS_MEASURED =
       "--sessions 1k --session-minutes 0 --disk-reads 0 --reads 5k --writes 1k --cores 2 --nodes 3 ";
-  private static final CpuUse.Traffic TRAFFIC =
-      new CpuUse.Traffic(Workload.Mix.STRINGS, 2000, false);
+  private static final CpuCost.Traffic TRAFFIC =
+      new CpuCost.Traffic(Workload.Mix.STRINGS, 2000, false);
   private static final String RUN =
-      Json.of(Map.of("total", 1.5, "cpu", new CpuUse(3, 150_000, 6000, 0, 3, 3L, null, TRAFFIC)));
+      Json.of(Map.of("total", 1.5, "cpu", new CpuCost(3, 150_000, 6000, 0, 3, 3L, null, TRAFFIC)));
 
   @TempDir Path directory;
 
@@ -99,7 +99,7 @@ class PlanCommandTest {
   @Test
   void takesTheCompressionRatioFromItsOptionOrFromARun() throws IOException {
     String run =
-        costs(Json.of(Map.of("cpu", new CpuUse(3, 150_000, 6000, 0, 3, 3L, 330L, TRAFFIC))));
+        costs(Json.of(Map.of("cpu", new CpuCost(3, 150_000, 6000, 0, 3, 3L, 330L, TRAFFIC))));
 
     assertThat(plan(0, AS_MEASURED + run)).contains("3.3 times smaller");
     assertThat(plan(0, AS_MEASURED + run + " --compression-ratio 2")).contains("2.0 times smaller");

@@ -16,7 +16,7 @@ class CostsTest {
     double rate = run.requestsPerSecond();
     Costs.Prices prices =
         costs.prices(
-            new Traffic(
+            new PeerTraffic(
                 run.nodes(),
                 run.loops(),
                 run.copies(),
@@ -28,8 +28,8 @@ class CostsTest {
 
   @Test
   void aRequestCostsMoreWhenItSeldomReachesTheLeaseholder() {
-    Costs.Prices three = COSTS.prices(new Traffic(3, 1, 3, false, BUSY, BUSY));
-    Costs.Prices six = COSTS.prices(new Traffic(6, 1, 3, false, BUSY, BUSY));
+    Costs.Prices three = COSTS.prices(new PeerTraffic(3, 1, 3, false, BUSY, BUSY));
+    Costs.Prices six = COSTS.prices(new PeerTraffic(6, 1, 3, false, BUSY, BUSY));
 
     assertThat(three.read()).isCloseTo(10 + 17 * 2.0 / 3, within(1e-9));
     assertThat(six.read()).isCloseTo(10 + 17 * 5.0 / 6, within(1e-9));
@@ -40,13 +40,13 @@ class CostsTest {
 
   @Test
   void aNodeAloneSendsNothing() {
-    assertThat(COSTS.prices(new Traffic(1, 1, 1, false, BUSY, BUSY)))
+    assertThat(COSTS.prices(new PeerTraffic(1, 1, 1, false, BUSY, BUSY)))
         .isEqualTo(new Costs.Prices(10, 20));
   }
 
   @Test
   void clusterClientsAreNotForwarded() {
-    Costs.Prices prices = COSTS.prices(new Traffic(6, 1, 3, true, BUSY, BUSY));
+    Costs.Prices prices = COSTS.prices(new PeerTraffic(6, 1, 3, true, BUSY, BUSY));
 
     assertThat(prices.read()).isEqualTo(10);
     assertThat(prices.write()).isCloseTo(20 + 23 * 2, within(1e-9));
@@ -55,8 +55,8 @@ class CostsTest {
   @Test
   void manyLinksMakeSendingDearer() {
     double writes = 1e5;
-    assertThat(COSTS.prices(new Traffic(20, 1, 3, true, BUSY, writes)).write())
-        .isGreaterThan(1.4 * COSTS.prices(new Traffic(3, 1, 3, true, BUSY, writes)).write());
+    assertThat(COSTS.prices(new PeerTraffic(20, 1, 3, true, BUSY, writes)).write())
+        .isGreaterThan(1.4 * COSTS.prices(new PeerTraffic(3, 1, 3, true, BUSY, writes)).write());
   }
 
   @ParameterizedTest

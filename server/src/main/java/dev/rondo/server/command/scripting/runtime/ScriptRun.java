@@ -61,7 +61,7 @@ final class ScriptRun<T extends @Nullable Object>
   private final Execution execution;
   private final ScriptGroup group;
 
-  /** Null until it has an attempt of its own. From then on it may have claims. */
+  /** Null until it has an attempt of its own. From then on it may have locks. */
   private volatile @Nullable OpenTransaction open;
 
   /** Whether it neither follows nor leads other scripts. */
@@ -185,7 +185,7 @@ final class ScriptRun<T extends @Nullable Object>
 
   /**
    * A group keeps its turn until it is committed: the next one would only conflict with it. But the
-   * commit may wait for the claim of a script that waits for that turn.
+   * commit may wait for the lock of a script that waits for that turn.
    */
   private void commit(OpenTransaction transaction, T result) {
     Completion<OpenTransaction.Outcome> committed = unlessRepeated(() -> succeed(result));
@@ -204,10 +204,10 @@ final class ScriptRun<T extends @Nullable Object>
               committed.failure(cause);
               ended.complete(true);
             }));
-    boolean unused = isDoneInTime(ended, this::holdsUpARepetition);
+    boolean unused = isDoneInTime(ended, this::holdsUpARetry);
   }
 
-  private boolean holdsUpARepetition() {
+  private boolean holdsUpARetry() {
     return scriptThreads.waitingBehind(this, Integer.MAX_VALUE).stream()
         .anyMatch(task -> task instanceof ScriptRun<?> run && run.open != null);
   }

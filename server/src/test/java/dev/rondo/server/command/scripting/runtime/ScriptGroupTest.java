@@ -212,14 +212,14 @@ class ScriptGroupTest {
 
   @Test
   @Timeout(value = 25, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // a deadlock lasts 30 s
-  void aGroupLetsAScriptRunThatHasClaimedItsKey() {
+  void aGroupLetsAScriptRunThatHasLockedItsKey() {
     CompletableFuture<Runnable> delayed = new CompletableFuture<>();
     delayedCommits.add(delayed);
     CompletableFuture<String> earlier = start(KEY, append("a"));
-    Runnable conflictAndClaim = delayed.join();
+    Runnable conflictAndLock = delayed.join();
     set("x");
 
-    var results = startTogether(List.of(appendAndOnce("b", conflictAndClaim), append("c")));
+    var results = startTogether(List.of(appendAndOnce("b", conflictAndLock), append("c")));
 
     assertThat(earlier.join()).isEqualTo("xa");
     assertThat(replies(results)).containsExactly("xab", "xabc");

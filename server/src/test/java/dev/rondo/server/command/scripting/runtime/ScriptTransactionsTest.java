@@ -187,7 +187,7 @@ class ScriptTransactionsTest {
     assertThat(stored(KEY)).isEqualTo("outside");
   }
 
-  /** Each has run once in vain, and then needs the key that the other one has claimed first. */
+  /** Each has run once in vain, and then needs the key that the other one has locked first. */
   @Test
   void scriptsThatNeedEachOthersKeysBothEnd() throws Exception {
     CyclicBarrier together = new CyclicBarrier(2);

@@ -1,0 +1,96 @@
+package dev.rondo.cluster.coordinator;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.peer.SlotLeases.Lease;
+import dev.rondo.cluster.replica.IncomingRow;
+import dev.rondo.cluster.transport.KeyedRow;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.version.VectorClock;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a weak write of a leased one whose majority was lost while it was in flight. The next
+ * leaseholder would replace the leased version, so fallback nodes cannot count for that. Writing
+ * the same elements again gives them this node's own dots, which survive every merge.
+ *
+ * @param actor of the leased write
+ * @param lease under which that was made
+ * @param rows what it wrote
+ */
+public record WeakRewrite(
+    long actor,
+    Lease lease,
+    WriteAdmission.Request request,
+    List<IncomingRow> rows,
+    Completion<Done> done)
+    implements Transaction<Done> {
+
+  /** Empty if the write has deleted a key, because no element is left to be written. */
+  static Optional<WeakRewrite> of(
+      long actor,
+      Lease lease,
+      WriteAdmission.Request request,
+      List<KeyedRow> sent,
+      Completion<Done> done) {
+    List<IncomingRow> rows =
+        sent.stream().map(row -> IncomingRow.decode(row.key(), row.bytes())).toList();
+    return rows.stream().anyMatch(row -> row.entry() != null && row.entry().isTombstone())
+        ? Optional.empty()
+        : Optional.of(new WeakRewrite(actor, lease, request, rows, done));
+  }
+
+  @Override
+  public Done run(View view) {
+    for (IncomingRow row : rows) {
+      view.update(row.key(), (current, nowMillis) -> rewritten(row.delta(), requireOwn(current)));
+    }
+    return Done.DONE;
+  }
+
+  /** Later writes of this node have built on the leased one; another leaseholder's have not. */
+  private Entry requireOwn(@Nullable Entry current) {
+    VectorClock version = Entry.clockOf(current);
+    if (current == null || version.counterOf(actor) > lease.lastTime()) {
+      throw ClusterException.unavailable("the key was written by another node, or is gone");
+    }
+    return current;
+  }
+
+  private static Change<Boolean> rewritten(@Nullable EntryDelta delta, Entry current) {
+    ElementEdits edits =
+        delta != null && current.shownElements() instanceof MapElements elements
+            ? present(delta, elements)
+            : new ElementEdits();
+    Change.Effect effect;
+    if (delta == null) {
+      effect = Change.putCopy(true, current).effect();
+    } else {
+      effect =
+          edits.isEmpty()
+              ? new Change.Expire(current.expireAtMillis())
+              : new Change.Edit(current.type(), edits);
+    }
+    return new Change<>(true, effect, Change.PUBLISHED);
+  }
+
+  /** A removal needs no edit: any weak write on top of it keeps it. */
+  private static ElementEdits present(EntryDelta delta, MapElements elements) {
+    ElementEdits edits = new ElementEdits();
+    for (byte[] key : delta.changed().keySet()) {
+      int index = elements.indexOf(key);
+      if (index >= 0) {
+        edits.put(key, elements.value(index));
+      }
+    }
+    return edits;
+  }
+}

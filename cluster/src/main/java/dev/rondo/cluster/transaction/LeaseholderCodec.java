@@ -1,0 +1,203 @@
+package dev.rondo.cluster.transaction;
+
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.KeyLocks;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.keyspace.UsedKey;
+import dev.rondo.cluster.transaction.LeaseholderRequest.LockOwner;
+import dev.rondo.cluster.transport.Declarations;
+import dev.rondo.cluster.transport.FieldReader;
+import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.transport.MalformedMessageException;
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.WriteIntent;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/**
+ * Turns the requests for leaseholders, and their replies, into bytes and back: {@code
+ * cluster/PROTOCOL.md}, "Transactions". Pure.
+ */
+final class LeaseholderCodec {
+  /**
+   * The first byte of a request. It is the version, and differs from that of forwarded commands.
+   */
+  private static final int VERSION = 0x41;
+
+  /** In place of the version, for a request under the leases of a region. */
+  private static final int IN_REGION = 0x42;
+
+  private static final Declarations<LeaseholderRequest, LeaseholderRequest.Reader> REQUESTS =
+      new Declarations<>(LeaseholderRequest.class);
+
+  private static final int MIN_USED_BYTES = 12;
+
+  /** A deletion, new contents and an expiry. */
+  private static final int MAX_EFFECTS = 3;
+
+  private static final int DELETE = 1;
+  private static final int PUT_STRING = 2;
+  private static final int EDIT = 3;
+  private static final int PUT_COLLECTION = 4;
+  private static final int EXPIRE = 5;
+  private static final int UPDATE_STRING = 6;
+
+  // An index is a wire code, so new values must be appended.
+  private static final List<KeyLocks.Kind> KINDS =
+      List.of(KeyLocks.Kind.COMMAND, KeyLocks.Kind.CLONE, KeyLocks.Kind.OPTIMISTIC);
+
+  private LeaseholderCodec() {}
+
+  /** Whether the bytes of a forwarded request are those of a leaseholder's request. */
+  static boolean isRequest(byte[] bytes) {
+    return bytes.length > 0 && bytes[0] == VERSION;
+  }
+
+  static boolean isRequestInRegion(byte[] bytes) {
+    return bytes.length > 0 && bytes[0] == IN_REGION;
+  }
+
+  static byte[] encode(LeaseholderRequest request, boolean isInRegion) {
+    byte[] bytes = encode(request);
+    bytes[0] = (byte) (isInRegion ? IN_REGION : VERSION);
+    return bytes;
+  }
+
+  static byte[] encode(LeaseholderRequest request) {
+    LockOwner by = request.lockOwner();
+
+    FieldWriter out = new FieldWriter().u8(VERSION).u8(KINDS.indexOf(by.kind()));
+    out.i64(by.age().since()).i64(by.age().node()).i64(by.attempt()).text(by.level().toString());
+    return REQUESTS.of(request).write(request, out).done();
+  }
+
+  /**
+   * @throws MalformedMessageException when the bytes cannot be decoded
+   */
+  static LeaseholderRequest decode(byte[] bytes) {
+    try {
+      LeaseholderRequest.Reader in = new LeaseholderRequest.Reader(bytes);
+      LeaseholderRequest request = REQUESTS.get(in.u8()).reader().apply(in);
+      in.end();
+      return request;
+    } catch (IllegalArgumentException | StoreException e) {
+      throw new MalformedMessageException("a request of a transaction is malformed: " + e);
+    }
+  }
+
+  /** Reads the version and the lock owner, with which a request begins. */
+  static LockOwner lockOwner(FieldReader in) {
+    int version = in.u8();
+    if (version != VERSION && version != IN_REGION) {
+      throw new MalformedMessageException("unknown version " + version);
+    }
+    return new LockOwner(
+        in.oneOf(KINDS), new KeyLocks.Age(in.i64(), in.i64()), in.i64(), Level.parse(text(in)));
+  }
+
+  static FieldWriter write(WriteIntent intent, FieldWriter out) {
+    out.i64(intent.time());
+    return intent.region() == 0
+        ? out.i64(intent.origin())
+        : out.i64(-intent.origin()).varint(intent.region());
+  }
+
+  static WriteIntent intent(FieldReader in) {
+    long time = in.i64();
+    long origin = in.i64();
+    return origin < 0
+        ? new WriteIntent(time, -origin, in.varint(Integer.MAX_VALUE))
+        : new WriteIntent(time, origin);
+  }
+
+  static FieldWriter write(List<UsedKey> keys, FieldWriter out) {
+    return out.list(
+        keys,
+        used ->
+            out.key(used.key())
+                .clock(used.version())
+                .i64(used.validUntilMillis())
+                .list(used.effects(), effect -> write(effect, out)));
+  }
+
+  static List<UsedKey> used(FieldReader in) {
+    return in.list(
+        MIN_USED_BYTES,
+        Integer.MAX_VALUE,
+        () ->
+            new UsedKey(key(in), in.clock(), in.i64(), in.list(1, MAX_EFFECTS, () -> effect(in))));
+  }
+
+  static void write(Change.Effect effect, FieldWriter out) {
+    if (effect instanceof Change.Delete) {
+      out.u8(DELETE);
+    } else if (effect instanceof Change.PutString put) {
+      out.u8(put.ifExists() ? UPDATE_STRING : PUT_STRING)
+          .bytes(put.value())
+          .i64(put.expireAtMillis());
+    } else if (effect instanceof Change.Edit edit) {
+      write(edit.edits(), out.u8(EDIT).u8(edit.type().code()));
+    } else if (effect instanceof Change.PutCollection put) {
+      write(put.edits(), out.u8(PUT_COLLECTION).u8(put.type().code())).i64(put.expireAtMillis());
+    } else if (effect instanceof Change.Expire expire) {
+      out.u8(EXPIRE).i64(expire.expireAtMillis());
+    } else {
+      throw new IllegalArgumentException("no coordinator is sent " + effect.getClass());
+    }
+  }
+
+  static Change.Effect effect(FieldReader in) {
+    int kind = in.u8();
+    return switch (kind) {
+      case DELETE -> new Change.Delete();
+      case PUT_STRING, UPDATE_STRING ->
+          new Change.PutString(bytes(in), in.i64(), kind == UPDATE_STRING);
+      case EDIT -> new Change.Edit(DataType.ofCode(in.u8()), edits(in));
+      case PUT_COLLECTION ->
+          new Change.PutCollection(DataType.ofCode(in.u8()), edits(in), in.i64());
+      case EXPIRE -> new Change.Expire(in.i64());
+      default -> throw new IllegalArgumentException("no effect " + kind);
+    };
+  }
+
+  private static FieldWriter write(ElementEdits edits, FieldWriter out) {
+    List<byte[]> removed = edits.keys().stream().filter(edits::removes).toList();
+    out.list(removed, out::bytes).varint(edits.size() - removed.size());
+    edits.forEachPut((key, value) -> out.bytes(key).bytes(value));
+    return out;
+  }
+
+  private static ElementEdits edits(FieldReader in) {
+    ElementEdits edits = new ElementEdits();
+    in.list(1, Integer.MAX_VALUE, () -> bytes(in)).forEach(edits::remove);
+    for (int i = in.count(2, Integer.MAX_VALUE); i > 0; i--) {
+      edits.put(bytes(in), bytes(in));
+    }
+    return edits;
+  }
+
+  static Key key(FieldReader in) {
+    return new Key(in.u8(), bytes(in));
+  }
+
+  private static String text(FieldReader in) {
+    return new String(bytes(in), StandardCharsets.UTF_8);
+  }
+
+  private static byte[] bytes(FieldReader in) {
+    return in.bytes(Integer.MAX_VALUE);
+  }
+
+  static byte[] encode(LeaseholderReply reply) {
+    return new FieldWriter().u8(reply.status().code).bytes(reply.bytes()).done();
+  }
+
+  /** Throws an unchecked exception when the bytes cannot be decoded. */
+  static LeaseholderReply decodeReply(byte[] bytes) {
+    FieldReader in = new FieldReader(bytes);
+    return new LeaseholderReply(LeaseholderReply.Status.ofCode(in.u8()), bytes(in));
+  }
+}

@@ -1,0 +1,202 @@
+package dev.rondo.cluster.transaction;
+
+import dev.rondo.cluster.AllOf;
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Loop;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.forward.Forwarder;
+import dev.rondo.cluster.forward.MovedException;
+import dev.rondo.cluster.keyspace.KeyLocks;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.RetryBudget;
+import dev.rondo.cluster.transaction.LeaseholderRequest.LockMode;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.WriteIntent;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Sends requests to the leaseholders of keys; to this node without bytes. Thread-safe. */
+final class Leaseholders {
+  /** A longer request may take more than the usual time. */
+  private static final int LONG_BYTES = 16 << 10;
+
+  /** So many keys may be hedged at once after a quiet time. */
+  private static final int HEDGE_BURST = 2000;
+
+  /** A request about some items for one node. */
+  interface Step<I> {
+    void send(NodeId leaseholder, List<I> items, Completion<Done> done);
+  }
+
+  private final ClusterState state;
+  private final Forwarder forwarder;
+  private final Supplier<LeaseholderService> own;
+  private final RetryBudget hedges;
+
+  Leaseholders(
+      ClusterState state, Forwarder forwarder, int hedgePercent, Supplier<LeaseholderService> own) {
+    this.hedges = new RetryBudget(hedgePercent, HEDGE_BURST);
+    this.state = state;
+    this.forwarder = forwarder;
+    this.own = own;
+  }
+
+  /**
+   * Runs a step at the leaseholders of some items' keys, at all of them at once. The step must be
+   * idempotent.
+   *
+   * @param done completes after all have answered
+   */
+  <I> void atEach(
+      List<I> items, Function<I, Key> key, Level level, Step<I> step, Completion<Done> done) {
+    NodeId only = items.size() == 1 ? leaseholderOf(key.apply(items.get(0)).slot(), level) : null;
+    if (only != null) {
+      at(only, items, key, step, done);
+      return;
+    }
+    Map<Optional<NodeId>, List<I>> byLeaseholder =
+        KeyGroups.grouped(
+            items, item -> Optional.ofNullable(leaseholderOf(key.apply(item).slot(), level)));
+    AllOf.each(
+        byLeaseholder.entrySet(),
+        (some, ended) ->
+            some.getKey()
+                .ifPresentOrElse(
+                    leaseholder -> at(leaseholder, some.getValue(), key, step, ended),
+                    () -> ended.failure(noReplica())),
+        done);
+  }
+
+  /**
+   * A node that lacks a lease names the leaseholder of one slot, so several slots are asked one by
+   * one.
+   */
+  private <I> void at(
+      NodeId leaseholder,
+      List<I> items,
+      Function<I, Key> key,
+      Step<I> step,
+      Completion<Done> done) {
+    Consumer<MovedException> elsewhere =
+        moved -> {
+          Collection<List<I>> groups = KeyGroups.byCoordinator(state, items, key);
+          if (groups.size() == 1) {
+            follow(moved, other -> step.send(other, items, done), done);
+          } else {
+            Loop.forEach(
+                groups,
+                KeyGroups.KEYS_AT_ONCE,
+                (group, next) -> at(leaseholder, group, key, step, next),
+                done);
+          }
+        };
+    step.send(leaseholder, items, Completions.orElseOn(MovedException.class, done, elsewhere));
+  }
+
+  /**
+   * Sends a request to the leaseholder of a write intent's transaction table. It runs once at most.
+   */
+  void atTable(WriteIntent intent, LeaseholderRequest request, Completion<LeaseholderReply> done) {
+    NodeId leaseholder = leaseholderOf(intent.recordSlot(), Level.Named.QUORUM);
+    if (leaseholder == null) {
+      done.failure(noReplica());
+      return;
+    }
+    ask(
+        leaseholder,
+        request,
+        TransactionClient.NONE,
+        Completions.orElseOn(
+            MovedException.class,
+            done,
+            moved ->
+                follow(moved, other -> ask(other, request, TransactionClient.NONE, done), done)));
+  }
+
+  private void follow(MovedException moved, Consumer<NodeId> again, Completion<?> done) {
+    if (state.isLive(moved.coordinator())) {
+      again.accept(moved.coordinator());
+    } else {
+      done.failure(noReplica());
+    }
+  }
+
+  @Nullable NodeId leaseholderOf(int slot, Level level) {
+    return state.writeCoordinator(slot, level);
+  }
+
+  private static ClusterException noReplica() {
+    return ClusterException.unavailable("no replica of a key can be reached");
+  }
+
+  boolean isSelf(NodeId leaseholder) {
+    return leaseholder.equals(state.self());
+  }
+
+  LeaseholderService own() {
+    return own.get();
+  }
+
+  void ask(
+      NodeId leaseholder,
+      LeaseholderRequest request,
+      TransactionClient client,
+      Completion<LeaseholderReply> done) {
+    if (isSelf(leaseholder)) {
+      own().run(request, client, done);
+      return;
+    }
+    byte[] bytes = LeaseholderCodec.encode(request, state.region() != 0);
+    Completion<byte[]> decoding = Completions.attempt(done, LeaseholderCodec::decodeReply);
+    // an attempt without keys waits for a whole queue, and a script for as long as another runs
+    boolean mayWait =
+        request instanceof LeaseholderRequest.Read read
+            && (read.lockMode() == LockMode.FIRST
+                || (read.lockMode() == LockMode.FURTHER
+                    && read.lockOwner().kind() == KeyLocks.Kind.OPTIMISTIC));
+    if (mayWait || bytes.length > LONG_BYTES) {
+      forwarder.forwardLong(leaseholder, bytes, decoding);
+    } else {
+      forwarder.forward(leaseholder, bytes, decoding);
+    }
+  }
+
+  /**
+   * Asks another node for something that any replica can answer.
+   *
+   * @param keys how many it reads. A hedge costs a quorum read for each, so the budget counts them
+   * @param hedge runs once at most, before the end, if the reply takes longer than most
+   */
+  void askToRead(
+      NodeId other,
+      LeaseholderRequest request,
+      int keys,
+      Runnable hedge,
+      Completion<LeaseholderReply> done) {
+    hedges.earn(keys);
+    forwarder.forwardRead(
+        other,
+        LeaseholderCodec.encode(request, state.region() != 0),
+        () -> {
+          if (hedges.tryTake(keys)) {
+            hedge.run();
+          }
+        },
+        Completions.attempt(done, LeaseholderCodec::decodeReply));
+  }
+
+  /** Sends a request and ignores the outcome: the leaseholder recovers from a lost one in time. */
+  void tell(NodeId leaseholder, LeaseholderRequest request) {
+    ask(leaseholder, request, TransactionClient.NONE, Completions.always(() -> {}));
+  }
+}

@@ -1,0 +1,40 @@
+package dev.rondo.cluster.transaction;
+
+import dev.rondo.cluster.keyspace.KeyLocks;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.storage.key.Key;
+import java.util.List;
+
+/**
+ * What a transaction is.
+ *
+ * @param keys those that are known in advance
+ * @param level of its writes, or of its reads if it reads at their level
+ * @param kind OPTIMISTIC for work on a thread that may wait, such as a script
+ * @param validatesReads whether work that only reads needs one moment
+ */
+record TransactionSpec(
+    List<Key> keys,
+    Level level,
+    boolean asWriter,
+    boolean validatesReads,
+    KeyLocks.Kind kind,
+    Transaction<?> work) {
+  boolean isScript() {
+    return kind == KeyLocks.Kind.OPTIMISTIC;
+  }
+
+  CommitMode.Work needs(ClusterState scope) {
+    if (kind == KeyLocks.Kind.CLONE) {
+      return CommitMode.Work.CLONE;
+    }
+    if (isScript() || work.kind() == Transaction.Kind.ISOLATED) {
+      return level.isLocal() && scope.region() == 0
+          ? CommitMode.Work.ISOLATED_LOCALLY
+          : CommitMode.Work.ISOLATED;
+    }
+    return work.kind() == Transaction.Kind.MOVES ? CommitMode.Work.MOVE : CommitMode.Work.COMMAND;
+  }
+}
