@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -19,25 +20,29 @@ final class SourceRulesTest {
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
+  /** The benchmarks decide no test, and their phases have durations. */
   @Test
   void testsDoNotSleep() throws IOException {
     assertNowhere(
-        "\\b(Thread|TimeUnit|(NANO|MICRO|MILLI)?SECONDS|MINUTES)\\.sleep\\(", List.of(".sleep("));
+        file -> !file.getParent().endsWith("benchmark"),
+        "\\b(Thread|TimeUnit|(NANO|MICRO|MILLI)?SECONDS|MINUTES)\\.sleep\\(",
+        List.of(".sleep("));
   }
 
   @Test
   void nothingIsLeftForLater() throws IOException {
     List<String> marks = List.of("TO" + "DO", "FIX" + "ME", "X" + "XX");
-    assertNowhere("\\b(" + String.join("|", marks) + ")\\b", marks);
+    assertNowhere(file -> true, "\\b(" + String.join("|", marks) + ")\\b", marks);
   }
 
   /** The pattern is slow, so it searches only the files that contain one of the words. */
-  private static void assertNowhere(String regex, List<String> words) throws IOException {
+  private static void assertNowhere(Predicate<Path> isChecked, String regex, List<String> words)
+      throws IOException {
     Pattern pattern = Pattern.compile(regex);
     List<String> found = new ArrayList<>();
     for (Path file : javaFiles()) {
       String text = Files.readString(file);
-      if (words.stream().noneMatch(text::contains)) {
+      if (!isChecked.test(file) || words.stream().noneMatch(text::contains)) {
         continue;
       }
       List<String> lines = text.lines().toList();
