@@ -156,6 +156,8 @@ final class RegionSimulationTest {
           case 1 -> {
             cluster.lose(node);
             SimMember fresh = cluster.addIn(region);
+            fresh.rack = node.rack; // as the runbook demands
+
             cutOff(away);
             fresh.start();
             simulation.runFor(Duration.ofSeconds(3));
