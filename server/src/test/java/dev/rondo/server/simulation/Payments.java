@@ -125,16 +125,13 @@ final class Payments {
     private final OpenTransaction.Factory transactions;
     private final BooleanSupplier hasMemory;
 
-    /** Whether work is running, so that a script is one of several in its transaction. */
-    private boolean isNested;
-
     Runner(OpenTransaction.Factory transactions, BooleanSupplier hasMemory) {
       this.transactions = transactions;
       this.hasMemory = hasMemory;
     }
 
     <T> void run(Invocation call, Transaction<T> work, BiConsumer<T, ReplyWriter> reply) {
-      if (isNested) {
+      if (!call.mayWait()) {
         call.transact(call.keys(), work, reply);
       } else {
         transact(
@@ -156,15 +153,6 @@ final class Payments {
       new Script<>(
               this, work, host -> transactions.open(keyspace, keys, consistency, work, host), done)
           .begin();
-    }
-
-    <T> T runOn(ScratchView view, Transaction<T> work) {
-      isNested = true;
-      try {
-        return view.run(work);
-      } finally {
-        isNested = false;
-      }
     }
   }
 
@@ -198,7 +186,7 @@ final class Payments {
     private void run(ScratchView view) {
       T result;
       try (ScratchMemory memory = new ScratchMemory(this::reserve)) {
-        result = runner.runOn(view, work);
+        result = view.run(work);
         memory.take(REPLY_BYTES);
       } catch (Waits waits) {
         var unused = awaited.whenComplete((value, cause) -> run(view));
