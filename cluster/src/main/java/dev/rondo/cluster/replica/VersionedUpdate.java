@@ -100,7 +100,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
 
   @Override
   Outcome<T> computeOutcome(@Nullable Entry stored) {
-    requireUnwithIntent(stored);
+    requireNoIntent(stored);
     doubt.check(stored, nowMillis);
     Entry current = stored != null && stored.isLive(nowMillis) ? stored : null;
     Change<T> change = change(stored, current);
@@ -167,7 +167,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     return this;
   }
 
-  private void requireUnwithIntent(@Nullable Entry stored) {
+  private void requireNoIntent(@Nullable Entry stored) {
     WriteIntentException blocked =
         stopsAtIntent ? WriteIntentException.at(key, Entry.clockOf(stored), permit::decides) : null;
     if (blocked != null) {
@@ -216,7 +216,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
 
   @Override
   @Nullable Outcome<T> computeOutcomeFromHead(Entry head) {
-    requireUnwithIntent(head);
+    requireNoIntent(head);
     Entry view = head.isLive(nowMillis) ? HeadFields.view(head, update.fields()) : null;
     if (view == null) {
       return null;
@@ -416,7 +416,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     if (stored == null && isRetry && permit.isLeased()) {
       // the first attempt may be a failed write, which must not take effect after this reply
       writesBack = true;
-      return Outcome.put(result, tombstone(StoredRow.ABSENT.entry()));
+      return Outcome.put(result, absence(tombstone(StoredRow.ABSENT.entry())));
     } else if (!needsWriteBack) {
       return Outcome.keep(result);
     } else if (stored == null) {
@@ -449,7 +449,12 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
         seen.version()
             .withIntent(
                 versioning.actor(), timeAfter(row.with(seen)), set.intent(), permit::decides);
-    return (row.isExpired(nowMillis) ? row.asTombstone() : row).with(next);
+    Entry written = (row.isExpired(nowMillis) ? row.asTombstone() : row).with(next);
+    return stored == null ? absence(written) : written;
+  }
+
+  private Entry absence(Entry written) {
+    return versioning.generations().notedAbsence(written, versioning.actor());
   }
 
   private Outcome<T> delete(@Nullable Entry stored, Change.Effect effect, T result) {

@@ -47,6 +47,16 @@ public final class GenerationRules {
   }
 
   /**
+   * The write-back of a missing row with its notes. Its clock shows a change, but that has no
+   * contents which could survive a deletion.
+   */
+  public Entry notedAbsence(Entry written, long actor) {
+    return applyTo(null)
+        ? written.with(written.generations().withYieldingWrite(actor, VectorClock.EMPTY).clock())
+        : written;
+  }
+
+  /**
    * A new version with its notes.
    *
    * @param nowMillis the cluster's time, because generations are compared with expiries

@@ -204,6 +204,17 @@ final class RegionMergeModelTest {
     search(new World(isFinal), Effort.of(4, 5), isFinal);
   }
 
+  /** A region has answered that the key is missing before the login arrives there. */
+  @Test
+  void writeBackOfAMissingRowUndoesNoLogout() {
+    World world = new World(true);
+    world.rows[1] = null;
+    world.write(1, Change.keep(true));
+    world.inFlight.add(new Sent(1, world.rows[0], null));
+    world.receive(1);
+    search(world, Effort.of(3, 4), true);
+  }
+
   @Test
   void failedWriteThatAnotherRegionHasReadRemovesNothing() {
     World world = new World(false);
