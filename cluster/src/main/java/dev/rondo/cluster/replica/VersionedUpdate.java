@@ -25,6 +25,7 @@ import dev.rondo.storage.entry.UnloadedElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.HybridInstant;
+import dev.rondo.storage.version.ReservedActors;
 import dev.rondo.storage.version.VectorClock;
 import java.util.List;
 import java.util.function.Function;
@@ -144,7 +145,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     if (stored == null) {
       return permit.isLeased()
           ? withIntent(null, new Change.SetIntent(null, permit.flushedUpTo(key)))
-          : tombstone(StoredRow.ABSENT.entry());
+          : absence(tombstone(StoredRow.ABSENT.entry()));
     }
     return versioning.deletions() == Deletions.PURGE ? stored : writtenBack(stored);
   }
@@ -429,7 +430,10 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   private Entry writtenBack(Entry stored) {
     VectorClock next = stored.version().writtenBack(versioning.actor(), timeAfter(stored));
     boolean ends = stored.isExpired(nowMillis) && !stored.hasIntent();
-    return (ends ? stored.asTombstone() : stored).with(next);
+    Entry written = (ends ? stored.asTombstone() : stored).with(next);
+    return ReservedActors.isLease(versioning.actor())
+        ? written
+        : versioning.generations().notedWriteBack(stored, written, versioning.actor());
   }
 
   private Outcome<T> withIntent(@Nullable Entry stored, Change.SetIntent set, T result) {
@@ -454,7 +458,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   }
 
   private Entry absence(Entry written) {
-    return versioning.generations().notedAbsence(written, versioning.actor());
+    return versioning.generations().notedWriteBack(null, written, versioning.actor());
   }
 
   private Outcome<T> delete(@Nullable Entry stored, Change.Effect effect, T result) {

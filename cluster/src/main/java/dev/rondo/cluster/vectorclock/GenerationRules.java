@@ -47,12 +47,13 @@ public final class GenerationRules {
   }
 
   /**
-   * The write-back of a missing row with its notes. Its clock shows a change, but that has no
-   * contents which could survive a deletion.
+   * A write-back with its notes, for those whose clock shows a change: a weak one, and that of a
+   * missing row. It adds no contents that could survive a deletion.
    */
-  public Entry notedAbsence(Entry written, long actor) {
-    return applyTo(null)
-        ? written.with(written.generations().withYieldingWrite(actor, VectorClock.EMPTY).clock())
+  public Entry notedWriteBack(@Nullable Entry stored, Entry written, long actor) {
+    return applyTo(stored)
+        ? written.with(
+            written.generations().withYieldingWrite(actor, Entry.clockOf(stored)).clock())
         : written;
   }
 
@@ -68,13 +69,17 @@ public final class GenerationRules {
     long created = written.createdMillis();
     GenerationNotes notes = written.generations();
     if (write == Write.DELETION) {
-      notes = notes.withDeleted(generation).withFirmWrite(actor);
+      notes = notes.withDeleted(generation).withYieldingWrite(actor, before);
     } else if (stored != null && stored.isLive(nowMillis)) {
       notes =
           yields(key, write) ? notes.withYieldingWrite(actor, before) : notes.withFirmWrite(actor);
       created = write == Write.EVICTION ? generation : created;
     } else {
-      notes = (generation == 0 ? notes : notes.withLapsed(generation)).withFirmWrite(actor);
+      notes = generation == 0 ? notes : notes.withLapsed(generation);
+      notes =
+          written.isTombstone()
+              ? notes.withYieldingWrite(actor, before)
+              : notes.withFirmWrite(actor);
       created = written.isTombstone() ? generation : notes.next(nowMillis);
     }
     return new Entry(

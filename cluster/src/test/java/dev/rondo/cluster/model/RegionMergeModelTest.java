@@ -78,6 +78,12 @@ final class RegionMergeModelTest {
       isCreatedSinceDeletion = before.isCreatedSinceDeletion;
     }
 
+    World after(Step step, int region) {
+      World next = new World(this, step + " in " + region);
+      assertThat(next.take(step, region)).isTrue();
+      return next;
+    }
+
     /** Returns whether the step is possible. */
     boolean take(Step step, int region) {
       boolean isLive = rows[region].isLive(nowMillis);
@@ -205,14 +211,55 @@ final class RegionMergeModelTest {
   }
 
   /** A region has answered that the key is missing before the login arrives there. */
-  @Test
-  void writeBackOfAMissingRowUndoesNoLogout() {
+  private static World afterAMiss() {
     World world = new World(true);
     world.rows[1] = null;
     world.write(1, Change.keep(true));
     world.inFlight.add(new Sent(1, world.rows[0], null));
     world.receive(1);
+    return world;
+  }
+
+  @Test
+  void writeBackOfAMissingRowUndoesNoLogout() {
+    World world = afterAMiss();
     search(world, Effort.of(3, 4), true);
+  }
+
+  @Test
+  void writeBackOfAMissingRowMakesNoDeletionOfAnExpiry() {
+    World world = afterAMiss();
+    world = world.later();
+    world.take(Step.RENEW, 1);
+    search(world.later(), 2, true);
+  }
+
+  @Test
+  void unseenDeletionOfAnEarlierGenerationUndoesNoLogout() {
+    World world =
+        new World(true)
+            .after(Step.DELETE, 0)
+            .after(Step.DELETE, 1)
+            .after(Step.UPDATE, 0)
+            .after(Step.RECEIVE, 1)
+            .after(Step.RECEIVE, 1)
+            .after(Step.UPDATE, 1)
+            .after(Step.DELETE, 0);
+    assertThat(world.rows[0].merge(world.rows[1]).isTombstone()).isTrue();
+  }
+
+  @Test
+  void creationSurvivesAlthoughAFailedWriteBackHasYielded() {
+    World world = new World(true);
+    Entry first = world.rows[0];
+    world.rows[1] = null;
+    world.write(1, Change.keep(true));
+    Entry third = first.merge(world.rows[1]);
+    world = new World(world, "failover");
+    world.rows[1] = null;
+    world.write(1, Change.putCollection(true, DataType.HASH, fields(USER), Entry.NO_EXPIRY));
+    world = world.after(Step.DELETE, 0);
+    assertThat(world.hasUser(third.merge(world.rows[1]).merge(world.rows[0]))).isTrue();
   }
 
   @Test

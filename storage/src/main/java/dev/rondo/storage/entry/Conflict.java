@@ -106,6 +106,10 @@ final class Conflict {
     if (winner != null) {
       return winner.createdMillis();
     }
+    if (contents.isEmpty() && (isAbsence(one) || isAbsence(other))) {
+      Entry rest = isAbsence(one) ? other : one;
+      return rest.hasLapsed() ? rest.createdMillis() : 0;
+    }
     if (contents.isEmpty() && !(one.hasLapsed() && other.hasLapsed())) {
       return 0;
     }
@@ -113,6 +117,11 @@ final class Conflict {
       return (one.isTombstone() ? other : one).createdMillis();
     }
     return Math.min(one.createdMillis(), other.createdMillis());
+  }
+
+  /** Whether a version is the write-back of a missing row: no write has begun a generation. */
+  private boolean isAbsence(Entry side) {
+    return isRegional && side.isTombstone() && side.generations().yieldTo(VectorClock.EMPTY);
   }
 
   /**

@@ -44,11 +44,7 @@ public record GenerationNotes(VectorClock clock) {
 
   /** Notes that the last write of an actor survives a concurrent deletion. */
   public GenerationNotes withFirmWrite(long actor) {
-    long note = noteOf(actor);
-    // without a note all writes are firm, but some actor has to show that these rules apply
-    return clock.indexOf(note) < 0 && clock.isRegional()
-        ? this
-        : new GenerationNotes(clock.with(note, clock.counterOf(actor) + 1));
+    return new GenerationNotes(clock.with(noteOf(actor), clock.counterOf(actor) + 1));
   }
 
   /**
