@@ -48,6 +48,17 @@ final class LeaseStates {
   /** Those of them whose lease it did not hold in the last round. */
   private BitSet missing = new BitSet(Slots.COUNT);
 
+  /**
+   * For each wanted slot, the last round before it became wanted. A later request may have returned
+   * what was granted up to that round, so a late answer must not count.
+   */
+  private final long[] wantedAfter = new long[Slots.COUNT];
+
+  /** The highest of these, which saves most answers the look-up. */
+  private long lastWantedAfter;
+
+  private long lastRound;
+
   private final Map<NodeId, Heard> heard = new HashMap<>();
   private volatile Terms terms = Terms.NONE;
 
@@ -81,6 +92,12 @@ final class LeaseStates {
    * This node should coordinate exactly these slots: new ones are REQUESTED, all others RETURNING.
    */
   void want(BitSet slots) {
+    BitSet added = (BitSet) slots.clone();
+    added.andNot(wanted);
+    if (!added.isEmpty()) {
+      lastWantedAfter = lastRound;
+      added.stream().forEach(slot -> wantedAfter[slot] = lastRound);
+    }
     BitSet returning = wanted;
     wanted = slots;
     returning.andNot(slots);
@@ -100,6 +117,7 @@ final class LeaseStates {
       BitSet ownVote,
       long changed,
       Predicate<HeldLeases.@Nullable Round> isValid) {
+    lastRound = round.lease().number();
     granted(self, round, (BitSet) ownVote.clone(), changed, isValid);
     long now = round.fromNanos();
     BitSet before = missing;
@@ -139,6 +157,9 @@ final class LeaseStates {
     long number = round.lease().number();
     heard.put(node, new Heard(last == null ? number : Math.max(number, last.number()), changed));
     slots.and(wanted);
+    if (number <= lastWantedAfter) {
+      wanted.stream().filter(slot -> number <= wantedAfter[slot]).forEach(slots::clear);
+    }
     held.granted(node, round, slots, replicas);
     beginTerms(isValid);
   }
