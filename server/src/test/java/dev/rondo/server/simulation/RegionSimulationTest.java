@@ -119,7 +119,11 @@ final class RegionSimulationTest {
           fresh.start();
         }
       }
-      cluster.heal();
+      if (disaster == Disaster.NEW_NODE) {
+        cluster.healAndFinishPlans();
+      } else {
+        cluster.heal();
+      }
       simulation.runUntil(
           "the regions have caught up",
           LIMIT,
