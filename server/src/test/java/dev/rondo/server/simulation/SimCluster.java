@@ -467,7 +467,7 @@ final class SimCluster {
     present().forEach(member -> member.node().repair().begin());
     simulation.runUntil(
         "the pass is over",
-        Duration.ofMinutes(2),
+        Duration.ofMinutes(2L * centres().size()), // a round trip for each range and replica
         () -> present().stream().noneMatch(member -> member.node().repair().status().urgent()));
   }
 
