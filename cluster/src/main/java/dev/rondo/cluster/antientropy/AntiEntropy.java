@@ -116,6 +116,9 @@ public final class AntiEntropy {
     int slotsDone;
     int incomplete;
 
+    /** Whether a node that is behind was left out of a range, or a comparison has failed. */
+    boolean leavesBehind;
+
     Pass(
         List<SlotRange> plan,
         long epoch,
@@ -265,6 +268,7 @@ public final class AntiEntropy {
       lastBehindNanos = now;
     }
     Pass begun = new Pass(plan, state.epoch(), asked || presses, now, behind);
+    begun.leavesBehind = !behind.keySet().stream().allMatch(state::isLive);
     if (plan.isEmpty()) {
       finish(begun);
       return null;
@@ -362,6 +366,10 @@ public final class AntiEntropy {
     }
     synchronized (this) {
       of.next++;
+      of.leavesBehind |=
+          round.tally().failures() > 0
+              || range.replicas().stream()
+                  .anyMatch(node -> of.behind.containsKey(node) && !range.peers().contains(node));
       of.slotsDone += range.slots();
       of.incomplete += complete ? 0 : range.slots();
       if (of == pass && of.next == of.plan.size()) {
@@ -393,7 +401,8 @@ public final class AntiEntropy {
     lastIncomplete = ended.incomplete;
     nextPassNanos =
         Math.max(nanoClock.getAsLong(), ended.beganNanos + settings.passMillis() * NANOS_PER_MILLI);
-    if (ended.incomplete == 0) {
+    // ranges that were compared only with the nodes that are behind count as incomplete
+    if (ended.incomplete == 0 || !ended.leavesBehind) {
       ended.behind.forEach((node, dropped) -> hints.repaired(node.actor(), dropped));
     }
   }

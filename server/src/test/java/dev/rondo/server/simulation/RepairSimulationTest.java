@@ -12,6 +12,7 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.time.Duration;
@@ -81,6 +82,24 @@ final class RepairSimulationTest {
           long after = differences(cluster);
           cluster.repair();
           assertThat(differences(cluster)).isEqualTo(after);
+        });
+  }
+
+  @Test
+  void onePassMakesUpForDroppedHints() {
+    Seeds.run(
+        1,
+        simulation -> {
+          SimCluster cluster = formed(simulation, 3, false, ASKED);
+          HintStore hints = cluster.member(0).hints;
+          long target = cluster.member(1).id().actor();
+          assertThat(hints.add(target, CommitScene.key("k"), null)).isTrue();
+          hints.giveUp(target, Long.MAX_VALUE);
+          assertThat(hints.overflown(target)).isTrue();
+
+          cluster.repair();
+
+          assertThat(hints.overflown(target)).isFalse();
         });
   }
 

@@ -34,6 +34,7 @@ import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.RangeLimits;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.VectorClock;
 import java.time.Duration;
@@ -73,6 +74,10 @@ final class SimMember implements Inbox {
   final SimNode machine;
   final SimDisk disk;
   String rack = "";
+
+  /** Those of its latest run. */
+  HintStore hints;
+
   PipelineOrder.Mode pipelineOrder = PipelineOrder.Mode.CONNECTION;
 
   /** What the node reports from its next start on. */
@@ -298,6 +303,7 @@ final class SimMember implements Inbox {
           probe = new StoreProbe(real, threads);
           WatchedStore opened =
               new WatchedStore(probe, disk, simulation, self.scheduler(), slowPercent, watcher());
+          hints = opened.hints();
           iterations = new SimIterations(self, opened, random);
           Replica replica =
               new Replica(opened, time, new HybridClock(time), Deletions.KEEP_TOMBSTONE);
