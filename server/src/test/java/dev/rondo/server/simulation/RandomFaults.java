@@ -371,7 +371,7 @@ final class RandomFaults {
 
     simulation.runUntil(
         "the lost node is removed",
-        Duration.ofSeconds(60),
+        cluster.planLimit(),
         Duration.ofMillis(500),
         () -> {
           removeLost();

@@ -481,11 +481,15 @@ final class SimCluster {
     simulation.runFor(Duration.ofSeconds(1));
   }
 
+  /** How long a plan may take. It makes many round trips to each region. */
+  Duration planLimit() {
+    return Duration.ofMinutes(2L * centres().size());
+  }
+
   /** As {@link #heal}, when it is unknown which plans were carried out. */
   void healAndFinishPlans() {
     endFaults();
-    Duration limit = Duration.ofMinutes(2L * centres().size()); // a plan makes many round trips
-    simulation.runUntil("no plan is under way", limit, this::isStable);
+    simulation.runUntil("no plan is under way", planLimit(), this::isStable);
     for (SimMember member : present()) {
       if (member.node().members().self().hasLeft()) {
         left.add(member);
