@@ -489,7 +489,7 @@ final class SimCluster {
   /** As {@link #heal}, when it is unknown which plans were carried out. */
   void healAndFinishPlans() {
     endFaults();
-    simulation.runUntil("no plan is under way", planLimit(), this::isStable);
+    simulation.runUntil("no plan is in progress", planLimit(), this::isStable);
     for (SimMember member : present()) {
       if (member.node().members().self().hasLeft()) {
         left.add(member);
