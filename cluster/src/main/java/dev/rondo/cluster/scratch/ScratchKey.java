@@ -8,6 +8,7 @@ import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HashFields;
 import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.StoreTransaction;
 import dev.rondo.storage.version.VectorClock;
@@ -108,7 +109,12 @@ final class ScratchKey {
 
   /** The approximate memory in bytes, without the key's. */
   long weightBytes() {
-    return BYTES + (entry == null ? 0 : entry.weightBytes());
+    if (entry == null) {
+      return BYTES;
+    }
+    // the pages of a new tree are compact, but the effects have each of its elements as objects
+    boolean isWhole = entry.elements() instanceof TreeElements tree && tree.isResident();
+    return BYTES + (isWhole ? entry.loadedBytes() : entry.weightBytes());
   }
 
   /** The entry after the changes; null if the key is absent. */

@@ -28,8 +28,11 @@ import org.jspecify.annotations.Nullable;
  * storage/FORMAT.md}, "Trees".
  */
 public final class TreeElements extends MapElements {
-  /** Collections of fewer elements than this stay in their row, unless they are heavy. */
+  /** Collections of fewer elements than this stay in their row, unless they are heavy or lists. */
   public static final int MIN_ELEMENTS = 512;
+
+  /** A list changes at its ends, so its tree writes few pages where a row is written whole. */
+  private static final int MIN_LIST_ELEMENTS = 256;
 
   private static final int MIN_HEAVY_ELEMENTS = 128;
   private static final long HEAVY_BYTES = 64 << 10;
@@ -131,7 +134,8 @@ public final class TreeElements extends MapElements {
    */
   static Elements fitting(DataType type, Elements elements, int minElements) {
     if (elements instanceof ArrayElements array) {
-      return isLarge(array, minElements) ? of(type, array) : array;
+      int limit = type == DataType.LIST ? Math.min(MIN_LIST_ELEMENTS, minElements) : minElements;
+      return isLarge(array, limit) ? of(type, array) : array;
     }
     if (elements instanceof TreeElements tree
         && tree.size() < Math.min(MIN_HEAVY_ELEMENTS, minElements) / 2) {
@@ -490,6 +494,6 @@ public final class TreeElements extends MapElements {
   @Override
   public long memoryBytes() {
     long held = elements.heldBytes() + (byValue == null ? 0 : byValue.heldBytes());
-    return 512 + (resident ? weightBytes() : Math.min(held, weightBytes()));
+    return 512 + Math.min(held, weightBytes());
   }
 }

@@ -55,6 +55,7 @@ final class TreeEditor {
     }
     PageRef newRoot = top.get(0);
     while (newRoot.page(source) instanceof Inner inner && inner.children().length == 1) {
+      drop(newRoot);
       newRoot = inner.children()[0];
     }
     return newRoot;

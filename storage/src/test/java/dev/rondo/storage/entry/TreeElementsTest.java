@@ -127,6 +127,20 @@ class TreeElementsTest {
         .isInstanceOf(ArrayElements.class);
   }
 
+  @Test
+  void aTimelineIsATreeThatCountsTheMemoryOfItsPages() {
+    ElementEdits posts = new ElementEdits();
+    byte[] position = ListPositions.first();
+    for (int i = 0; i < 400; i++) {
+      position = ListPositions.after(position);
+      posts.put(position, new byte[16]);
+    }
+    Elements row = MapElements.of(posts, new Dot(1, 1, 1));
+    Elements tree = TreeElements.fitting(DataType.LIST, row, TreeElements.MIN_ELEMENTS);
+    assertThat(tree).isInstanceOf(TreeElements.class);
+    assertThat(tree.memoryBytes()).isBetween(400L * (8 + 16), row.memoryBytes() / 2);
+  }
+
   private static Elements fitting(Elements elements) {
     return TreeElements.fitting(DataType.SET, elements, TreeElements.MIN_ELEMENTS);
   }
