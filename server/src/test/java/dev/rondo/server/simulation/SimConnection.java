@@ -113,7 +113,8 @@ final class SimConnection implements ClientConnection {
               && (open.isEmpty() || order.mayOverlap(unsent.element().command))) {
             Request next = unsent.remove();
             open.add(next);
-            order.dispatch(next.command, levels, next, open.size() > 1);
+            Command following = unsent.isEmpty() ? null : unsent.element().command;
+            order.dispatch(next.command, following, levels, next, open.size() > 1);
             if (!next.isDelivered) {
               next.place = order.begin(next.command);
             }

@@ -17,8 +17,8 @@ import dev.rondo.storage.key.Key;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,7 +49,7 @@ final class ConnectionInput implements RequestSink {
   private final Lanes.Gate gate = this::admits;
 
   /** The requests that were decoded and have not started. */
-  private final Queue<Command> decoded = new ArrayDeque<>(2);
+  private final Deque<Command> decoded = new ArrayDeque<>(2);
 
   /** What is wrong with the input that follows them. */
   private @Nullable ProtocolException violation;
@@ -264,13 +264,15 @@ final class ConnectionInput implements RequestSink {
     ReplyMode replyMode = session.replyMode();
     session.nextReply();
     PendingReply reply = new PendingReply();
-    if (order.dispatch(command, ConsistencyChoice.NONE, reply, replies.pending() > 0)
+    decoded.remove();
+    if (order.dispatch(
+            command, decoded.peek(), ConsistencyChoice.NONE, reply, replies.pending() > 0)
         == RequestOutcome.HELD_BACK) {
+      decoded.addFirst(command);
       session.replyMode(replyMode);
       holdBack();
       return;
     }
-    decoded.poll();
     coalescing.count();
     if (!reply.delivered) {
       reserve(reply, command);

@@ -56,6 +56,13 @@ public final class Lanes {
       return writes && key != null;
     }
 
+    /**
+     * Single-key commands share a batch only if they share their key, because that is one write.
+     */
+    boolean mayShareBatchWith(Open other) {
+      return lane == other.lane && Objects.equals(key, other.key);
+    }
+
     private CheckedCommand command() {
       return Objects.requireNonNull(queued);
     }
@@ -144,7 +151,7 @@ public final class Lanes {
     run(add(open), open, 1);
   }
 
-  /** Adds a command that waits. */
+  /** Adds a command that waits, at least for the next {@link #startQueued}. */
   void addQueued(Open open, CheckedCommand command) {
     Lane lane = add(open);
     if (lane.queue.isEmpty()) {
@@ -153,6 +160,7 @@ public final class Lanes {
     open.queued = command;
     lane.queue.add(open);
     queuedCount++;
+    wake(lane);
   }
 
   private Lane add(Open open) {
@@ -250,14 +258,13 @@ public final class Lanes {
     batching.run(candidates.subList(0, length), () -> requeue(lane, batch));
   }
 
-  /** Single-key commands share a batch only if they share their key, because that is one write. */
   private List<CheckedCommand> candidates(Lane lane) {
     Open first = lane.queue.element();
     int limit = lane.running > 0 || first.runsAlone ? 1 : MAX_BATCH;
     List<CheckedCommand> candidates = new ArrayList<>();
     long otherWrite = -1;
     for (Open next : lane.queue) {
-      if (candidates.size() == limit || !Objects.equals(next.key, first.key)) {
+      if (candidates.size() == limit || !first.mayShareBatchWith(next)) {
         break;
       }
       if (next.followsWrites) {

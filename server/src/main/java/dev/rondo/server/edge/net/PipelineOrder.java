@@ -12,6 +12,7 @@ import dev.rondo.server.session.Session;
 import dev.rondo.server.session.TransactionState;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,7 @@ public final class PipelineOrder {
   private final boolean inCluster;
   private final Supplier<Mode> mode;
   private final Lanes lanes;
+  private final Runnable whenReady;
   private int barriers;
 
   /** Read once for each command, because the setting may change at any time. */
@@ -74,6 +76,7 @@ public final class PipelineOrder {
     this.dispatcher = dispatcher;
     this.inCluster = dispatcher.routes();
     this.mode = mode;
+    this.whenReady = whenReady;
     this.lanes = new Lanes(dispatcher.batching(), dispatcher.reports().nanoClock(), whenReady);
   }
 
@@ -108,15 +111,34 @@ public final class PipelineOrder {
   /**
    * Runs or queues a command. Unless that answers it, {@link #begin} must follow.
    *
+   * @param following the next command, if it has arrived
    * @param overlaps whether others are unanswered, which needs {@link #mayOverlap}
    */
   public RequestOutcome dispatch(
-      Command command, ConsistencyChoice asked, ReplyTarget target, boolean overlaps) {
+      Command command,
+      @Nullable Command following,
+      ConsistencyChoice asked,
+      ReplyTarget target,
+      boolean overlaps) {
     executed = queueableTransaction();
     queued = null;
-    Open next = overlaps && !onlyBuildsTransaction(command) ? classify(command, executed) : BARRIER;
-    if (next == BARRIER || lanes.mayStart(next)) {
+    boolean isRepeated = following != null && isRepeatedWrite(command, following);
+    if (isRepeated && !overlaps) {
+      present = mode.get();
+    }
+    Open next =
+        (overlaps || isRepeated) && !onlyBuildsTransaction(command)
+            ? classify(command, executed)
+            : BARRIER;
+    if (next == BARRIER) {
       return dispatcher.dispatch(session, command, asked, target);
+    }
+    if (lanes.mayStart(next)) {
+      if (following == null || !isRepeated || !next.mayShareBatchWith(classify(following, null))) {
+        return dispatcher.dispatch(session, command, asked, target);
+      }
+      // alone, it would keep the rest of its batch waiting for a round trip
+      session.connection().executeLater(whenReady);
     }
     return dispatcher.dispatch(
         session,
@@ -129,11 +151,22 @@ public final class PipelineOrder {
         });
   }
 
+  /** Whether a write is followed by the same command with the same key, or by the same script. */
+  private boolean isRepeatedWrite(Command command, Command following) {
+    return inCluster
+        && command.spec() == following.spec()
+        && command.spec().changesData()
+        && Math.min(command.arguments().length, following.arguments().length) > 1
+        && Arrays.equals(command.arguments()[1], following.arguments()[1])
+        && mayQueue(command);
+  }
+
   /** The command of the last dispatch is not answered yet. */
   public Open begin(Command command) {
     if (queued != null) {
       return queued;
     }
+
     if (lanes.isEmpty()) {
       present = mode.get();
     }

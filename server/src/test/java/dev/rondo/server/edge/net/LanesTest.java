@@ -65,6 +65,7 @@ final class LanesTest implements CommandRouting, Batching {
   private final Map<String, Started> running = new LinkedHashMap<>();
   private final List<String> replies = new ArrayList<>();
   private boolean isPaused;
+  private boolean arriveTogether;
 
   private final class Request implements ReplyTarget {
     final int index = replies.size();
@@ -123,7 +124,12 @@ final class LanesTest implements CommandRouting, Batching {
       Command command = unsent.remove();
       Request request = new Request();
       replies.add("");
-      order.dispatch(command, ConsistencyChoice.NONE, request, overlaps);
+      order.dispatch(
+          command,
+          arriveTogether ? unsent.peek() : null,
+          ConsistencyChoice.NONE,
+          request,
+          overlaps);
       if (replies.get(request.index).isEmpty()) {
         request.open = order.begin(command);
       }
@@ -150,6 +156,13 @@ final class LanesTest implements CommandRouting, Batching {
     assertThat(finish("INCR a")).containsExactly("GET b", "INCR a, INCR a");
     finish("INCR a, INCR a");
     assertThat(replies).containsExactly(":1", ":2", "", ":3");
+  }
+
+  @Test
+  void writesOfAKeyThatArriveTogetherAreOneBatch() {
+    arriveTogether = true;
+    send("INCR a", "INCR a", "INCR a", "INCR b", "GET c", "GET c");
+    assertThat(send()).containsExactlyInAnyOrder("INCR a, INCR a, INCR a", "INCR b", "GET c");
   }
 
   @Test
