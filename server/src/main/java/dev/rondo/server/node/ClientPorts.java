@@ -40,7 +40,7 @@ final class ClientPorts {
     this.config = base.config();
     Users users = clients.users().users();
     NetworkConfig limits = new NetworkConfig(config);
-    this.openRequests = new OpenRequests(limits.eventLoops());
+    this.openRequests = new OpenRequests(base.loops().forRequests());
     NetworkContext network =
         new NetworkContext(
             dispatcher,

@@ -88,10 +88,16 @@ public final class EventLoops implements AutoCloseable {
     gossip.terminationFuture().syncUninterruptibly();
   }
 
+  /** The event loops for clients and for data of other nodes. */
+  public List<Executor> forRequests() {
+    List<Executor> loops = new ArrayList<>();
+    group.forEach(loops::add);
+    return loops;
+  }
+
   /** All event loops, including that for gossip. */
   public List<Executor> executors() {
-    List<Executor> all = new ArrayList<>();
-    group().forEach(all::add);
+    List<Executor> all = new ArrayList<>(forRequests());
     all.add(gossip());
     return all;
   }

@@ -100,7 +100,7 @@ final class FlowControl {
   /** Whether a command may start beside the client's open requests. */
   boolean mayOverlap(CommandSpec spec) {
     return (spec.transactionRunner() == null || replies.pending() < MAX_PENDING_BEFORE_SCRIPT)
-        && context.openRequests().hasRoom(replies.pending());
+        && context.openRequests().hasRoom(replies.pending(), openBytes);
   }
 
   /**

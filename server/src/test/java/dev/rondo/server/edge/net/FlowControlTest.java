@@ -53,7 +53,9 @@ final class FlowControlTest {
 
     NetFixture.Client second = net.connect();
     second.send(load);
-    assertThat(net.unanswered).hasSize(admitted + OpenRequests.FREE_REQUESTS);
+    assertThat(net.unanswered).hasSizeGreaterThanOrEqualTo(admitted + OpenRequests.FREE_REQUESTS);
+    assertThat((net.unanswered.size() - 2L * OpenRequests.FREE_REQUESTS) * keyBytes)
+        .isLessThan(OpenRequests.BYTES_PER_LOOP);
 
     var unused = first.channel.close();
     NetFixture.answer(net.unanswered.removeLast());

@@ -57,6 +57,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
@@ -79,7 +80,7 @@ final class NetFixture implements AutoCloseable {
   final WaitingMemory waitingMemory;
   final List<String> audited = new ArrayList<>();
   final Sessions sessions = new Sessions();
-  final OpenRequests openRequests = new OpenRequests(1);
+  final OpenRequests openRequests = new OpenRequests(List.<Executor>of(Runnable::run));
 
   boolean pipelineOverlap = true;
 

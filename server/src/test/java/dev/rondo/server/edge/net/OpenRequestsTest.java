@@ -2,18 +2,22 @@ package dev.rondo.server.edge.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 /** How the bound of open requests follows the rate of the answers. */
 class OpenRequestsTest {
   private static final long REQUEST = OpenRequests.REQUEST_BYTES;
 
-  private final OpenRequests open = new OpenRequests(1);
+  private final List<Runnable> tasksOfLoop = new ArrayList<>();
+  private final OpenRequests open = new OpenRequests(List.<Executor>of(tasksOfLoop::add));
   private long openRequests;
 
   /** Starts as many requests as are admitted; returns how many are open then. */
   private long fill() {
-    for (; open.hasRoom(OpenRequests.FREE_REQUESTS); openRequests++) {
+    for (; open.hasRoom(OpenRequests.FREE_REQUESTS, 0); openRequests++) {
       open.changed(REQUEST);
     }
     return openRequests;
@@ -28,8 +32,45 @@ class OpenRequestsTest {
         openRequests--;
       }
       open.tick();
+      endIteration();
     }
     return fill();
+  }
+
+  private void endIteration() {
+    tasksOfLoop.forEach(Runnable::run);
+    tasksOfLoop.clear();
+  }
+
+  @Test
+  void lateEventLoopAdmitsLessThanTheMinimumAndRecoversInSteps() {
+    long usual = fill();
+    for (int tick = 0; tick < 3; tick++) {
+      open.tick();
+    }
+    open.changed(-usual * REQUEST);
+    openRequests = 0;
+    assertThat(fill()).isEqualTo(usual / 16);
+
+    endIteration();
+    assertThat(openAfter(1, 0)).isEqualTo(usual / 16 + OpenRequests.STEP_BYTES / REQUEST);
+    assertThat(openAfter(20, 0)).isEqualTo(usual);
+  }
+
+  @Test
+  void clientThatComesLaterGetsTheSameShare() {
+    long[] bytes = new long[2];
+    for (int turn = 0; turn < 1000; turn++) {
+      int client = turn % 2;
+      if (bytes[client] > 0) {
+        bytes[client] -= REQUEST;
+        open.changed(-REQUEST);
+      }
+      for (; open.hasRoom(OpenRequests.FREE_REQUESTS, bytes[client]); bytes[client] += REQUEST) {
+        open.changed(REQUEST);
+      }
+    }
+    assertThat(bytes[1]).isBetween(bytes[0] * 9 / 10, bytes[0] * 11 / 10);
   }
 
   @Test
