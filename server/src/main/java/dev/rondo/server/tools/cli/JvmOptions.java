@@ -26,6 +26,9 @@ final class JvmOptions {
 
   private static final int CODE_MEGABYTES = 64;
 
+  /** From this release on, the collector frees compiled code (JDK-8290025). */
+  private static final int NO_SWEEPER_RELEASE = 20;
+
   /** From this release on, native calls without permission are warned about. */
   private static final int NATIVE_ACCESS_RELEASE = 22;
 
@@ -55,6 +58,11 @@ final class JvmOptions {
     options.add("-XX:ReservedCodeCacheSize=" + CODE_MEGABYTES + "m");
     // keeps optimised code together; the default does that only in a much larger cache
     options.add("-XX:+SegmentedCodeCache");
+    if (java.release() < NO_SWEEPER_RELEASE) {
+      // Each sweep visits all compiled code, and after some 200 sweeps it drops what it has not
+      // seen on a stack. By default one follows each 0.5% of change, which is little in this cache.
+      options.add("-XX:SweeperThreshold=10");
+    }
 
     if (!java.isCollectorChosen()) {
       options.addAll(collector(plan, java));

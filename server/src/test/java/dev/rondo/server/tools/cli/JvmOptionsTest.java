@@ -43,6 +43,7 @@ class JvmOptionsTest {
             "-XX:MetaspaceSize=64m",
             "-XX:ReservedCodeCacheSize=64m",
             "-XX:+SegmentedCodeCache",
+            "-XX:SweeperThreshold=10",
             "-XX:+UseG1GC",
             "-XX:MaxGCPauseMillis=10",
             "-XX:NewSize=99m",
