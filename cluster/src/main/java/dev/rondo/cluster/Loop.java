@@ -45,6 +45,10 @@ public final class Loop {
    */
   public static <T> void forEach(
       Collection<T> items, int width, BiConsumer<T, Completion<Done>> step, Completion<Done> done) {
+    if (items.size() == 1) {
+      step.accept(items.iterator().next(), done);
+      return;
+    }
     Iterator<T> rest = List.copyOf(items).iterator();
     AtomicBoolean hasFailed = new AtomicBoolean();
     Consumer<Throwable> failed =

@@ -3,6 +3,7 @@ package dev.rondo.cluster.coordinator;
 import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Placement;
@@ -130,7 +131,8 @@ public final class Replication {
           .computeIfAbsent(state.placement(row.key().slot()), first -> new ArrayList<>())
           .add(row);
     }
-    return byPlacement.values().stream().map(own -> new AppliedWrite.Part(record, own)).toList();
+    return Lists.map(
+        new ArrayList<>(byPlacement.values()), own -> new AppliedWrite.Part(record, own));
   }
 
   /**

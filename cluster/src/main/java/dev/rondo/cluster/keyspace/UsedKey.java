@@ -1,5 +1,6 @@
 package dev.rondo.cluster.keyspace;
 
+import dev.rondo.cluster.Lists;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
@@ -57,7 +58,7 @@ public record UsedKey(
 
   /** Whether the key has contents afterwards that it did not have. */
   public boolean addsData() {
-    return effects.stream().anyMatch(effect -> !(effect instanceof Change.Delete));
+    return Lists.any(effects, effect -> !(effect instanceof Change.Delete));
   }
 
   /** The size of the keys and values of the elements that it puts. */
@@ -81,9 +82,7 @@ public record UsedKey(
       return this;
     }
     List<Change.Effect> concurrent =
-        effects.stream()
-            .<Change.Effect>map(effect -> new Change.Concurrent(effect, version))
-            .toList();
+        Lists.map(effects, effect -> new Change.Concurrent(effect, version));
     return new UsedKey(key, version, validUntilMillis, concurrent);
   }
 
@@ -94,7 +93,7 @@ public record UsedKey(
 
   /** The effects as updates of the key. */
   public List<Update<Boolean>> updates() {
-    return effects.stream().map(UsedKey::updateOf).toList();
+    return Lists.map(effects, UsedKey::updateOf);
   }
 
   private static Update<Boolean> updateOf(Change.Effect effect) {

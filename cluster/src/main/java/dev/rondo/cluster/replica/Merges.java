@@ -1,6 +1,7 @@
 package dev.rondo.cluster.replica;
 
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Lists;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
@@ -66,7 +67,7 @@ public final class Merges {
           incoming.forEach(row -> merge(row, attempt, nowMillis));
           return true;
         };
-    List<Key> keys = flushed.isEmpty() ? incoming.stream().map(IncomingRow::key).toList() : null;
+    List<Key> keys = flushed.isEmpty() ? Lists.map(incoming, IncomingRow::key) : null;
     new RowTransaction<>(replica, keys, work, 0, done).start();
   }
 

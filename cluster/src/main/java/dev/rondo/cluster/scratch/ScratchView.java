@@ -173,7 +173,12 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
 
   /** Whether there is something to apply. */
   public boolean isChanged() {
-    return isExclusive() || keys.values().stream().anyMatch(ScratchKey::isChanged);
+    for (ScratchKey copy : keys.values()) {
+      if (copy.isChanged()) {
+        return true;
+      }
+    }
+    return isExclusive();
   }
 
   /**

@@ -119,7 +119,7 @@ final class Attempt implements AutoCloseable {
   }
 
   private synchronized List<NodeId> nodes() {
-    return List.copyOf(holdings.keySet());
+    return holdings.isEmpty() ? List.of() : List.copyOf(holdings.keySet());
   }
 
   /** Renews what it has; called every 10 to 50 ms. */

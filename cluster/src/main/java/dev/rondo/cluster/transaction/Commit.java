@@ -1,6 +1,7 @@
 package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.Level;
@@ -55,9 +56,8 @@ final class Commit {
     this.time = result.time();
     this.lockOwner = attempt.lockOwner.at(level);
     Predicate<UsedKey> getsIntent = needingIntent(used);
-    this.entry =
-        new TransactionRecord(result.view().nowMillis(), used.stream().filter(getsIntent).toList());
-    this.onlyRead = used.stream().filter(getsIntent.negate()).toList();
+    this.entry = new TransactionRecord(result.view().nowMillis(), Lists.filter(used, getsIntent));
+    this.onlyRead = Lists.filter(used, getsIntent.negate());
     int recordSlot = tables.slotFor(entry.keys(), onlyRead, level);
     this.intent =
         WriteIntent.of(local.nextHybridTime(), state.self().actor(), recordSlot).in(state.region());
@@ -68,7 +68,7 @@ final class Commit {
    * intents are part of the same write, whereas their validation would take a round trip.
    */
   private Predicate<UsedKey> needingIntent(List<UsedKey> used) {
-    if (!inputs.areLocked() || used.stream().allMatch(UsedKey::isChanged)) {
+    if (!inputs.areLocked() || Lists.all(used, UsedKey::isChanged)) {
       return UsedKey::isChanged;
     }
     Set<Integer> slots =
@@ -108,7 +108,7 @@ final class Commit {
   /** The transaction takes effect with its last intent, so the keys before must have lasted. */
   private void validate(Completion<Done> done) {
     long nowMillis = local.nowMillis();
-    if (entry.keys().stream().anyMatch(used -> nowMillis > used.validUntilMillis())) {
+    if (Lists.any(entry.keys(), used -> nowMillis > used.validUntilMillis())) {
       done.failure(new ConflictException(null));
     } else {
       time.whenDue(onlyRead, read -> inputs.validate(read, true, done));
@@ -117,7 +117,7 @@ final class Commit {
 
   private void setIntents(NodeId leaseholder, List<UsedKey> keys, Completion<Done> done) {
     attempt.holds(leaseholder, UsedKey.keysOf(keys));
-    boolean addsData = keys.stream().anyMatch(UsedKey::addsData);
+    boolean addsData = Lists.any(keys, UsedKey::addsData);
     leaseholders.ask(
         leaseholder,
         new LeaseholderRequest.SetIntents(
@@ -213,6 +213,6 @@ final class Commit {
   }
 
   private static List<UsedKey> withoutEffects(List<UsedKey> keys) {
-    return keys.stream().map(UsedKey::asRead).toList();
+    return Lists.map(keys, UsedKey::asRead);
   }
 }

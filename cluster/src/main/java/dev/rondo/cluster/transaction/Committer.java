@@ -2,6 +2,7 @@ package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.clone.CloneDelivery;
 import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.KeyLocks;
@@ -90,7 +91,7 @@ final class Committer {
       result.time().whenDue(() -> done.success(Done.DONE));
       return;
     }
-    List<UsedKey> read = result.view().usedKeys().stream().map(UsedKey::asRead).toList();
+    List<UsedKey> read = Lists.map(result.view().usedKeys(), UsedKey::asRead);
     result.time().whenDue(read, used -> validate(result, used, done));
   }
 
@@ -217,16 +218,15 @@ final class Committer {
     }
     TransactionSpec spec = result.spec();
     DirectWrites writes = directWrites(result, level);
-    List<UsedKey> changed = used.stream().filter(UsedKey::isChanged).toList();
-    List<UsedKey> onlyRead = used.stream().filter(key -> !key.isChanged()).toList();
+    List<UsedKey> changed = Lists.filter(used, UsedKey::isChanged);
+    List<UsedKey> onlyRead = Lists.filter(used, key -> !key.isChanged());
     Key source = spec.work().kind() == Transaction.Kind.MOVES ? spec.keys().get(0) : null;
     // a lock may have ended before a later one was granted; a write notices that by its version
     result
         .inputs()
         .validate(
-            onlyRead.stream()
-                .filter(key -> leasesOf(result, List.of(key), level) == CommitMode.Leases.HELD)
-                .toList(),
+            Lists.filter(
+                onlyRead, key -> leasesOf(result, List.of(key), level) == CommitMode.Leases.HELD),
             false,
             Completions.then(
                 done,
@@ -268,7 +268,7 @@ final class Committer {
     if (!state.isLeased(level, state.replicas(used.get(0).key().slot()))) {
       return CommitMode.Leases.NOT_NEEDED;
     }
-    return used.stream().allMatch(key -> result.inputs().isLeased(key.key()))
+    return Lists.all(used, key -> result.inputs().isLeased(key.key()))
         ? CommitMode.Leases.HELD
         : CommitMode.Leases.MISSING;
   }

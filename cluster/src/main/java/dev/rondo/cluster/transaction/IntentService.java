@@ -3,6 +3,7 @@ package dev.rondo.cluster.transaction;
 import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.coordinator.CoordinatedWrites;
 import dev.rondo.cluster.coordinator.WriteAdmission;
@@ -60,7 +61,7 @@ final class IntentService {
     List<Key> keys = UsedKey.keysOf(asked.keys());
     Holding holding = holdings.open(asked.lockOwner(), keys);
     holding.lock.add(keys);
-    if (!keys.stream().allMatch(holding.lock::has)) {
+    if (!Lists.all(keys, holding.lock::has)) {
       done.success(LeaseholderReply.CONFLICT);
       return;
     }
@@ -90,7 +91,7 @@ final class IntentService {
     }
     Transaction<Done> work =
         view -> {
-          if (!group.stream().allMatch(used -> maySetIntent(used, asked.intent(), view))) {
+          if (!Lists.all(group, used -> maySetIntent(used, asked.intent(), view))) {
             throw new ConflictException(null);
           }
           group.forEach(used -> setIntent(used.key(), asked.intent(), view));

@@ -21,10 +21,20 @@ final class KeyGroups {
     return state.keepsTogether() || !Key.areCrossSlot(keys);
   }
 
+  /** Whether there are items, and their keys share a slot. */
+  static <I> boolean haveOneSlot(List<I> items, Function<I, Key> key) {
+    for (int i = 1; i < items.size(); i++) {
+      if (key.apply(items.get(i)).slot() != key.apply(items.get(0)).slot()) {
+        return false;
+      }
+    }
+    return !items.isEmpty();
+  }
+
   /** Divides items by their keys into those that one write can take. */
   static <I> Collection<List<I>> byCoordinator(
       ClusterState state, List<I> items, Function<I, Key> key) {
-    return state.keepsTogether() || items.size() == 1
+    return state.keepsTogether() || haveOneSlot(items, key)
         ? List.of(items)
         : grouped(items, item -> key.apply(item).slot()).values();
   }

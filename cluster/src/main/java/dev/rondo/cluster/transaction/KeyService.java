@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Feature;
+import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.coordinator.CoordinatedWrites;
 import dev.rondo.cluster.coordinator.WriteAdmission;
@@ -28,6 +29,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -211,9 +213,9 @@ final class KeyService {
       rows.values().forEach(Held::close);
     }
 
-    @SuppressWarnings("GuardedBy") // the stream ends inside the lock
+    @SuppressWarnings("GuardedBy") // the function runs inside the lock
     private synchronized Rows result(boolean isSnapshot) {
-      List<Held> found = read.keys().stream().map(rows::get).toList();
+      List<Held> found = Lists.map(read.keys(), key -> Objects.requireNonNull(rows.get(key)));
       boolean reportsAge = !read.asWriter() && state.has(Feature.ROW_AGES);
       return new Rows(found, isLeased, isSnapshot, reportsAge ? ageNanos(read.keys(), found) : 0);
     }
@@ -312,8 +314,8 @@ final class KeyService {
       Completion<LeaseholderReply> done) {
     Transaction<LeaseholderReply> work =
         view -> {
-          if (!write.keys().stream()
-              .allMatch(used -> used.isCurrent(view.stored(used.key()), view.nowMillis()))) {
+          if (!Lists.all(
+              write.keys(), used -> used.isCurrent(view.stored(used.key()), view.nowMillis()))) {
             return LeaseholderReply.CONFLICT;
           }
           write.keys().forEach(used -> used.applyTo(view));

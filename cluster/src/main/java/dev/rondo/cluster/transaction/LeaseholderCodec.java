@@ -1,5 +1,6 @@
 package dev.rondo.cluster.transaction;
 
+import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.KeyLocks;
 import dev.rondo.cluster.keyspace.Level;
@@ -164,7 +165,7 @@ final class LeaseholderCodec {
   }
 
   private static FieldWriter write(ElementEdits edits, FieldWriter out) {
-    List<byte[]> removed = edits.keys().stream().filter(edits::removes).toList();
+    List<byte[]> removed = Lists.filter(edits.keys(), edits::removes);
     out.list(removed, out::bytes).varint(edits.size() - removed.size());
     edits.forEachPut((key, value) -> out.bytes(key).bytes(value));
     return out;

@@ -59,7 +59,10 @@ final class Leaseholders {
    */
   <I> void atEach(
       List<I> items, Function<I, Key> key, Level level, Step<I> step, Completion<Done> done) {
-    NodeId only = items.size() == 1 ? leaseholderOf(key.apply(items.get(0)).slot(), level) : null;
+    NodeId only =
+        KeyGroups.haveOneSlot(items, key)
+            ? leaseholderOf(key.apply(items.get(0)).slot(), level)
+            : null;
     if (only != null) {
       at(only, items, key, step, done);
       return;

@@ -95,10 +95,14 @@ final class TransactionTableService {
 
   private void enterAll(Target target, List<Entering> batch) {
     List<WriteIntent> leaving = takeFinished(target.table());
+    long bytes = 0;
+    for (Entering commit : batch) {
+      bytes += commit.asked().changes().length;
+    }
     this.<List<LeaseholderReply>>update(
         target.table(),
         target.level(),
-        batch.stream().mapToLong(commit -> commit.asked().changes().length).sum(),
+        bytes,
         (table, edits) -> {
           leaving.forEach(earlier -> table.remove(earlier, edits));
           List<LeaseholderReply> replies = new ArrayList<>(batch.size());

@@ -2,6 +2,7 @@ package dev.rondo.server.routing;
 
 import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.peer.ClusterState;
@@ -57,7 +58,7 @@ final class EffectBarrier {
   boolean stops(RoutedCall call) {
     OwnCommits own = call.session.ownCommits();
     return own.holdsCommands()
-        || (!own.isEmpty() && !call.commands().allMatch(each -> needsNoEffects(each, call)))
+        || (!own.isEmpty() && !Lists.all(call.commands(), each -> needsNoEffects(each, call)))
         || (scans(call) && !executors().isEmpty());
   }
 
@@ -90,7 +91,7 @@ final class EffectBarrier {
 
   private static boolean scans(RoutedCall call) {
     return call.command.is(CommandFlag.ENDS_TRANSACTION)
-        ? call.commands().anyMatch(EffectBarrier::scans)
+        ? Lists.any(call.commands(), EffectBarrier::scans)
         : scans(call.command);
   }
 

@@ -1,6 +1,7 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
@@ -21,7 +22,6 @@ import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Consecutive commands of one client as one transaction; see {@link Batches}. */
 final class RoutedBatch extends RoutedCall {
@@ -71,8 +71,8 @@ final class RoutedBatch extends RoutedCall {
   }
 
   @Override
-  Stream<Command> commands() {
-    return transaction.commands().stream().map(Queued::command);
+  List<Command> commands() {
+    return Lists.map(transaction.commands(), Queued::command);
   }
 
   @Override
@@ -103,7 +103,7 @@ final class RoutedBatch extends RoutedCall {
   @Override
   ForwardRequest forwarded() {
     List<byte[][]> commands =
-        commands().map(each -> each.spec().forwarded(each.arguments())).toList();
+        Lists.map(commands(), each -> each.spec().forwarded(each.arguments()));
     return isKnownToAll
         ? new ForwardRequest.Batch(caller(), commands)
         : new ForwardRequest.Transaction(caller(), commands, WatchedKeys.NONE);

@@ -20,7 +20,6 @@ import dev.rondo.server.session.Session;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A client's command with what its {@link Attempts} need to run it on any node. */
@@ -69,8 +68,8 @@ sealed class RoutedCall permits RoutedBatch, RoutedTransaction {
   }
 
   /** The commands that it runs. */
-  Stream<Command> commands() {
-    return Stream.of(command);
+  List<Command> commands() {
+    return List.of(command);
   }
 
   /** The keys that it names. */

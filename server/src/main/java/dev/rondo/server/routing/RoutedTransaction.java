@@ -1,6 +1,7 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Lists;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
@@ -25,7 +26,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * An EXEC in a cluster. If it is forwarded, the commands with keys run on their coordinator, and so
@@ -60,8 +60,8 @@ final class RoutedTransaction extends RoutedCall {
   }
 
   @Override
-  Stream<Command> commands() {
-    return transaction.commands().stream().map(Queued::command);
+  List<Command> commands() {
+    return Lists.map(transaction.commands(), Queued::command);
   }
 
   @Override

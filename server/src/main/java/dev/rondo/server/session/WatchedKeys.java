@@ -83,8 +83,13 @@ public final class WatchedKeys {
     return version;
   }
 
-  public synchronized List<Key> keys() {
-    return List.copyOf(versions.keySet());
+  public List<Key> keys() {
+    if (this == NONE) {
+      return List.of(); // all transactions would share its lock
+    }
+    synchronized (this) {
+      return List.copyOf(versions.keySet());
+    }
   }
 
   public synchronized int size() {

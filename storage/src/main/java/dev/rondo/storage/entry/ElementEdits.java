@@ -1,6 +1,7 @@
 package dev.rondo.storage.entry;
 
 import dev.rondo.storage.StoreException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -141,7 +142,11 @@ public final class ElementEdits {
 
   /** The added and removed elements, in ascending order; must not be changed. */
   public List<byte[]> keys() {
-    return ascending().stream().map(Edit::key).toList();
+    List<byte[]> keys = new ArrayList<>(size());
+    for (Edit edit : ascending()) {
+      keys.add(edit.key());
+    }
+    return keys;
   }
 
   /** The edits in ascending order of the element keys. */

@@ -1,5 +1,6 @@
 package dev.rondo.server.command.transactions;
 
+import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
@@ -94,8 +95,7 @@ public final class QueuedTransaction {
     /** Takes the replies out of the buffer. */
     public List<byte[]> split() {
       ByteBuffer all = ByteBuffer.wrap(buffer.takeBytes());
-      List<byte[]> each =
-          lengths.stream().map(length -> new byte[Math.toIntExact(length)]).toList();
+      List<byte[]> each = Lists.map(lengths, length -> new byte[Math.toIntExact(length)]);
       each.forEach(all::get);
       return each;
     }
@@ -125,7 +125,7 @@ public final class QueuedTransaction {
     boolean writes = false;
     boolean scripts = false;
     boolean reads = false;
-    boolean idempotent = watched.size() == 0;
+    boolean idempotent = keys.isEmpty(); // none is watched
     for (Queued queued : commands) {
       List<Key> named = queued.keys(database);
       allHaveKeys &= !named.isEmpty() && queued.spec().group() != CommandGroup.PUBSUB;
@@ -218,13 +218,13 @@ public final class QueuedTransaction {
 
   /** Some of the commands, with the watched keys. */
   public QueuedTransaction only(Predicate<Queued> chosen) {
-    return new QueuedTransaction(database, commands.stream().filter(chosen).toList(), watched);
+    return new QueuedTransaction(database, Lists.filter(commands, chosen), watched);
   }
 
   /** The other commands, without watched keys. */
   public QueuedTransaction without(Predicate<Queued> chosen) {
     return new QueuedTransaction(
-        database, commands.stream().filter(chosen.negate()).toList(), WatchedKeys.NONE);
+        database, Lists.filter(commands, chosen.negate()), WatchedKeys.NONE);
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.rondo.server.routing.peer;
 
+import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.cluster.transport.MalformedMessageException;
@@ -76,7 +77,7 @@ public final class ForwardReplyCodec {
 
   private static List<byte[]> replies(FieldReader in) {
     List<Integer> lengths = in.list(1, Integer.MAX_VALUE, () -> in.varint(Integer.MAX_VALUE));
-    return lengths.stream().map(in::raw).toList();
+    return Lists.map(lengths, in::raw);
   }
 
   public static byte[] chunk(ScanChunk chunk) {
