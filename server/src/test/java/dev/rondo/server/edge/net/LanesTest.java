@@ -60,12 +60,13 @@ final class LanesTest implements CommandRouting, Batching {
           null);
   private Mode mode = Mode.CONNECTION;
   private final PipelineOrder order =
-      new PipelineOrder(node.session(), dispatcher, () -> mode, this::proceed);
+      new PipelineOrder(node.session(), dispatcher, () -> mode, () -> this.whenReady.run());
   private final Queue<Command> unsent = new ArrayDeque<>();
   private final Map<String, Started> running = new LinkedHashMap<>();
   private final List<String> replies = new ArrayList<>();
   private boolean isPaused;
   private boolean arriveTogether;
+  private Runnable whenReady = this::proceed;
 
   private final class Request implements ReplyTarget {
     final int index = replies.size();
@@ -161,8 +162,12 @@ final class LanesTest implements CommandRouting, Batching {
   @Test
   void writesOfAKeyThatArriveTogetherAreOneBatch() {
     arriveTogether = true;
+    List<Runnable> later = new ArrayList<>();
+    whenReady = () -> later.add(this::proceed);
     send("INCR a", "INCR a", "INCR a", "INCR b", "GET c", "GET c");
-    assertThat(send()).containsExactlyInAnyOrder("INCR a, INCR a, INCR a", "INCR b", "GET c");
+    List.copyOf(later).forEach(Runnable::run);
+    assertThat(running.keySet())
+        .containsExactlyInAnyOrder("INCR a, INCR a, INCR a", "INCR b", "GET c");
   }
 
   @Test
