@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
     name = "regions",
     description =
         "WAN traffic, catching up after a partition, and latency in two regions at"
-            + " LOCAL_QUORUM. All clients use the first region. Takes about five minutes.")
+            + " LOCAL_QUORUM. All clients use the first region. Takes about eight minutes.")
 final class RegionsBenchmark extends Benchmark {
   private static final List<String> SETTINGS =
       List.of(
@@ -29,6 +29,8 @@ final class RegionsBenchmark extends Benchmark {
   private static final int SETS = 2000;
   private static final int SET_BYTES = 2000;
   private static final int LOW_RATE = 30;
+  private static final int MAX_SETTLING_ROUNDS = 20;
+  private static final double QUIET_CPUS = 0.15;
   private static final int SAMPLED_KEYS = 1000;
   private static final int MAX_CATCH_UP_SECONDS = 600;
   private static final String HINTS = "rondo_hints_pending";
@@ -113,6 +115,9 @@ final class RegionsBenchmark extends Benchmark {
       side.fill(spring);
       side.measure(spring, 10 * LOW_RATE, warmUp);
     }
+    for (Servers side : sides) {
+      awaitCompilers(side, spring);
+    }
     Rounds<Servers, Result> runs =
         Rounds.inTurns(rounds, sides, side -> side.measure(spring, LOW_RATE, seconds));
     Testbed.discard(alone);
@@ -123,6 +128,17 @@ final class RegionsBenchmark extends Benchmark {
     table.row(
         "failed requests",
         runs.of(near, Result::failures).sum() + runs.of(alone, Result::failures).sum());
+  }
+
+  /** All nodes share one machine, so their compilers would decide the latency. */
+  private void awaitCompilers(Servers side, Workload workload) throws IOException {
+    double busyCpus = 1;
+    for (int i = 0; i < MAX_SETTLING_ROUNDS && busyCpus > QUIET_CPUS; i++) {
+      CpuTime before = side.cpu();
+      Result result = side.measure(workload, LOW_RATE, seconds);
+      busyCpus = side.cpu().compilerMicrosSince(before) / (seconds * 1e6);
+      progress("%s, compilers use %.2f CPUs: %s".formatted(side, busyCpus, result));
+    }
   }
 
   /** Counts both directions, and subtracts what an idle cluster sends in the same time. */
