@@ -121,8 +121,10 @@ class RegionLossTest {
 
     cluster("cut");
     active.forEach(west::visit);
+    assertThat(active).allMatch(id -> exists(WEST, id));
     logOutWhileSaving(east, west);
-    visitUntil(east, () -> active.stream().allMatch(id -> west.sessions().findById(id) == null));
+    // Not through Spring: it deletes a session that expires while it is read, which is a logout.
+    visitUntil(east, () -> active.stream().noneMatch(id -> exists(WEST, id)));
     assertThat(isReady(WEST, "")).isTrue();
     assertThat(isReady(WEST, "?max-lag=5")).isFalse();
     assertThat(page(EAST, "/metrics").body())
@@ -200,6 +202,10 @@ class RegionLossTest {
             new InetSocketAddress(InetAddress.getLoopbackAddress(), firstPort + node - 1))) {
       return client.call(words);
     }
+  }
+
+  private boolean exists(int node, String id) {
+    return call(node, "EXISTS", "spring:session:sessions:" + id).integer() == 1;
   }
 
   private boolean isReady(int node, String query) throws IOException {
