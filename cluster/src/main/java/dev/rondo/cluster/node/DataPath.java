@@ -55,13 +55,13 @@ final class DataPath {
    * @param forwards runs commands of other nodes' clients
    * @param isMoving whether slots move
    */
-  DataPath(Node.Core node, ForwardHandler forwards, BooleanSupplier isMoving) {
-    Node.World world = node.world();
-    this.state = node.state();
-    Replica local = node.local();
-    Requests requests = node.requests();
-    Timers timers = node.timers();
-    RequestSettings settings = node.settings().requests();
+  DataPath(Core node, ForwardHandler forwards, BooleanSupplier isMoving) {
+    World world = node.world;
+    this.state = node.state;
+    Replica local = node.local;
+    Requests requests = node.requests;
+    Timers timers = node.timers;
+    RequestSettings settings = node.settings.requests();
     long timeoutMillis = settings.requestTimeoutMillis();
     this.forwarder = new PeerForwarder(state, requests, timers, world.iterations(), timeoutMillis);
     this.fences = new Fences(state, requests, timers, world.clock()::machineOffsetNanos);
@@ -71,7 +71,7 @@ final class DataPath {
     this.ranges = new RangeService(local, world.nanoClock());
     Scope.Shared shared =
         new Scope.Shared(node, forwarder, ranges, new Transactions.Shared(), isMoving);
-    this.cluster = new Scope(shared, state, requests, node.rings()::members);
+    this.cluster = new Scope(shared, state, requests, node.rings::members);
     this.region =
         new Scope(
             shared,
@@ -101,15 +101,15 @@ final class DataPath {
             local,
             requests,
             timers,
-            node.rings()::members,
+            node.rings::members,
             world.flushFile(),
             new FlushDrain(
                 shared.transactions().commits(),
                 () -> keyspace.isDoneBefore(Long.MAX_VALUE),
                 timers),
-            node.settings().databases());
+            node.settings.databases());
     FlushRings flushRings = new FlushRings(world.store(), world.flushRingsFile());
-    node.rings()
+    node.rings
         .addListener(
             (before, after) ->
                 Optional.ofNullable(before).map(Topology::ring).ifPresent(flushRings::replaced));
@@ -122,7 +122,7 @@ final class DataPath {
             world.iterations(),
             cluster.keyspace,
             flushRings,
-            node.settings().databases());
+            node.settings.databases());
     local.undoWindow().follow(ClusterUndo.viewOf(state));
   }
 

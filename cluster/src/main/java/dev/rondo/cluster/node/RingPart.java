@@ -41,53 +41,52 @@ final class RingPart {
   private final HandoverBarrier handover;
 
   RingPart(
-      Node.Core node,
+      Core node,
       DataPath data,
       Recovery recovery,
-      ClockComparison clocks,
-      AntiEntropy repair,
+      
       List<NodeAddress> seeds) {
-    NodeId self = node.state().self();
-    RingHolder rings = node.rings();
-    Membership membership = node.membership();
-    SlotReceiver receiver = node.receiver();
-    Node.World world = node.world();
+    NodeId self = node.state.self();
+    RingHolder rings = node.rings;
+    Membership membership = node.membership;
+    SlotReceiver receiver = node.receiver;
+    World world = node.world;
     long startedNanos = world.nanoClock().getAsLong();
-    NodeSettings settings = node.settings();
+    NodeSettings settings = node.settings;
     Plans plans = new Plans(self, rings);
-    this.sender = new SlotSender(node.state(), node.local());
+    this.sender = new SlotSender(node.state, node.local);
     ClusterMerge merge =
         new ClusterMerge(
             new ClusterMerge.Dependencies(
-                node.state(),
+                node.state,
                 rings,
-                node.local(),
+                node.local,
                 membership,
                 new RowHandover(
-                    node.state(),
-                    new ReplicaClient(node.state(), node.local(), node.requests(), node.timers()),
+                    node.state,
+                    new ReplicaClient(node.state, node.local, node.requests, node.timers),
                     world.hints(),
-                    node.timers(),
+                    node.timers,
                     settings.requests().requestTimeoutMillis()),
                 data.keyspace,
                 world.scheduler(),
                 world.mergeFile(),
                 settings.databases(),
-                clocks::isAgreedHere,
+                node.clocks::isAgreedHere,
                 recovery::wentBack));
     this.handover =
-        new HandoverBarrier(node.state(), node.local(), node.requests(), node.timers(), merge);
-    node.local().barrier(handover::current);
+        new HandoverBarrier(node.state, node.local, node.requests, node.timers, merge);
+    node.local.barrier(handover::current);
     this.driver =
         new PlanDriver(
             self,
             rings,
             membership,
-            node.state(),
-            node.requests(),
-            node.timers(),
+            node.state,
+            node.requests,
+            node.timers,
             plans,
-            new Readiness(node.state(), data.keyspace, data.hintDelivery, receiver)::isReady,
+            new Readiness(node.state, data.keyspace, data.hintDelivery, receiver)::isReady,
             settings.joinTimeoutMillis() * NANOS_PER_MILLI);
     Bootstrap bootstrap =
         new Bootstrap(
@@ -117,7 +116,7 @@ final class RingPart {
                 bootstrap,
                 new RingKeeper(rings, plans),
                 removal,
-                node.state().newSlots(),
+                node.state.newSlots(),
                 receiver,
                 merge,
                 data.cluster.leases,
@@ -127,7 +126,7 @@ final class RingPart {
                 recovery,
                 world.store(),
                 world.hints(),
-                node.transport(),
+                node.transport,
                 world.nanoClock(),
                 settings.catchUpMillis(),
                 settings.requests().requestTimeoutMillis()),

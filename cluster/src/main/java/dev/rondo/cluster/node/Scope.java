@@ -44,7 +44,7 @@ final class Scope {
    * @param isMoving whether slots move
    */
   record Shared(
-      Node.Core node,
+      Core node,
       Forwarder forwarder,
       RangeService ranges,
       Transactions.Shared transactions,
@@ -54,11 +54,11 @@ final class Scope {
    * @param members the nodes that may coordinate writes in this scope
    */
   Scope(Shared shared, LeasedState state, Requests requests, Supplier<List<NodeId>> members) {
-    Node.Core node = shared.node();
-    Node.World world = node.world();
-    Replica local = node.local();
-    Timers timers = node.timers();
-    RequestSettings settings = node.settings().requests();
+    Core node = shared.node();
+    World world = node.world;
+    Replica local = node.local;
+    Timers timers = node.timers;
+    RequestSettings settings = node.settings.requests();
     Hints hints = (target, key, row) -> world.hints().add(target.actor(), key, row);
     BooleanSupplier passesRowsOn =
         () ->
@@ -76,9 +76,9 @@ final class Scope {
             local,
             world.store(),
             world.clock(),
-            node.hybridTime(),
+            node.hybridTime,
             world.nanoClock(),
-            () -> node.membership().view().self().incarnation(),
+            () -> node.membership.view().self().incarnation(),
             this::slotsInUse);
     this.unconfirmed = new UnconfirmedKeys(leases, local.ages());
     state.leases(leases);
@@ -101,14 +101,14 @@ final class Scope {
             shared.forwarder(),
             hints,
             settings,
-            node.settings().replicas(),
+            node.settings.replicas(),
             leases,
             unconfirmed,
             shared.transactions());
     this.reads = new ReadService(state, local, leases, timers, settings.requestTimeoutMillis());
     this.writes =
         new WriteService(
-            state, local, requests, timers, hints, node.receiver()::writtenEarly, leases);
+            state, local, requests, timers, hints, node.receiver::writtenEarly, leases);
   }
 
   /** The slots with open writes, whose leases this node must not return. */

@@ -2,10 +2,13 @@
  * Creates the parts of a member, connects them, and runs their timers.
  *
  * <pre>
- *   transport -> Node -> Membership  gossip; with the ring it makes the NodeState that all parts read
- *                     -> DataPath    forwarded commands, leases, reads and writes, hints
- *                     -> RingPart    the node's own state, and changes of the ring
- *                     -> AntiEntropy, Recovery, ClockComparison, RelayRoutes around dead links
+ *   Node        starts and stops the parts; what the server module uses
+ *   NodeInbox   passes the messages of other nodes to the parts
+ *   DataPath    forwarded commands, leases, reads and writes, hints
+ *   RingPart    the node's own state, and changes of the ring
+ *   RepairPart  anti-entropy, recovery, and catching up with other regions
+ *   Core        requests, relays, clocks; gossip and the ring make the NodeState that all parts read
+ *   World       the network, disk, time and randomness: real or simulated
  * </pre>
  *
  * <p>In this module it may use {@code antientropy}, {@code clone}, {@code flush}, {@code forward},

@@ -1,5 +1,6 @@
 package dev.rondo.server.node;
 
+import dev.rondo.cluster.node.World;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
@@ -242,7 +243,7 @@ final class ClusterMember implements OtherNodes {
         config.get(ClusterSettings.SEEDS),
         base.replica(),
         new Forwards(),
-        new Node.World(
+        new World(
             bus.transport(),
             base.loops().iterations(),
             scheduler,
@@ -480,7 +481,7 @@ final class ClusterMember implements OtherNodes {
                 subscribers,
                 exchange));
     settings.start();
-    bus.start(node);
+    bus.start(node.inbox());
     node.start();
     beginExpiry();
     var unused = scheduler.schedule(TICK_MILLIS, this::tick);

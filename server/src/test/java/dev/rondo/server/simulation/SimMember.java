@@ -1,5 +1,6 @@
 package dev.rondo.server.simulation;
 
+import dev.rondo.cluster.node.World;
 import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
@@ -322,7 +323,7 @@ final class SimMember implements Inbox {
                   replica,
                   (command, timeoutMillis, lateMillis, fence, done) ->
                       frontEnd().run(command, timeoutMillis, lateMillis, fence, done),
-                  new Node.World(
+                  new World(
                       transport(self.transport(), opened),
                       iterations,
                       self.scheduler(),
@@ -620,12 +621,12 @@ final class SimMember implements Inbox {
       }
       writes.received(reply);
     }
-    node().receive(from, message, reply -> afterCommit(() -> replyTo.send(reply)));
+    node().inbox().receive(from, message, reply -> afterCommit(() -> replyTo.send(reply)));
   }
 
   @Override
   public void disconnected(NodeId peer, NodeAddress address) {
-    node().disconnected(peer, address);
+    node().inbox().disconnected(peer, address);
   }
 
   /** Lets a reply leave the process. */

@@ -1,0 +1,222 @@
+package dev.rondo.cluster.node;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.QuickTimer;
+import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.StateFile;
+import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.antientropy.AntiEntropy;
+import dev.rondo.cluster.antientropy.Bandwidth;
+import dev.rondo.cluster.antientropy.SlotSync;
+import dev.rondo.cluster.flush.FlushMember;
+import dev.rondo.cluster.forward.ForwardHandler;
+import dev.rondo.cluster.forward.Forwarder;
+import dev.rondo.cluster.gossip.Member;
+import dev.rondo.cluster.gossip.MemberState;
+import dev.rondo.cluster.gossip.Membership;
+import dev.rondo.cluster.gossip.MembershipView;
+import dev.rondo.cluster.gossip.StatusLog;
+import dev.rondo.cluster.gossip.UnreachableNodes;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.lease.Leases;
+import dev.rondo.cluster.lifecycle.PlannedStop;
+import dev.rondo.cluster.movement.MoveProgress;
+import dev.rondo.cluster.movement.SlotReceiver;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.recovery.Gate;
+import dev.rondo.cluster.recovery.Recovery;
+import dev.rondo.cluster.recovery.TwinCheck;
+import dev.rondo.cluster.region.Region;
+import dev.rondo.cluster.region.RegionProgress;
+import dev.rondo.cluster.region.Regions;
+import dev.rondo.cluster.region.ScopedKeyspace;
+import dev.rondo.cluster.relay.RelayRoutes;
+import dev.rondo.cluster.relay.RelayService;
+import dev.rondo.cluster.relay.RelayingTransport;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.RingNode;
+import dev.rondo.cluster.ring.Topology;
+import dev.rondo.cluster.ringchange.ClusterAdmission;
+import dev.rondo.cluster.ringchange.NewSlots;
+import dev.rondo.cluster.ringchange.RingAdmin;
+import dev.rondo.cluster.ringchange.RingHolder;
+import dev.rondo.cluster.share.DelayProbe;
+import dev.rondo.cluster.share.ShareKeeper;
+import dev.rondo.cluster.time.ClockComparison;
+import dev.rondo.cluster.time.ClusterClock;
+import dev.rondo.cluster.time.HybridTime;
+import dev.rondo.cluster.transport.Handlers;
+import dev.rondo.cluster.transport.Inbox;
+import dev.rondo.cluster.transport.Inbox.ReplyTo;
+import dev.rondo.cluster.transport.Iterations;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.transport.Transport;
+import dev.rondo.cluster.transport.WriteMessages;
+import dev.rondo.cluster.undo.FlushUndo;
+import dev.rondo.storage.store.HintStore;
+import dev.rondo.storage.store.Store;
+import dev.rondo.storage.version.HybridInstant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What all parts of a node build on: requests, timers, time, membership and the ring. */
+final class Core {
+  private static final Logger LOG = LoggerFactory.getLogger(Core.class);
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  /** After so many request timeouts, all earlier writes have arrived or became hints. */
+  private static final int NEW_FOR_TIMEOUTS = 3;
+
+  /** After this time, requests no longer wait for a node that is not live. */
+  private static final int SHORT_ABSENCE_MILLIS = 5000;
+
+final NodeSettings settings;
+  final World world;
+  final QuickTimer quickTimer;
+  final Replica local;
+  final RelayingTransport transport;
+  final Requests requests;
+  final Timers timers;
+  final RelayRoutes relayRoutes;
+  final RingHolder rings;
+  final Membership membership;
+  final NodeState state;
+  final ClusterAdmission admission;
+  final ShareKeeper shares;
+  final SlotReceiver receiver;
+  final ClockComparison clocks;
+  final HybridTime hybridTime;
+  final SlotSync sync;
+
+  /**
+   * @param tickRequests runs at short intervals while a request or a timer waits
+   */
+  Core(NodeSettings settings, Member member, List<NodeAddress> seeds, Replica local, World world, Runnable tickRequests) {
+this.settings = settings;
+    NodeId self = member.id();
+    this.world = world;
+    this.local = local;
+    this.hybridTime =
+        HybridTime.drive(
+            local.hybridClock(),
+            world.clock(),
+            world.nanoClock(),
+            world.clockFile(),
+            world.store());
+    this.transport = new RelayingTransport(self, world.transport(), world.nanoClock());
+    this.rings = new RingHolder(self, world.ringFile());
+    rings.upgradesFormatWith(world.store()::upgradeFormat);
+    Ring saved = rings.ring();
+    boolean inRing = saved != null && saved.contains(self);
+    this.membership =
+        new Membership(
+            settings.membership(),
+            placedAsIn(saved, member)
+                .withState(inRing ? MemberState.CATCHING_UP : MemberState.JOINING)
+                .withShare(settings.shares().firstShare(), 0),
+            seeds,
+            world.transport(),
+            world.scheduler(),
+            world.nanoClock(),
+            world.random(),
+            rings);
+    NewSlots newSlots =
+        new NewSlots(
+            world.nanoClock(),
+            NEW_FOR_TIMEOUTS * settings.requests().requestTimeoutMillis() * NANOS_PER_MILLI);
+    UnreachableNodes absences =
+        new UnreachableNodes(world.nanoClock(), SHORT_ABSENCE_MILLIS * NANOS_PER_MILLI);
+    membership.addListener(absences);
+
+    this.quickTimer = new QuickTimer(world.scheduler(), tickRequests);
+    this.requests =
+        new Requests(
+            transport, world.nanoClock(), settings.requests().inFlight(), quickTimer::keepRunning);
+    this.timers = new Timers(world.nanoClock(), quickTimer::keepRunning);
+    DelayProbe delays = new DelayProbe(timers, world.eventLoops(), world.store());
+    this.state = new NodeState(self, rings, membership, newSlots, absences, delays);
+    local.notesDeletions(state::isProvisional);
+    this.shares = new ShareKeeper(settings.shares(), membership, delays, this::isInRing);
+    this.relayRoutes = new RelayRoutes(self, transport, requests, timers);
+
+    for (int database = 0; database < settings.databases(); database++) {
+      // every replica would drop a write whose number is lower than the last flush
+      local.observe(world.store().flushedUpTo(database));
+    }
+    this.clocks =
+        new ClockComparison(
+            self,
+            world.clock(),
+            local,
+            requests,
+            timers,
+            world.nanoClock(),
+            membership::view,
+            rings::members,
+            () -> state.replicas(0).size());
+    this.admission = new ClusterAdmission(rings, membership);
+    rings.beforeAnotherCluster((before, after) -> clocks.leaveCluster());
+    beforeJoining(ring -> hybridTime.join(ring.identity().bootstrapMillis()));
+    state.isReady(clocks::isReady);
+    this.sync =
+        new SlotSync(state, local, requests, timers, world.scheduler(), settings.repair());
+    this.receiver =
+        new SlotReceiver(
+            new SlotReceiver.Dependencies(
+                state,
+                world.store(),
+                local,
+                sync,
+                requests,
+                timers,
+                world.scheduler(),
+                world.takenFile(),
+                world.leftoversFile(),
+                settings.moveBytesPerSecond()));
+    state.beingCleared(receiver::isBeingCleared);
+  }
+
+  /** See {@link Node#beforeJoining}. */
+  void beforeJoining(Consumer<Ring> listener) {
+rings.beforeAnotherCluster(
+        (before, after) -> {
+          if (before != null || !after.ring().contains(state.self())) {
+            listener.accept(after.ring());
+          }
+        });
+}
+
+  /** Replicas follow from the ring's data centres, so gossip must not name another. */
+  private static Member placedAsIn(@Nullable Ring ring, Member member) {
+    String placed =
+        Optional.ofNullable(ring)
+            .flatMap(saved -> saved.node(member.id()))
+            .map(RingNode::dataCentre)
+            .orElse(member.dataCentre());
+    if (!placed.equals(member.dataCentre())) {
+      LOG.error(
+          "data-centre '{}' is ignored, because this node joined in '{}'. To move it, decommission it and let it join with an empty directory",
+          member.dataCentre(),
+          placed);
+    }
+    return member.in(placed);
+  }
+
+  private boolean isInRing() {
+    Ring ring = rings.ring();
+    return ring != null && ring.contains(state.self());
+  }
+
+}
