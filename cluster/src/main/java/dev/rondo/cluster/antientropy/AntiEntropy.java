@@ -51,13 +51,12 @@ public final class AntiEntropy {
   private static final int BURST_MILLIS = 1000;
 
   private final ClusterState state;
-  private final HintStore hints;
   private final Requests requests;
   private final Scheduler scheduler;
   private final LongSupplier nanoClock;
   private final RepairSettings settings;
   private final Replica local;
-  private final BooleanSupplier isMoving;
+  private final WriteSources sources;
   private final Bandwidth bandwidth;
   private final RepairParts parts;
 
@@ -135,34 +134,28 @@ public final class AntiEntropy {
   }
 
   /**
-   * @param members all members of the ring
-   * @param isMoving whether slots move: meanwhile nothing is compared or promised
-   * @param offersClone see {@link Promises}
    * @param onIntent receives the keys with a write intent that purging finds
    */
   public AntiEntropy(
       ClusterState state,
-      Store store,
-      HintStore hints,
+      
       Replica local,
       Requests requests,
       Timers timers,
       Scheduler scheduler,
-      LongSupplier nanoClock,
+      
       RepairSettings settings,
       int databases,
-      Supplier<List<NodeId>> members,
-      BooleanSupplier isMoving,
-      LongPredicate offersClone,
+      WriteSources sources,
       Consumer<Key> onIntent) {
-    this.state = state;
-    this.hints = hints;
+    Store store = local.store();
+this.state = state;
     this.requests = requests;
     this.scheduler = scheduler;
-    this.nanoClock = nanoClock;
+    this.nanoClock = timers::nowNanos;
     this.settings = settings;
     this.local = local;
-    this.isMoving = isMoving;
+    this.sources = sources;
     this.bandwidth = new Bandwidth(settings.bytesPerSecond(), BURST_MILLIS, nanoClock, scheduler);
     RepairClient client =
         new RepairClient(
@@ -185,16 +178,7 @@ public final class AntiEntropy {
             settings.settleAgeMillis(),
             onIntent);
     this.promises =
-        new Promises(
-            state,
-            local,
-            hints,
-            requests,
-            timers,
-            client,
-            members,
-            isMoving,
-            offersClone,
+        new Promises(state, local, requests, timers, client, sources,
             settings.settleAgeMillis());
     this.service = new RepairService(state, store, client, promises, purge);
     this.nextPassNanos = nanoClock.getAsLong() + settings.firstPassMillis() * NANOS_PER_MILLI;
@@ -222,7 +206,7 @@ public final class AntiEntropy {
 
   /** Does the next steps that are possible; called regularly. */
   public void tick() {
-    if (isMoving.getAsBoolean() || state.isRecovering()) {
+    if (sources.isMoving().getAsBoolean() || state.isRecovering()) {
       return;
     }
     Runnable round = nextRound(nanoClock.getAsLong());
@@ -280,9 +264,9 @@ public final class AntiEntropy {
 
   private Map<NodeId, Long> behind() {
     Map<NodeId, Long> behind = new HashMap<>();
-    for (NodeId node : promises.members()) {
-      if (hints.overflown(node.actor())) {
-        behind.put(node, hints.dropped(node.actor()));
+    for (NodeId node : sources.members().get()) {
+      if (sources.hints().overflown(node.actor())) {
+        behind.put(node, sources.hints().dropped(node.actor()));
       }
     }
     return behind;
@@ -401,9 +385,10 @@ public final class AntiEntropy {
     lastIncomplete = ended.incomplete;
     nextPassNanos =
         Math.max(nanoClock.getAsLong(), ended.beganNanos + settings.passMillis() * NANOS_PER_MILLI);
-    // ranges that were compared only with the nodes that are behind count as incomplete
+    // Neither implies the other: a range that was compared only with the nodes that are behind is
+    // incomplete, and a pass can be complete while such a node is down, if they share no slot.
     if (ended.incomplete == 0 || !ended.leavesBehind) {
-      ended.behind.forEach((node, dropped) -> hints.repaired(node.actor(), dropped));
+      ended.behind.forEach((node, dropped) -> sources.hints().repaired(node.actor(), dropped));
     }
   }
 

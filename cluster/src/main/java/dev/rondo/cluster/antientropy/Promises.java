@@ -30,13 +30,10 @@ final class Promises {
 
   private final ClusterState state;
   private final Replica local;
-  private final HintStore hints;
   private final Requests requests;
   private final Timers timers;
   private final RepairClient client;
-  private final Supplier<List<NodeId>> members;
-  private final BooleanSupplier isMoving;
-  private final LongPredicate offersClone;
+  private final WriteSources sources;
 
   /** How old events are when they are settled. */
   private final long settleAgeMillis;
@@ -45,39 +42,25 @@ final class Promises {
   private long promisedEpoch;
   private long promisedNanos;
 
-  /**
-   * @param members all members of the ring
-   * @param isMoving whether slots move, or this node hands its rows over to another cluster
-   * @param offersClone whether replicas may still fetch a large collection that this node wrote up
-   *     to an event. No replica has its row meanwhile, and its requests may be younger than it
-   */
+  
   Promises(
       ClusterState state,
       Replica local,
-      HintStore hints,
+      
       Requests requests,
       Timers timers,
       RepairClient client,
-      Supplier<List<NodeId>> members,
-      BooleanSupplier isMoving,
-      LongPredicate offersClone,
+      WriteSources sources,
       long settleAgeMillis) {
     this.state = state;
     this.local = local;
-    this.hints = hints;
     this.requests = requests;
     this.timers = timers;
     this.client = client;
-    this.members = members;
-    this.isMoving = isMoving;
-    this.offersClone = offersClone;
+    this.sources = sources;
     this.settleAgeMillis = settleAgeMillis;
   }
 
-  /** All members of the ring. */
-  List<NodeId> members() {
-    return members.get();
-  }
 
   /** Gives this node's promise, if it can. */
   boolean give(long upTo) {
@@ -85,10 +68,10 @@ final class Promises {
     boolean can =
         state.isCaughtUp(state.self())
             && ageMillis > 0
-            && hints.targets().isEmpty()
+            && sources.hints().targets().isEmpty()
             && !state.isProvisional() // its tombstones may concern another cluster
-            && !isMoving.getAsBoolean()
-            && !offersClone.test(upTo)
+            && !sources.isMoving().getAsBoolean()
+            && !sources.offersClone().test(upTo)
             && !requests.hasWriteOlderThan(Math.min(ageMillis, settleAgeMillis) / 2);
     if (can) {
       local.observe(upTo);
@@ -112,7 +95,7 @@ final class Promises {
 
     long upTo = local.hybridClock().now().timeBefore(settleAgeMillis);
     List<NodeId> others =
-        members.get().stream().filter(node -> !node.equals(state.self())).toList();
+        sources.members().get().stream().filter(node -> !node.equals(state.self())).toList();
     if (!others.stream().allMatch(state::isLive) || !give(upTo)) {
       done.accept(0);
       return;

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.node;
 
+import dev.rondo.cluster.antientropy.WriteSources;
 import java.util.function.BooleanSupplier;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.QuickTimer;
@@ -121,20 +122,7 @@ this.recovery =
     state.recoversGlobally(progress::recoversGlobally);
 
     this.antiEntropy =
-        new AntiEntropy(
-            state,
-            world.store(),
-            world.hints(),
-            node.local,
-            node.requests,
-            node.timers,
-            world.scheduler(),
-            world.nanoClock(),
-            settings.repair(),
-            settings.databases(),
-            node.rings::members,
-            isMoving,
-            data.keyspace::offersClone,
+        new AntiEntropy(state, node.local, node.requests, node.timers, world.scheduler(), settings.repair(), settings.databases(), new WriteSources(node.rings::members, world.hints(), isMoving, data.keyspace::offersClone),
             data.keyspace::resolve);
   }
 

@@ -42,13 +42,11 @@ final class PromisesTest {
       new Promises(
           peers,
           peers.replica,
-          TestPeers.proxy(HintStore.class, (store, targets, none) -> Set.of()),
+          
           peers.requests,
           peers.timers,
           null,
-          List::of,
-          () -> false,
-          clones::offersUpTo,
+          new WriteSources(List::of, TestPeers.proxy(HintStore.class, (store, targets, none) -> Set.of()), () -> false, clones::offersUpTo),
           SETTLE_AGE_MILLIS);
 
   @AfterEach
