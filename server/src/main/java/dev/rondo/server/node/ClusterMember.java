@@ -1,5 +1,6 @@
 package dev.rondo.server.node;
 
+import dev.rondo.server.routing.PeerServices;
 import dev.rondo.cluster.node.World;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Feature;
@@ -111,7 +112,6 @@ final class ClusterMember implements OtherNodes {
   private final Config config;
   private final Clients clients;
   private final ClusterClock clock;
-  private final RoutingSettings routing;
   private final Peers peers;
   private final ClusterRouting commands;
   private final ForwardedShare forwardedShare;
@@ -144,7 +144,7 @@ final class ClusterMember implements OtherNodes {
     this.config = base.config();
     this.clients = clients;
     this.clock = clock;
-    this.routing = ClusterConfig.routing(config);
+    RoutingSettings routing = ClusterConfig.routing(config);
 
     NodeId self = new NodeId(base.store().actor());
     NodeAddresses addresses = NodeAddresses.of(config);
@@ -460,26 +460,7 @@ final class ClusterMember implements OtherNodes {
   @Override
   public void start(Dispatcher dispatcher) {
     forwards =
-        new ForwardService(
-            node.state(),
-            dispatcher.forOtherNodes(keyspace),
-            dispatcher.forOtherNodes(base.replica().keyspace()),
-            base.replica(),
-            clients.pause(),
-            remoteTracking,
-            clock,
-            config.get(StorageSettings.DATABASES),
-            new NetworkConfig(config).requestLimits(),
-            routing,
-            List.of(
-                new KeyspaceService(
-                    base.replica(),
-                    awaited,
-                    clients.pause(),
-                    clock,
-                    config.get(StorageSettings.DATABASES)),
-                subscribers,
-                exchange));
+        new ForwardService(peers, dispatcher, base.replica(), new PeerServices(remoteTracking, awaited, subscribers, exchange), clock, config.get(StorageSettings.DATABASES), new NetworkConfig(config).requestLimits());
     settings.start();
     bus.start(node.inbox());
     node.start();

@@ -1,5 +1,7 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.server.routing.scan.KeyspaceService;
+import dev.rondo.server.routing.peer.Peers;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
@@ -75,7 +77,11 @@ public final class ForwardService implements ForwardHandler {
       ThreadLocal.withInitial(() -> new ReplyWriter(ReplyBuffer.onHeap(), RespVersion.RESP2));
 
   private final ClusterState state;
-  private final Dispatcher coordinating;
+  
+/** Runs commands on the cluster's keyspace. */
+private final Dispatcher coordinating;
+
+/** Runs commands on this node's own copies. */
   private final Dispatcher local;
   private final Replica replica;
   private final RemoteTracking remoteTracking;
@@ -91,40 +97,24 @@ public final class ForwardService implements ForwardHandler {
   private final RequestChecks checks;
 
   /**
-   * @param coordinating runs commands on the cluster's keyspace; without routing
-   * @param local runs commands on this node's own copies; without routing
+   * @param dispatcher that of this node's clients
    * @param replica this node's own copies
-   * @param pause the CLIENT PAUSE state that both dispatchers share
-   * @param remoteTracking for clients that cache what they read
    * @param databases how many there are
    * @param limits the size limits of a command, as if it came from a client
-   * @param features answer all requests that are neither commands nor those of {@code
-   *     remoteTracking}
    */
-  public ForwardService(
-      ClusterState state,
-      Dispatcher coordinating,
-      Dispatcher local,
-      Replica replica,
-      ClientPause pause,
-      RemoteTracking remoteTracking,
-      InstantSource clock,
-      int databases,
-      Supplier<RequestLimits> limits,
-      RoutingSettings settings,
-      List<RequestHandlers.Feature> features) {
-    this.state = state;
-    this.coordinating = coordinating;
-    this.local = local;
+  public ForwardService(Peers peers, Dispatcher dispatcher, Replica replica, PeerServices services, InstantSource clock, int databases, Supplier<RequestLimits> limits) {
+    this.state = peers.state();
+    this.coordinating = dispatcher.forOtherNodes(dispatcher.keyspace());
+    this.local = dispatcher.forOtherNodes(replica.keyspace());
     this.replica = replica;
-    this.remoteTracking = remoteTracking;
+    this.remoteTracking = services.tracking();
     this.clock = clock;
     this.databases = databases;
     this.limits = limits;
-    this.settings = settings;
+    this.settings = peers.settings();
     this.longReplies = new LongReplies(clock, replica::nextHybridTime);
-    this.checks = new RequestChecks(pause, clock, databases);
-    this.handlers = handlers(features);
+    this.checks = new RequestChecks(dispatcher.checks().pause(), clock, databases);
+    this.handlers = handlers(services);
   }
 
   /** Ends the long replies that are not read any more; called regularly. */
@@ -162,11 +152,13 @@ public final class ForwardService implements ForwardHandler {
   }
 
   private Handlers<ForwardRequest, Arrival, Completion<byte[]>> handlers(
-      List<RequestHandlers.Feature> features) {
+      PeerServices services) {
     RequestHandlers table = new RequestHandlers();
     remoteTracking.addHandlers(table);
     new UseService(replica.store(), coordinating.checks().dataLimit(), checks).addHandlers(table);
-    features.forEach(feature -> feature.addHandlers(table));
+    new KeyspaceService(replica, services.awaited(), checks).addHandlers(table);
+    services.subscribers().addHandlers(table);
+    services.exchange().addHandlers(table);
     return table
         .on(ForwardRequest.Command.class, this::command)
         .on(Transaction.class, (at, request, done) -> transaction(at, request, false, done))

@@ -16,9 +16,7 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the {@link UseReports} of other nodes to the idle times and frequencies of keys. */
-record UseService(Store store, DataLimit limit, RequestChecks checks)
-    implements RequestHandlers.Feature {
-  @Override
+record UseService(Store store, DataLimit limit, RequestChecks checks) {
   public void addHandlers(RequestHandlers table) {
     table.on(ForwardRequest.Used.class, this::used);
   }

@@ -179,10 +179,9 @@ public final class FrontEnd implements AutoCloseable {
         null);
   }
 
-  private Dispatcher localDispatcher(Keyspace keys) {
+  private Dispatcher limitedDispatcher() {
     return Dispatcher.local(
-        table(),
-        keys,
+        table(), keyspace,
         new CommandChecks(AccessControl.withoutLog(), pause, limit, MinReplicas.NONE, clock),
         new CommandReports(observer, monitors, Audit.NONE, cluster.nanos::get),
         () -> cluster.policy);
@@ -190,22 +189,7 @@ public final class FrontEnd implements AutoCloseable {
 
   private ForwardService newForwardService(int number) {
     Metadata metadata = new Metadata(new MemoryDisk(), replica::nextHybridTime, number);
-    return new ForwardService(
-        peers.state(),
-        localDispatcher(keyspace),
-        localDispatcher(replica.keyspace()),
-        replica,
-        pause,
-        new RemoteTracking(peers, 3, PutListener.NONE, () -> {}),
-        clock,
-        FrontEnds.DATABASES,
-        () -> RequestLimits.DEFAULT,
-        RoutingSettings.DEFAULT,
-        List.of(
-            new KeyspaceService(
-                replica, new AwaitedKeys(cluster, replica), pause, clock, FrontEnds.DATABASES),
-            subscribers,
-            new MetadataExchange(peers, Runnable::run, metadata)));
+    return new ForwardService(peers, limitedDispatcher(), replica, new PeerServices(new RemoteTracking(peers, 3, PutListener.NONE, () -> {}), new AwaitedKeys(cluster, replica), subscribers, new MetadataExchange(peers, Runnable::run, metadata)), clock, FrontEnds.DATABASES, () -> RequestLimits.DEFAULT);
   }
 
   public Session newSession() {

@@ -1,5 +1,6 @@
 package dev.rondo.server.simulation;
 
+import dev.rondo.server.routing.PeerServices;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.keyspace.Consistency;
@@ -69,7 +70,6 @@ final class SimFrontEnd implements ForwardHandler {
   private final Node node;
   private final Replica replica;
   private final Scheduler scheduler;
-  private final Peers peers;
   private final InstantSource clock;
   private final Witnesses witnesses;
   private final Dispatcher dispatcher;
@@ -96,7 +96,7 @@ final class SimFrontEnd implements ForwardHandler {
     this.clock = clock;
     this.witnesses = witnesses;
     ClusterState state = node.state();
-    this.peers = new Peers(state, node.forwarder(), scheduler, nanoClock, RoutingSettings.DEFAULT);
+    Peers peers = new Peers(state, node.forwarder(), scheduler, nanoClock, RoutingSettings.DEFAULT);
     this.subscribers = new SubscriberService(peers, subscriptions);
     Keyspace keyspace =
         new FanOutKeyspace(
@@ -124,7 +124,9 @@ final class SimFrontEnd implements ForwardHandler {
     this.sharedUsers = new SharedUsers(users, metadata, Runnable::run, exchange, () -> true);
     node.beforeJoining(ring -> metadata.yieldToCluster(ring.epoch(), node.ring() != null));
     node.afterRingChange(metadata::joined);
-    this.forwards = forwardService(pause, awaited);
+    RemoteTracking tracking = new RemoteTracking(peers, SimCluster.REPLICAS, PutListener.NONE, () -> {});
+PeerServices services = new PeerServices(tracking, awaited, subscribers, exchange);
+this.forwards = new ForwardService(peers, dispatcher, replica, services, clock, DATABASES, () -> RequestLimits.DEFAULT);
   }
 
   private List<CommandSpec> commands(RandomGenerator random, BooleanSupplier hasMemory) {
@@ -156,22 +158,6 @@ final class SimFrontEnd implements ForwardHandler {
         .toList();
   }
 
-  private ForwardService forwardService(ClientPause pause, AwaitedKeys awaited) {
-
-    return new ForwardService(
-        node.state(),
-        dispatcher.forOtherNodes(dispatcher.keyspace()),
-        dispatcher.forOtherNodes(replica.keyspace()),
-        replica,
-        pause,
-        new RemoteTracking(peers, SimCluster.REPLICAS, PutListener.NONE, () -> {}),
-        clock,
-        DATABASES,
-        () -> RequestLimits.DEFAULT,
-        RoutingSettings.DEFAULT,
-        List.of(
-            new KeyspaceService(replica, awaited, pause, clock, DATABASES), subscribers, exchange));
-  }
 
   void shareMetadata() {
     sharedUsers.start(false, node.ring() != null);

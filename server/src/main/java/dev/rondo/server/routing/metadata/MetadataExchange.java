@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * answered. Each node also pulls from all others at its start, and then from one per second, so a
  * node that was unreachable receives changes.
  */
-public final class MetadataExchange implements RequestHandlers.Feature, Exchange {
+public final class MetadataExchange implements Exchange {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataExchange.class);
   private static final long PULL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long RETRY_MILLIS = 250;
@@ -121,7 +121,6 @@ public final class MetadataExchange implements RequestHandlers.Feature, Exchange
         missed -> done.run());
   }
 
-  @Override
   public void addHandlers(RequestHandlers table) {
     table
         .on(

@@ -8,10 +8,6 @@ import java.util.function.ToLongFunction;
 
 /** The table in which features register the forwarded requests that they answer. */
 public final class RequestHandlers {
-  /** A part of the node that answers requests of other nodes. */
-  public interface Feature {
-    void addHandlers(RequestHandlers table);
-  }
 
   public static final byte[] NOTHING = {};
 

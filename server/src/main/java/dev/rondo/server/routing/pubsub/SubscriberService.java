@@ -17,7 +17,7 @@ import dev.rondo.storage.Completion;
  * Pub/sub between nodes: delivers the messages of other nodes, and creates the senders of this
  * node's.
  */
-public final class SubscriberService implements RequestHandlers.Feature {
+public final class SubscriberService {
   private final Peers peers;
   private final Subscriptions subscriptions;
   private final HeldFilters held;
@@ -40,7 +40,6 @@ public final class SubscriberService implements RequestHandlers.Feature {
     return new EventBroadcast(peers.state(), peers.forwarder(), held);
   }
 
-  @Override
   public void addHandlers(RequestHandlers table) {
     table
         .notice(Publish.class, m -> subscriptions.publish(m.kind(), m.channel(), m.message()))

@@ -17,19 +17,18 @@ import dev.rondo.storage.Completion;
 import java.time.InstantSource;
 
 /** Lists, counts and awaits this node's keys for other nodes. Thread-safe. */
-public final class KeyspaceService implements RequestHandlers.Feature {
+public final class KeyspaceService {
   private final Replica replica;
   private final AwaitedKeys awaited;
   private final RequestChecks checks;
 
   public KeyspaceService(
-      Replica replica, AwaitedKeys awaited, ClientPause pause, InstantSource clock, int databases) {
+      Replica replica, AwaitedKeys awaited, RequestChecks checks) {
     this.replica = replica;
     this.awaited = awaited;
-    this.checks = new RequestChecks(pause, clock, databases);
+    this.checks = checks;
   }
 
-  @Override
   public void addHandlers(RequestHandlers table) {
     table
         .on(Scan.class, (at, scan, done) -> scan(scan, done))

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * not have sent its last records either; when one does not know of the registration, or could not
  * reach it; when the ring has changed; and when the watcher itself was unreachable. Thread-safe.
  */
-public final class RemoteTracking implements RequestHandlers.Feature, PutListener {
+public final class RemoteTracking implements PutListener {
   private static final long LEASE_NANOS = 10_000_000_000L;
   private static final long RENEW_NANOS = 2_000_000_000L;
   private static final int KEY_BYTES = 16;
@@ -233,7 +233,6 @@ public final class RemoteTracking implements RequestHandlers.Feature, PutListene
     }
   }
 
-  @Override
   public void addHandlers(RequestHandlers table) {
     table
         .number(ForwardRequest.Watch.class, m -> watched(m.watcher()) ? 1 : 0)
