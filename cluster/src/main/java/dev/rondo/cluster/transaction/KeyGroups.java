@@ -23,12 +23,7 @@ final class KeyGroups {
 
   /** Whether there are items, and their keys share a slot. */
   static <I> boolean haveOneSlot(List<I> items, Function<I, Key> key) {
-    for (int i = 1; i < items.size(); i++) {
-      if (key.apply(items.get(i)).slot() != key.apply(items.get(0)).slot()) {
-        return false;
-      }
-    }
-    return !items.isEmpty();
+    return !items.isEmpty() && !Key.areCrossSlot(items, key);
   }
 
   /** Divides items by their keys into those that one write can take. */

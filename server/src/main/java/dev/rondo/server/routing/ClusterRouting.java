@@ -96,7 +96,8 @@ public final class ClusterRouting implements CommandRouting, Batching {
 
   @Override
   public void queued(CheckedCommand command) {
-    noteWrite(callOf(command));
+    // the call is not kept: its levels and permissions may change before it starts
+noteWrite(callOf(command));
   }
 
   @Override

@@ -72,7 +72,7 @@ final class RoutedBatch extends RoutedCall {
 
   @Override
   List<Command> commands() {
-    return Lists.map(transaction.commands(), Queued::command);
+    return transaction.commands();
   }
 
   @Override
@@ -129,7 +129,7 @@ final class RoutedBatch extends RoutedCall {
   @Override
   void answer(byte[] encoded, ReplyTarget target) {
     TransactionReply reply = TransactionReply.decode(encoded);
-    List<Queued> commands = transaction.commands();
+    List<Queued> commands = transaction.queue();
     if (reply instanceof TransactionReply.Done done && done.replies().size() == commands.size()) {
       for (int i = 0; i < commands.size(); i++) {
         dispatcher

@@ -61,7 +61,7 @@ final class RoutedTransaction extends RoutedCall {
 
   @Override
   List<Command> commands() {
-    return Lists.map(transaction.commands(), Queued::command);
+    return transaction.commands();
   }
 
   @Override
@@ -100,7 +100,7 @@ final class RoutedTransaction extends RoutedCall {
 
   private List<Command> remote() {
     List<Command> remote = new ArrayList<>();
-    for (Queued queued : transaction.commands()) {
+    for (Queued queued : transaction.queue()) {
       if (isForwarded.test(queued)) {
         remote.add(queued.command());
       }
@@ -183,7 +183,7 @@ final class RoutedTransaction extends RoutedCall {
    * @param hasRun chooses the commands whose replies these are
    */
   private void runOthers(Predicate<Queued> hasRun, List<byte[]> replies, ReplyTarget target) {
-    if (replies.size() == transaction.commands().size()) {
+    if (replies.size() == transaction.queue().size()) {
       deliver(hasRun, List.of(), replies, target);
       return;
     }
@@ -206,9 +206,9 @@ final class RoutedTransaction extends RoutedCall {
         out -> {
           Iterator<byte[]> ofFirst = first.iterator();
           Iterator<byte[]> ofLater = later.iterator();
-          out.array(transaction.commands().size());
+          out.array(transaction.queue().size());
           transaction
-              .commands()
+              .queue()
               .forEach(queued -> out.encoded((isFirst.test(queued) ? ofFirst : ofLater).next()));
         },
         target);

@@ -196,7 +196,7 @@ final class Router {
   Route route(QueuedTransaction transaction, Consistency consistency) {
     boolean oneSlot = needsOneSlot.getAsBoolean();
     boolean mayUseAnyKey = false;
-    for (Queued queued : transaction.commands()) {
+    for (Queued queued : transaction.queue()) {
       CommandSpec spec = queued.spec();
       mayUseAnyKey |= spec.is(CommandFlag.WHOLE_KEYSPACE) || queued.isProgram();
       if (spec.is(CommandFlag.ONE_NODE_ONLY)) {

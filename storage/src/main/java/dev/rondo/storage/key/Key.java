@@ -1,5 +1,6 @@
 package dev.rondo.storage.key;
 
+import java.util.function.Function;
 import dev.rondo.storage.bytes.Murmur3;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -87,12 +88,17 @@ public final class Key {
 
   /** Whether the keys are in more than one slot. */
   public static boolean areCrossSlot(Collection<Key> keys) {
-    if (keys.size() < 2) {
+    return areCrossSlot(keys, key -> key);
+  }
+
+  /** Whether the keys of some items are in more than one slot. */
+  public static <I> boolean areCrossSlot(Collection<I> items, Function<I, Key> key) {
+    if (items.size() < 2) {
       return false;
     }
-    int first = keys.iterator().next().slot();
-    for (Key key : keys) {
-      if (key.slot() != first) {
+    int first = key.apply(items.iterator().next()).slot();
+    for (I item : items) {
+      if (key.apply(item).slot() != first) {
         return true;
       }
     }

@@ -163,9 +163,9 @@ public final class QueuedTransaction {
     session.multi().watched(WatchedKeys.NONE);
   }
 
-  public List<Queued> commands() {
-    return commands;
-  }
+  public List<Queued> queue() { return commands; }
+
+  public List<Command> commands() { return Lists.map(commands, Queued::command); }
 
   public WatchedKeys watched() {
     return watched;

@@ -122,23 +122,17 @@ public final class PipelineOrder {
       boolean overlaps) {
     executed = queueableTransaction();
     queued = null;
-    boolean isRepeated = following != null && isRepeatedWrite(command, following);
-    if (isRepeated && !overlaps) {
+    Command repeated = following != null && isRepeatedWrite(command, following) ? following : null;
+    if (repeated != null && !overlaps) {
       present = mode.get();
     }
     Open next =
-        (overlaps || isRepeated) && !onlyBuildsTransaction(command)
+        (overlaps || repeated != null) && !onlyBuildsTransaction(command)
             ? classify(command, executed)
             : BARRIER;
-    if (next == BARRIER) {
+    boolean startsNow = next == BARRIER || (lanes.mayStart(next) && (repeated == null || !postponeForBatch(next, repeated)));
+    if (startsNow) {
       return dispatcher.dispatch(session, command, asked, target);
-    }
-    if (lanes.mayStart(next)) {
-      if (following == null || !isRepeated || !next.mayShareBatchWith(classify(following, null))) {
-        return dispatcher.dispatch(session, command, asked, target);
-      }
-      // alone, it would keep the rest of its batch waiting for a round trip
-      session.connection().executeLater(whenReady);
     }
     return dispatcher.dispatch(
         session,
@@ -149,6 +143,18 @@ public final class PipelineOrder {
           lanes.addQueued(next, checked);
           queued = next;
         });
+  }
+
+  /**
+   * Postpones a write that can share a batch with the following one, and returns whether it did.
+   * Alone, it would keep the rest of its batch waiting for a round trip.
+   */
+  private boolean postponeForBatch(Open write, Command following) {
+    boolean sharesBatch = write.mayShareBatchWith(classify(following, null));
+    if (sharesBatch) {
+      session.connection().executeLater(whenReady);
+    }
+    return sharesBatch;
   }
 
   /** Whether a write is followed by the same command with the same key, or by the same script. */
