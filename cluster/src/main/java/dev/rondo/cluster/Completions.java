@@ -56,12 +56,7 @@ public final class Completions {
   /** A completion that passes on everything except one kind of failure. */
   public static <A extends @Nullable Object, E extends Throwable> Completion<A> orElseOn(
       Class<E> kind, Completion<A> done, Consumer<E> otherwise) {
-    return new Completion<>() {
-      @Override
-      public void success(A value) {
-        done.success(value);
-      }
-
+return new DelegatingCompletion<A>(done) {
       @Override
       public void failure(Throwable cause) {
         if (kind.isInstance(cause)) {
@@ -71,20 +66,8 @@ public final class Completions {
         }
       }
 
-      @Override
-      public boolean borrows() {
-        return done.borrows();
-      }
 
-      @Override
-      public boolean mayReadAgain() {
-        return done.mayReadAgain();
-      }
 
-      @Override
-      public boolean isAbandoned() {
-        return done.isAbandoned();
-      }
     };
   }
 

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.read;
 
+import dev.rondo.cluster.DelegatingCompletion;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.LeaseEndedException;
@@ -85,7 +86,7 @@ public final class LeaseholderReads {
         : Math.min(leases.ageOfTermsNanos(), local.ages().youngestNanos(keys));
   }
 
-  private final class Read implements Completion<@Nullable Entry> {
+  private final class Read extends DelegatingCompletion<@Nullable Entry> {
     private final Reads.Request request;
     private final Completion<@Nullable Entry> done;
     private long term;
@@ -98,7 +99,8 @@ public final class LeaseholderReads {
     private @Nullable WriteIntent firstIntent;
 
     Read(Reads.Request request, Completion<@Nullable Entry> done) {
-      this.request = request;
+      super(done);
+this.request = request;
       this.done = done;
     }
 
@@ -113,20 +115,8 @@ public final class LeaseholderReads {
       local.stored(request.key(), request.needsElements(), this);
     }
 
-    @Override
-    public boolean borrows() {
-      return done.borrows();
-    }
 
-    @Override
-    public boolean mayReadAgain() {
-      return done.mayReadAgain();
-    }
 
-    @Override
-    public boolean isAbandoned() {
-      return done.isAbandoned();
-    }
 
     @Override
     public void success(@Nullable Entry stored) {
@@ -146,10 +136,6 @@ public final class LeaseholderReads {
       }
     }
 
-    @Override
-    public void failure(Throwable cause) {
-      done.failure(cause);
-    }
 
     @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
     private void atIntent(Entry stored) {

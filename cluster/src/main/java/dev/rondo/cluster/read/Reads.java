@@ -1,5 +1,6 @@
 package dev.rondo.cluster.read;
 
+import dev.rondo.cluster.DelegatingCompletion;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
@@ -185,36 +186,15 @@ public final class Reads {
   public void readLive(Request request, Completion<@Nullable Entry> done) {
 
     read(
-        request,
-        new Completion<>() {
-          @Override
-          public void success(@Nullable Entry stored) {
-            boolean isLive =
+        request, new DelegatingCompletion<@Nullable Entry>(done) {
+@Override public void success(@Nullable Entry stored) { boolean isLive =
                 stored != null
                     && (stored.isLive(local.nowMillis())
                         || stored.isLive(timeAt(waitPolicy.startMillis(request.deadlineNanos()))));
-            done.success(isLive ? stored : null);
-          }
+            done.success(isLive ? stored : null); }
 
-          @Override
-          public void failure(Throwable cause) {
-            done.failure(cause);
-          }
 
-          @Override
-          public boolean borrows() {
-            return done.borrows();
-          }
 
-          @Override
-          public boolean mayReadAgain() {
-            return done.mayReadAgain();
-          }
-
-          @Override
-          public boolean isAbandoned() {
-            return done.isAbandoned();
-          }
         });
   }
 

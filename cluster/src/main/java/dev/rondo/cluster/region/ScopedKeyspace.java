@@ -1,5 +1,6 @@
 package dev.rondo.cluster.region;
 
+import dev.rondo.cluster.keyspace.DelegatingKeyspace;
 import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Consistency;
@@ -32,13 +33,14 @@ import org.jspecify.annotations.Nullable;
  * The keyspace of a node: LOCAL levels use that of its region, and all others that of the whole
  * cluster.
  */
-public final class ScopedKeyspace implements Keyspace, OpenTransaction.Factory {
+public final class ScopedKeyspace extends DelegatingKeyspace implements OpenTransaction.Factory {
   private final ClusterState state;
   private final ReplicatedKeyspace cluster;
   private final ReplicatedKeyspace region;
 
   public ScopedKeyspace(ClusterState state, ReplicatedKeyspace cluster, ReplicatedKeyspace region) {
-    this.state = state;
+    super(cluster);
+this.state = state;
     this.cluster = cluster;
     this.region = region;
   }
@@ -162,62 +164,15 @@ public final class ScopedKeyspace implements Keyspace, OpenTransaction.Factory {
     return cluster.isDeliveredBefore(epoch) && region.isDeliveredBefore(epoch);
   }
 
-  // Independent of the scope.
+  
 
-  @Override
-  public int replicas() {
-    return cluster.replicas();
-  }
 
-  @Override
-  public LargeValues largeValues(Consistency consistency) {
-    return cluster.largeValues(consistency);
-  }
 
-  @Override
-  public NewCollection newCollection(Key key, DataType type) {
-    return cluster.newCollection(key, type);
-  }
 
-  @Override
-  public boolean canLockAll() {
-    return cluster.canLockAll();
-  }
 
-  @Override
-  public <T extends @Nullable Object> void transactExclusively(
-      Transaction<T> work, Completion<T> done) {
-    cluster.transactExclusively(work, done);
-  }
 
-  @Override
-  public void copies(
-      Key key,
-      Level writeCopies,
-      @Nullable VectorClock version,
-      int wanted,
-      long timeoutMillis,
-      Completion<Copies> done) {
-    cluster.copies(key, writeCopies, version, wanted, timeoutMillis, done);
-  }
 
-  @Override
-  public void happened(Key key, KeyEvent event) {
-    cluster.happened(key, event);
-  }
 
-  @Override
-  public void scan(int database, long cursor, int maxKeys, Completion<ScanChunk> done) {
-    cluster.scan(database, cursor, maxKeys, done);
-  }
 
-  @Override
-  public long size(int database) {
-    return cluster.size(database);
-  }
 
-  @Override
-  public long sizeWithExpiry(int database) {
-    return cluster.sizeWithExpiry(database);
-  }
 }

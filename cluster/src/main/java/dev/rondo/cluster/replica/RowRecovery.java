@@ -1,5 +1,6 @@
 package dev.rondo.cluster.replica;
 
+import dev.rondo.cluster.DelegatingCompletion;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.replica.OtherCopies.Found;
 import dev.rondo.storage.Completion;
@@ -69,28 +70,10 @@ final class RowRecovery {
   void read(Key key, boolean needsElements, Completion<@Nullable Entry> done) {
     store.read(
         key,
-        needsElements,
-        new Completion<>() {
-          @Override
-          @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
-          public void success(@Nullable Entry stored) {
-            done.success(stored);
-          }
+        needsElements, new DelegatingCompletion<@Nullable Entry>(done) {
 
-          @Override
-          public boolean borrows() {
-            return done.borrows();
-          }
 
-          @Override
-          public boolean mayReadAgain() {
-            return done.mayReadAgain();
-          }
 
-          @Override
-          public boolean isAbandoned() {
-            return done.isAbandoned();
-          }
 
           @Override
           public void failure(Throwable cause) {

@@ -1,5 +1,6 @@
 package dev.rondo.server.routing.scan;
 
+import dev.rondo.cluster.keyspace.DelegatingKeyspace;
 import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
@@ -35,10 +36,9 @@ import org.jspecify.annotations.Nullable;
  * The coordinator's keyspace, in which scans and counts include the keys of all nodes. While every
  * node is a replica of every key, no other node is asked.
  */
-public final class FanOutKeyspace implements Keyspace {
+public final class FanOutKeyspace extends DelegatingKeyspace {
   private final ClusterState state;
   private final Peers peers;
-  private final Keyspace coordinator;
   private final Replica local;
   private final Flusher flusher;
 
@@ -52,73 +52,23 @@ public final class FanOutKeyspace implements Keyspace {
    * @param local this node's own copies
    */
   public FanOutKeyspace(Peers peers, Keyspace coordinator, Replica local, Flusher flusher) {
-    this.flusher = flusher;
+    super(coordinator);
+this.flusher = flusher;
     this.state = peers.state();
     this.peers = peers;
-    this.coordinator = coordinator;
     this.local = local;
   }
 
-  @Override
-  public void read(
-      Key key, boolean needsElements, Consistency consistency, Completion<@Nullable Entry> done) {
-    coordinator.read(key, needsElements, consistency, done);
-  }
 
-  @Override
-  public void prefetch(List<Key> keys, boolean withContents) {
-    coordinator.prefetch(keys, withContents);
-  }
 
-  @Override
-  public <T extends @Nullable Object> void update(
-      Key key, Consistency consistency, Update<T> update, Completion<T> done) {
-    coordinator.update(key, consistency, update, done);
-  }
 
-  @Override
-  public <T extends @Nullable Object> void updateUnderLease(
-      Key key, Update<T> update, Completion<T> done) {
-    coordinator.updateUnderLease(key, update, done);
-  }
 
-  @Override
-  public <T extends @Nullable Object> void transact(
-      Iterable<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
-    coordinator.transact(keys, consistency, work, done);
-  }
 
-  @Override
-  public <T extends @Nullable Object> void transactExclusively(
-      Transaction<T> work, Completion<T> done) {
-    coordinator.transactExclusively(work, done);
-  }
 
-  @Override
-  public boolean canLockAll() {
-    return coordinator.canLockAll();
-  }
 
-  @Override
-  public LargeValues largeValues(Consistency consistency) {
-    return coordinator.largeValues(consistency);
-  }
 
-  @Override
-  public NewCollection newCollection(Key key, DataType type) {
-    return coordinator.newCollection(key, type);
-  }
 
-  @Override
-  public <T extends @Nullable Object> void transactInSteps(
-      List<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
-    coordinator.transactInSteps(keys, consistency, work, done);
-  }
 
-  @Override
-  public void happened(Key key, KeyEvent event) {
-    coordinator.happened(key, event);
-  }
 
   /** Needs every node: fails with UNAVAILABLE, and does nothing, when one is unreachable. */
   @Override
@@ -178,16 +128,6 @@ public final class FanOutKeyspace implements Keyspace {
     return last;
   }
 
-  @Override
-  public void copies(
-      Key key,
-      Level writeCopies,
-      @Nullable VectorClock version,
-      int wanted,
-      long timeoutMillis,
-      Completion<Copies> done) {
-    coordinator.copies(key, writeCopies, version, wanted, timeoutMillis, done);
-  }
 
   /**
    * The sum of the counts of all nodes that answer, extrapolated for the others, divided by the
@@ -237,8 +177,4 @@ public final class FanOutKeyspace implements Keyspace {
     local.keyspace().execute(work, done);
   }
 
-  @Override
-  public int replicas() {
-    return coordinator.replicas();
-  }
 }
