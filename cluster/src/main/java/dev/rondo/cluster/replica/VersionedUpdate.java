@@ -32,12 +32,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies an update to a row of the store: hides deleted and expired entries from it, and gives the
- * new entry its version, as the rules of {@link Entry} demand.
+ * Applies an update to a row of the store: hides deleted and expired entries from it, and decides whether the row is kept, written back, deleted, or replaced by one of {@link NewEntries}.
  */
 final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   private final Versioning versioning;
-  private final Update<T> update;
+  private final NewEntries entries;
+private final Update<T> update;
 
   private boolean effective;
   private boolean writesBack;
@@ -75,7 +75,8 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
       @Nullable RetryGuard retryGuard) {
     super(nowMillis, observed);
     this.versioning = versioning;
-    this.key = key;
+    this.entries = new NewEntries(versioning, permit, nowMillis);
+this.key = key;
     this.update = update;
 
     this.isOnlyCopy = isOnlyCopy;
@@ -145,7 +146,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     if (stored == null) {
       return permit.isLeased()
           ? withIntent(null, new Change.SetIntent(null, permit.flushedUpTo(key)))
-          : absence(tombstone(StoredRow.ABSENT.entry()));
+          : absence(entries.tombstone(StoredRow.ABSENT.entry()));
     }
     return versioning.deletions() == Deletions.PURGE ? stored : writtenBack(stored);
   }
@@ -226,16 +227,16 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     if (!(change.effect() instanceof Change.Edit edit) || edit.type() != DataType.HASH) {
       return null;
     }
-    long time = timeAfter(head);
+    long time = entries.timeAfter(head);
     VectorClock next = versioning.advance(Entry.clockOf(head), time, nowMillis);
-    Elements edited = HeadFields.edit(head, view, edit.edits(), dotOf(next, time));
+    Elements edited = HeadFields.edit(head, view, edit.edits(), entries.dotOf(next, time));
     if (edited == null) {
       return null;
     }
     effective = true;
     expiredFields = 0;
     Entry written =
-        withContents(
+        NewEntries.withContents(
             head, isUndoable() ? Removals.noted(next, edit, head, nowMillis) : next, edited);
     if (versioning.generations().applyTo(head)) {
       written = withGenerations(head, edit, written);
@@ -289,10 +290,10 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     if (effect instanceof Change.Release) {
       return Outcome.purge(change.result());
     }
-    Entry written = written(stored, current, effect);
+    Entry written = entries.written(stored, current, effect);
     checkOtherAttempt(stored, current, written);
     if (effect instanceof Change.Delete && versioning.notesDeletions().getAsBoolean()) {
-      Entry deleted = tombstone(stored == null ? StoredRow.ABSENT.entry() : stored);
+      Entry deleted = entries.tombstone(stored == null ? StoredRow.ABSENT.entry() : stored);
       return Outcome.put(change.result(), deleted.with(deleted.clock().version().notingDeletion()));
     }
     Outcome<T> outcome =
@@ -367,44 +368,6 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     return events;
   }
 
-  /** The new entry after an effect other than {@link Change.Keep}; null for none. */
-  private @Nullable Entry written(
-      @Nullable Entry stored, @Nullable Entry current, Change.Effect effect) {
-    if (effect instanceof Change.PutString put) {
-      return newString(stored, current, put);
-    }
-    if (effect instanceof Change.Edit edit) {
-      return edited(stored, current, edit);
-    }
-    if (effect instanceof Change.Restore restore) {
-      return restored(edited(stored, current, restore.edit()), restore.expireAtMillis());
-    }
-    if (effect instanceof Change.PutCollection put) {
-      return newContents(
-          stored,
-          current,
-          Entry.clockOf(stored),
-          put.expireAtMillis(),
-          put.type(),
-          dot -> MapElements.of(put.edits(), dot));
-    }
-    if (effect instanceof Change.Adopt adopt) {
-
-      return versioning.deletions() == Deletions.PURGE
-          ? moved(stored, current, adopt)
-          : newContents(
-              stored,
-              current,
-              Entry.clockOf(stored),
-              adopt.expireAtMillis(),
-              adopt.source().type(),
-              dot -> UnloadedElements.ofCopy(adopt.source(), dot.hybridTime()));
-    }
-    if (effect instanceof Change.Expire expire && nowMillis <= expire.expireAtMillis()) {
-      return withExpiry(current, expire);
-    }
-    return null;
-  }
 
   /**
    * The reply is based on the stored entry, so no failed write must replace that later. An expired
@@ -417,7 +380,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     if (stored == null && isRetry && permit.isLeased()) {
       // the first attempt may be a failed write, which must not take effect after this reply
       writesBack = true;
-      return Outcome.put(result, absence(tombstone(StoredRow.ABSENT.entry())));
+      return Outcome.put(result, absence(entries.tombstone(StoredRow.ABSENT.entry())));
     } else if (!needsWriteBack) {
       return Outcome.keep(result);
     } else if (stored == null) {
@@ -428,7 +391,8 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   }
 
   private Entry writtenBack(Entry stored) {
-    VectorClock next = stored.version().writtenBack(versioning.actor(), timeAfter(stored));
+    long time = entries.timeAfter(stored);
+    VectorClock next = stored.version().writtenBack(versioning.actor(), time);
     boolean ends = stored.isExpired(nowMillis) && !stored.hasIntent();
     Entry written = (ends ? stored.asTombstone() : stored).with(next);
     return ReservedActors.isLease(versioning.actor())
@@ -452,7 +416,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     VectorClock next =
         seen.version()
             .withIntent(
-                versioning.actor(), timeAfter(row.with(seen)), set.intent(), permit::decides);
+                versioning.actor(), entries.timeAfter(row.with(seen)), set.intent(), permit::decides);
     Entry written = (row.isExpired(nowMillis) ? row.asTombstone() : row).with(next);
     return stored == null ? absence(written) : written;
   }
@@ -472,166 +436,18 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     boolean endsRenewals = stored.hasLapsed() && effect instanceof Change.Delete;
     return stored.isTombstone() && !endsRenewals
         ? keep(stored, result)
-        : Outcome.put(result, tombstone(stored));
+        : Outcome.put(result, entries.tombstone(stored));
   }
 
-  private Entry tombstone(Entry stored) {
-    VectorClock next = versioning.advance(stored.clock(), timeAfter(stored), nowMillis);
-    return new Entry(
-        DataType.STRING, next, stored.expireAtMillis(), stored.expiryHybridTime(), Elements.NONE);
-  }
 
-  /** The latest string wins by its time, and earlier ones stay visible as siblings. */
-  private @Nullable Entry newString(
-      @Nullable Entry stored, @Nullable Entry current, Change.PutString put) {
-    if (nowMillis > put.expireAtMillis()) {
-      return null;
-    }
-    long time = timeAfter(stored);
-    VectorClock next = versioning.advance(Entry.clockOf(stored), time, nowMillis);
-    Elements value = SingleElement.of(dotOf(next, time), put.value());
-    return replacing(stored, current, DataType.STRING, next, time, put.expireAtMillis(), value);
-  }
 
-  /** A new version with other contents and another expiry; null when it is empty or has expired. */
-  private @Nullable Entry newContents(
-      @Nullable Entry stored,
-      @Nullable Entry current,
-      VectorClock seen,
-      long expireAtMillis,
-      DataType type,
-      Function<Dot, Elements> make) {
-    if (nowMillis > expireAtMillis) {
-      return null;
-    }
 
-    long time = timeAfter(stored);
-    VectorClock next = versioning.advance(seen, time, nowMillis);
-    Elements elements = make.apply(dotOf(next, time));
-    if (elements.isEmpty()) {
-      return null;
-    }
-    if (elements instanceof MapElements collection) {
-      collection.requireFitsFrame(); // it is in memory as a whole
-    }
-    return replacing(stored, current, type, next, time, expireAtMillis, elements);
-  }
 
-  private Entry replacing(
-      @Nullable Entry stored,
-      @Nullable Entry current,
-      DataType type,
-      VectorClock next,
-      long time,
-      long expireAtMillis,
-      Elements elements) {
-    // a string that loses to this one in a merge must not leave its expiry
-    boolean expirySet =
-        expireAtMillis != Entry.NO_EXPIRY
-            || (stored != null && stored.expiryHybridTime() != 0)
-            || (type == DataType.STRING && versioning.deletions() == Deletions.KEEP_TOMBSTONE);
-    long created =
-        current == null ? HybridInstant.of(time).millisWithLead() : current.createdMillis();
-    return new Entry(type, next, expireAtMillis, expirySet ? time : 0, created, elements);
-  }
 
-  /** The elements keep their times, so the time of the expiry distinguishes the new version. */
-  private Entry moved(@Nullable Entry stored, @Nullable Entry current, Change.Adopt adopt) {
-    Entry source = adopt.source();
-    VectorClock seen = stored == null ? source.clock() : stored.clock().merge(source.clock());
-    versioning.clock().observe(source.latestHybridTime());
-    long time = timeAfter(stored);
-    long created =
-        current == null ? HybridInstant.of(time).millisWithLead() : current.createdMillis();
-    return new Entry(
-        source.type(),
-        versioning.advance(seen, time, nowMillis),
-        adopt.expireAtMillis(),
-        time,
-        created,
-        source.elements());
-  }
 
-  private @Nullable Entry edited(
-      @Nullable Entry stored, @Nullable Entry current, Change.Edit edit) {
-    if (current == null
-        || current.type() != edit.type()
-        || !(current.shownElements() instanceof MapElements elements)) {
-      return newContents(
-          stored,
-          current,
-          Entry.clockOf(stored),
-          Entry.NO_EXPIRY,
-          edit.type(),
-          dot -> MapElements.of(edit.edits(), dot));
-    }
-    long time = timeAfter(current);
-    VectorClock next = versioning.advance(Entry.clockOf(current), time, nowMillis);
-    Elements left = elements.edit(edit.edits(), dotOf(next, time));
-    if (left instanceof MapElements larger && larger.weightBytes() > elements.weightBytes()) {
-      requireFitsFrame(larger);
-    }
-    return left.isEmpty() ? null : withContents(current, next, left);
-  }
 
-  private static @Nullable Entry restored(@Nullable Entry edited, long expireAtMillis) {
-    return edited == null || edited.expireAtMillis() == expireAtMillis
-        ? edited
-        : new Entry(
-            edited.type(),
-            edited.clock(),
-            expireAtMillis,
-            edited.latestHybridTime(),
-            edited.createdMillis(),
-            edited.elements());
-  }
 
-  private static Entry withContents(Entry current, VectorClock next, Elements contents) {
-    return new Entry(
-        current.type(),
-        next,
-        current.expireAtMillis(),
-        current.expiryHybridTime(),
-        current.createdMillis(),
-        contents);
-  }
 
-  /** Only trees are sent in ranges. */
-  private void requireFitsFrame(MapElements collection) {
-    if (versioning.deletions() == Deletions.KEEP_TOMBSTONE
-        && !(collection instanceof TreeElements)) {
-      collection.requireFitsFrame();
-    }
-  }
 
-  private Dot dotOf(VectorClock clock, long hybridTime) {
-    return new Dot(versioning.actor(), clock.counterOf(versioning.actor()), hybridTime);
-  }
 
-  private Entry withExpiry(@Nullable Entry current, Change.Expire expire) {
-    if (current == null) {
-      throw new IllegalStateException("an absent key cannot get an expiry");
-    }
-    long time = timeAfter(current);
-    return new Entry(
-        current.type(),
-        versioning.advance(current.clock(), time, nowMillis),
-        expire.expireAtMillis(),
-        time,
-        current.createdMillis(),
-        current.elements());
-  }
-
-  private long timeAfter(@Nullable Entry seen) {
-    long after = seen == null ? 0 : Math.max(seen.latestHybridTime(), seen.clock().latest());
-    // a lease must hold at the present time
-    long time =
-        permit == WritePermit.WITHOUT_LEASE
-            ? versioning.clock().nextAfter(after, nowMillis)
-            : versioning.clock().nextAfter(after);
-    if (!permit.allows(time)) {
-      throw new LeaseEndedException();
-    }
-    return time;
-  }
 }

@@ -59,6 +59,7 @@ public final class DiskStore implements Store {
   private final StoreParts parts;
   private final RowOperations rows;
   private final StoreThreads threads;
+private final StoreTasks tasks;
   private final Backpressure backpressure;
   private final BackgroundWork background;
   private volatile boolean closed;
@@ -68,7 +69,8 @@ public final class DiskStore implements Store {
     this.parts = parts;
     this.rows = parts.rows;
     this.threads = parts.threads;
-    this.backpressure = parts.backpressure;
+this.backpressure = parts.backpressure;
+this.tasks = new StoreTasks(rows, parts.commits, backpressure, threads);
     this.background = new BackgroundWork(parts);
   }
 
@@ -141,7 +143,7 @@ public final class DiskStore implements Store {
       return;
     }
     if (row == null || !completes(done, row)) {
-      threads.execute(readOnThread(key, needsElements, done));
+      threads.execute(tasks.read(key, needsElements, done));
     }
   }
 
@@ -167,7 +169,7 @@ public final class DiskStore implements Store {
     long pauseMillis = mutation.mayPause() ? pauseMillis(key) : 0;
     if (pauseMillis > 0) {
       threads.executeAfter(
-          pauseMillis, changeOnThread(done, () -> rows.mutateAnywhere(key, mutation)));
+          pauseMillis, tasks.change(done, () -> rows.mutateAnywhere(key, mutation)));
     } else if (!failsClosed(done)) {
       Mutation.Outcome<T> outcome;
       try {
@@ -226,7 +228,7 @@ public final class DiskStore implements Store {
       StoreTransaction<T> work, Completion<T> done) {
     if (!failsClosed(done)) {
       StoreThreads.Task task =
-          onThread(
+          tasks.of(
               done,
               () -> {
                 background.makeRoomForFlushes();
@@ -242,7 +244,7 @@ public final class DiskStore implements Store {
   @Override
   public <T extends @Nullable Object> void execute(Supplier<T> work, Completion<T> done) {
     if (!failsClosed(done)) {
-      threads.execute(onThread(done, work::get));
+      threads.execute(tasks.of(done, work::get));
     }
   }
 
@@ -255,7 +257,7 @@ public final class DiskStore implements Store {
   @Override
   public void scan(int database, long cursor, int maxRows, Completion<ScanChunk> done) {
     if (!failsClosed(done)) {
-      threads.execute(onThread(done, () -> rows.scan(database, cursor, maxRows)));
+      threads.execute(tasks.of(done, () -> rows.scan(database, cursor, maxRows)));
     }
   }
 
@@ -277,7 +279,7 @@ public final class DiskStore implements Store {
       int firstSlot, int lastSlot, long cursor, int maxRows, Completion<ScanChunk> done) {
     if (!failsClosed(done)) {
       threads.executeScan(
-          onThread(done, () -> rows.scanSlots(firstSlot, lastSlot, cursor, maxRows)));
+          tasks.of(done, () -> rows.scanSlots(firstSlot, lastSlot, cursor, maxRows)));
     }
   }
 
@@ -290,7 +292,7 @@ public final class DiskStore implements Store {
       Completion<PurgedChunk> done) {
     if (!failsClosed(done)) {
       threads.executeLong(
-          changeOnThread(
+          tasks.change(
               done, () -> parts.tombstonePurger.purge(firstSlot, lastSlot, cursor, mayGo)));
     }
   }
@@ -332,13 +334,13 @@ public final class DiskStore implements Store {
           }
         };
     threads.executeScan(
-        onThread(next, () -> parts.slotDropper.step(firstSlot, lastSlot, before.nextCursor())));
+        tasks.of(next, () -> parts.slotDropper.step(firstSlot, lastSlot, before.nextCursor())));
   }
 
   @Override
   public void leaves(int firstSlot, int lastSlot, Completion<List<SlotLeaves>> done) {
     if (!failsClosed(done)) {
-      StoreThreads.Task task = onThread(done, () -> parts.leafCounter.leaves(firstSlot, lastSlot));
+      StoreThreads.Task task = tasks.of(done, () -> parts.leafCounter.leaves(firstSlot, lastSlot));
       if (parts.leaves.areKnown(firstSlot, lastSlot)) {
         threads.execute(task);
       } else {
@@ -381,18 +383,14 @@ public final class DiskStore implements Store {
     return parts.unreadable.keys();
   }
 
-  /** Work that may wait for the disk. */
-  private interface Work<T extends @Nullable Object> {
-    T run();
-  }
 
   /** Whether a change need not wait for a lock of everything, or for room. */
   private boolean mayChangeHere() {
     return !rows.isHeldExclusively() && !backpressure.isFull();
   }
 
-  private <T extends @Nullable Object> void changeElsewhere(Completion<T> done, Work<T> anywhere) {
-    StoreThreads.Task task = changeOnThread(done, anywhere);
+  private <T extends @Nullable Object> void changeElsewhere(Completion<T> done, StoreTasks.Work<T> anywhere) {
+    StoreThreads.Task task = tasks.change(done, anywhere);
     if (!rows.isHeldExclusively() && backpressure.park(task)) {
       parts.commits.commitSoon();
     } else {
@@ -400,113 +398,9 @@ public final class DiskStore implements Store {
     }
   }
 
-  @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
-  private StoreThreads.Task readOnThread(
-      Key key, boolean needsElements, Completion<@Nullable Entry> done) {
-    AtomicReference<StoreTransaction.@Nullable Held> opened = new AtomicReference<>();
-    Completion<StoreTransaction.Held> closing =
-        new Completion<>() {
-          @Override
-          public void success(StoreTransaction.Held held) {
-            try (held) {
-              done.success(held.entry());
-            }
-          }
 
-          @Override
-          public void failure(Throwable cause) {
-            // the result must not be returned if the commit after it fails
-            StoreTransaction.Held held = opened.get();
-            if (held != null) {
-              held.close();
-            }
-            done.failure(cause);
-          }
-        };
-    return onThread(
-        closing,
-        () -> {
-          if (done.isAbandoned()) {
-            throw StoreException.overloaded("the read has waited too long for the disk");
-          }
-          StoreTransaction.Held held = rows.readAnywhere(key, needsElements);
-          opened.set(held);
-          return held;
-        });
-  }
 
-  /** A change that may have to be delayed again when its turn comes. */
-  private <T extends @Nullable Object> StoreThreads.Task changeOnThread(
-      Completion<T> done, Work<T> work) {
-    StoreThreads.Task task = onThread(done, work);
-    return new StoreThreads.Task() {
-      @Override
-      public void run() {
-        if (backpressure.park(this)) {
-          parts.commits.commitSoon();
-        } else {
-          task.run();
-        }
-      }
 
-      @Override
-      public void fail(StoreException reason) {
-        done.failure(reason);
-      }
-    };
-  }
-
-  /** Work for a thread of the store: it commits before it completes. */
-  private <T extends @Nullable Object> StoreThreads.Task onThread(
-      Completion<T> done, Work<T> work) {
-    return new StoreThreads.Task() {
-      @Override
-      public void run() {
-        T result;
-        Commit commit;
-        try {
-          parts.commits.skipEarlierFailures();
-          result = work.run();
-          commit =
-              parts.commits.commit(
-                  failure -> {
-                    if (failure == null) {
-                      threads.execute(completing(done, result));
-                    } else {
-                      done.failure(failure);
-                    }
-                  });
-        } catch (RuntimeException | Error e) {
-          done.failure(e);
-          return;
-        }
-        if (commit == Commit.DONE) {
-          done.success(result);
-        }
-      }
-
-      @Override
-      public void fail(StoreException reason) {
-        done.failure(reason);
-      }
-    };
-  }
-
-  /** A completion may read pages from the disk, for which the commit thread must not wait. */
-  private static <T extends @Nullable Object> StoreThreads.Task completing(
-      Completion<T> done, T result) {
-    return new StoreThreads.Task() {
-      @Override
-      public void run() {
-        done.success(result);
-      }
-
-      @Override
-      public void fail(StoreException noThread) {
-        done.success(result); // the work is committed
-      }
-    };
-  }
 
   private boolean failsClosed(Completion<?> done) {
     if (closed) {

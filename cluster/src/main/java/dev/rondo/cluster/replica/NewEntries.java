@@ -1,0 +1,239 @@
+package dev.rondo.cluster.replica;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Invariants;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.LeaseEndedException;
+import dev.rondo.cluster.keyspace.RefusedException;
+import dev.rondo.cluster.keyspace.RetryGuard;
+import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.keyspace.WriteIntentException;
+import dev.rondo.cluster.keyspace.WritePermit;
+import dev.rondo.cluster.vectorclock.ConcurrentEffect;
+import dev.rondo.cluster.vectorclock.Deletions;
+import dev.rondo.cluster.vectorclock.Versioning;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Elements;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.HeadFields;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.entry.TreeElements;
+import dev.rondo.storage.entry.UnloadedElements;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.HybridInstant;
+import dev.rondo.storage.version.ReservedActors;
+import dev.rondo.storage.version.VectorClock;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds the entry that an effect leaves, with its version, as the rules of {@link Entry} demand.
+ *
+ * @param permit decides which hybrid times the version may have
+ */
+record NewEntries(Versioning versioning, WritePermit permit, long nowMillis) {
+  /** The new entry after an effect other than {@link Change.Keep}; null for none. */
+  @Nullable Entry written(
+      @Nullable Entry stored, @Nullable Entry current, Change.Effect effect) {
+    if (effect instanceof Change.PutString put) {
+      return newString(stored, current, put);
+    }
+    if (effect instanceof Change.Edit edit) {
+      return edited(stored, current, edit);
+    }
+    if (effect instanceof Change.Restore restore) {
+      return restored(edited(stored, current, restore.edit()), restore.expireAtMillis());
+    }
+    if (effect instanceof Change.PutCollection put) {
+      return newContents(
+          stored,
+          current,
+          Entry.clockOf(stored),
+          put.expireAtMillis(),
+          put.type(),
+          dot -> MapElements.of(put.edits(), dot));
+    }
+    if (effect instanceof Change.Adopt adopt) {
+
+      return versioning.deletions() == Deletions.PURGE
+          ? moved(stored, current, adopt)
+          : newContents(
+              stored,
+              current,
+              Entry.clockOf(stored),
+              adopt.expireAtMillis(),
+              adopt.source().type(),
+              dot -> UnloadedElements.ofCopy(adopt.source(), dot.hybridTime()));
+    }
+    if (effect instanceof Change.Expire expire && nowMillis <= expire.expireAtMillis()) {
+      return withExpiry(current, expire);
+    }
+    return null;
+  }
+
+  Entry tombstone(Entry stored) {
+    VectorClock next = versioning.advance(stored.clock(), timeAfter(stored), nowMillis);
+    return new Entry(
+        DataType.STRING, next, stored.expireAtMillis(), stored.expiryHybridTime(), Elements.NONE);
+  }
+
+  /** The latest string wins by its time, and earlier ones stay visible as siblings. */
+  private @Nullable Entry newString(
+      @Nullable Entry stored, @Nullable Entry current, Change.PutString put) {
+    if (nowMillis > put.expireAtMillis()) {
+      return null;
+    }
+    long time = timeAfter(stored);
+    VectorClock next = versioning.advance(Entry.clockOf(stored), time, nowMillis);
+    Elements value = SingleElement.of(dotOf(next, time), put.value());
+    return replacing(stored, current, DataType.STRING, next, time, put.expireAtMillis(), value);
+  }
+
+  /** A new version with other contents and another expiry; null when it is empty or has expired. */
+  private @Nullable Entry newContents(
+      @Nullable Entry stored,
+      @Nullable Entry current,
+      VectorClock seen,
+      long expireAtMillis,
+      DataType type,
+      Function<Dot, Elements> make) {
+    if (nowMillis > expireAtMillis) {
+      return null;
+    }
+
+    long time = timeAfter(stored);
+    VectorClock next = versioning.advance(seen, time, nowMillis);
+    Elements elements = make.apply(dotOf(next, time));
+    if (elements.isEmpty()) {
+      return null;
+    }
+    if (elements instanceof MapElements collection) {
+      collection.requireFitsFrame(); // it is in memory as a whole
+    }
+    return replacing(stored, current, type, next, time, expireAtMillis, elements);
+  }
+
+  private Entry replacing(
+      @Nullable Entry stored,
+      @Nullable Entry current,
+      DataType type,
+      VectorClock next,
+      long time,
+      long expireAtMillis,
+      Elements elements) {
+    // a string that loses to this one in a merge must not leave its expiry
+    boolean expirySet =
+        expireAtMillis != Entry.NO_EXPIRY
+            || (stored != null && stored.expiryHybridTime() != 0)
+            || (type == DataType.STRING && versioning.deletions() == Deletions.KEEP_TOMBSTONE);
+    long created =
+        current == null ? HybridInstant.of(time).millisWithLead() : current.createdMillis();
+    return new Entry(type, next, expireAtMillis, expirySet ? time : 0, created, elements);
+  }
+
+  /** The elements keep their times, so the time of the expiry distinguishes the new version. */
+  private Entry moved(@Nullable Entry stored, @Nullable Entry current, Change.Adopt adopt) {
+    Entry source = adopt.source();
+    VectorClock seen = stored == null ? source.clock() : stored.clock().merge(source.clock());
+    versioning.clock().observe(source.latestHybridTime());
+    long time = timeAfter(stored);
+    long created =
+        current == null ? HybridInstant.of(time).millisWithLead() : current.createdMillis();
+    return new Entry(
+        source.type(),
+        versioning.advance(seen, time, nowMillis),
+        adopt.expireAtMillis(),
+        time,
+        created,
+        source.elements());
+  }
+
+  private @Nullable Entry edited(
+      @Nullable Entry stored, @Nullable Entry current, Change.Edit edit) {
+    if (current == null
+        || current.type() != edit.type()
+        || !(current.shownElements() instanceof MapElements elements)) {
+      return newContents(
+          stored,
+          current,
+          Entry.clockOf(stored),
+          Entry.NO_EXPIRY,
+          edit.type(),
+          dot -> MapElements.of(edit.edits(), dot));
+    }
+    long time = timeAfter(current);
+    VectorClock next = versioning.advance(Entry.clockOf(current), time, nowMillis);
+    Elements left = elements.edit(edit.edits(), dotOf(next, time));
+    if (left instanceof MapElements larger && larger.weightBytes() > elements.weightBytes()) {
+      requireFitsFrame(larger);
+    }
+    return left.isEmpty() ? null : withContents(current, next, left);
+  }
+
+  private static @Nullable Entry restored(@Nullable Entry edited, long expireAtMillis) {
+    return edited == null || edited.expireAtMillis() == expireAtMillis
+        ? edited
+        : new Entry(
+            edited.type(),
+            edited.clock(),
+            expireAtMillis,
+            edited.latestHybridTime(),
+            edited.createdMillis(),
+            edited.elements());
+  }
+
+  static Entry withContents(Entry current, VectorClock next, Elements contents) {
+    return new Entry(
+        current.type(),
+        next,
+        current.expireAtMillis(),
+        current.expiryHybridTime(),
+        current.createdMillis(),
+        contents);
+  }
+
+  /** Only trees are sent in ranges. */
+  private void requireFitsFrame(MapElements collection) {
+    if (versioning.deletions() == Deletions.KEEP_TOMBSTONE
+        && !(collection instanceof TreeElements)) {
+      collection.requireFitsFrame();
+    }
+  }
+
+  Dot dotOf(VectorClock clock, long hybridTime) {
+    return new Dot(versioning.actor(), clock.counterOf(versioning.actor()), hybridTime);
+  }
+
+  private Entry withExpiry(@Nullable Entry current, Change.Expire expire) {
+    if (current == null) {
+      throw new IllegalStateException("an absent key cannot get an expiry");
+    }
+    long time = timeAfter(current);
+    return new Entry(
+        current.type(),
+        versioning.advance(current.clock(), time, nowMillis),
+        expire.expireAtMillis(),
+        time,
+        current.createdMillis(),
+        current.elements());
+  }
+
+  long timeAfter(@Nullable Entry seen) {
+    long after = seen == null ? 0 : Math.max(seen.latestHybridTime(), seen.clock().latest());
+    // a lease must hold at the present time
+    long time =
+        permit == WritePermit.WITHOUT_LEASE
+            ? versioning.clock().nextAfter(after, nowMillis)
+            : versioning.clock().nextAfter(after);
+    if (!permit.allows(time)) {
+      throw new LeaseEndedException();
+    }
+    return time;
+  }
+
+}
