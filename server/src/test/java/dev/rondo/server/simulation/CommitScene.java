@@ -1,5 +1,7 @@
 package dev.rondo.server.simulation;
 
+import dev.rondo.cluster.ringchange.Seeds;
+import java.util.function.Consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.keyspace.Level;
@@ -78,7 +80,16 @@ final class CommitScene {
     evenLinks(HOP_MILLIS);
   }
 
-  static Key key(String name) {
+  /** Runs a test on three nodes, once for each seed. */
+  static void scenes(Consumer<CommitScene> test) {
+    scenes(3, test);
+  }
+
+  static void scenes(int nodes, Consumer<CommitScene> test) {
+    Seeds.run(Seeds.count(1), simulation -> test.accept(new CommitScene(simulation, nodes, 3)));
+  }
+
+static Key key(String name) {
     return new Key(0, SimCommand.bytes(name));
   }
 

@@ -467,7 +467,7 @@ final class SimCluster {
     present().forEach(member -> member.node().repair().begin());
     simulation.runUntil(
         "the pass is over",
-        Duration.ofMinutes(2L * centres().size()), // a round trip for each range and replica
+        planLimit(),
         () -> present().stream().noneMatch(member -> member.node().repair().status().urgent()));
   }
 
@@ -481,7 +481,7 @@ final class SimCluster {
     simulation.runFor(Duration.ofSeconds(1));
   }
 
-  /** How long a plan may take. It makes many round trips to each region. */
+  /** How long a plan or a pass of repair may take. Both make many round trips to each region. */
   Duration planLimit() {
     return Duration.ofMinutes(2L * centres().size());
   }

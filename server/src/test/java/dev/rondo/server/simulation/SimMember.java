@@ -67,7 +67,6 @@ final class SimMember implements Inbox {
   private static final int BURST = 3;
 
   private static final int TICK_MILLIS = 200;
-  private static final int SILENCE_MILLIS = 2200;
 
   /** So small that a dozen elements need several steps, and drafts. */
   private static final RangeLimits RANGES = new RangeLimits(0, 2, 4, 1000, 2500);
@@ -106,9 +105,8 @@ final class SimMember implements Inbox {
   private final RandomGenerator random;
 
   private final SentWrites writes;
+private final LongRequests longRequests;
 
-  /** The open requests that have no deadline to speak of. */
-  private final Map<Long, OpenParts> awaited = new HashMap<>();
 
   private NodeAddress announced;
   private @Nullable Node node;
@@ -144,6 +142,7 @@ final class SimMember implements Inbox {
     this.disk = new SimDisk(machine.id().actor(), simulation.newRandom(), slowPercent);
     this.announced = machine.address();
     this.writes = new SentWrites(simulation, history);
+this.longRequests = new LongRequests(machine, this::breakConnection);
   }
 
   NodeId id() {
@@ -369,35 +368,7 @@ final class SimMember implements Inbox {
    */
   void runAlone(Map<String, String> strings, Consumer<Metadata> changes, boolean wasFlushed) {
     Simulation aside = new Simulation(random.nextLong()); // so that no time passes for the cluster
-    Scheduler scheduler =
-        (millis, task) -> aside.after(Duration.ofMillis(millis).toNanos(), "alone", task)::cancel;
-    SimThreads threads = new SimThreads(scheduler, aside.newRandom());
-    InstantSource time = machine.wallClock();
-    DiskStore opened = disk.open(time, threads);
-    Replica replica = new Replica(opened, time, new HybridClock(time), Deletions.PURGE);
-    if (wasFlushed) {
-      new StoreProbe(opened, threads).flush(replica.nextHybridTime());
-    }
-    strings.forEach(
-        (key, value) ->
-            replica
-                .keyspace()
-                .update(
-                    new Key(0, SimCommand.bytes(key)),
-                    Consistency.ONE,
-                    (current, now) ->
-                        Change.putString(true, SimCommand.bytes(value), Entry.NO_EXPIRY),
-                    Completions.of(
-                        stored -> {},
-                        cause -> {
-                          throw new AssertionError(cause);
-                        })));
-    aside.runFor(Duration.ofMillis(100));
-    opened.transactExclusively(rows -> true, Completions.always(() -> {})); // commits
-    Metadata metadata = new Metadata(disk.metadata, replica::nextHybridTime, id().actor());
-    changes.accept(metadata);
-    metadata.save();
-    aside.runFor(Duration.ofMillis(1100)); // until the log is synced
+    SingleNodeRun.run(this, aside, strings, changes, wasFlushed);
     forgetProcess();
   }
 
@@ -465,10 +436,7 @@ final class SimMember implements Inbox {
             message instanceof RelayMessages.Relay relay && relay.from().equals(id())
                 ? relay.message()
                 : message);
-        if (message instanceof Message.Timed timed && timed.timeoutMillis() > SILENCE_MILLIS) {
-          watch(timed, to, machine.lostMessages());
-          awaited.put(timed.id(), new OpenParts(timed));
-        }
+        longRequests.sent(to, message);
         return network.send(to, connectionClass, message);
       }
 
@@ -489,26 +457,10 @@ final class SimMember implements Inbox {
     };
   }
 
-  /**
-   * The simulated network loses single messages, where TCP delivers them or breaks its connection.
-   * While nothing is lost, a request may take as long as it needs.
-   */
-  private void watch(Message.Timed request, NodeAddress to, long lostBefore) {
-    var unused =
-        machine
-            .scheduler()
-            .schedule(SILENCE_MILLIS, () -> breakIfUnanswered(request, to, lostBefore));
-  }
 
-  private void breakIfUnanswered(Message.Timed request, NodeAddress to, long lostBefore) {
-    if (machine.lostMessages() == lostBefore && awaited.containsKey(request.id())) {
-      watch(request, to, lostBefore);
-    } else if (awaited.remove(request.id()) != null) {
-      node().members().members().stream()
-          .filter(member -> member.busAddress().equals(to))
-          .forEach(member -> disconnected(member.id(), member.busAddress()));
-    }
-  }
+private void breakConnection(NodeAddress to) {
+node().members().members().stream().filter(member -> member.busAddress().equals(to)).forEach(member -> disconnected(member.id(), member.busAddress()));
+}
 
   /** The process ends and its peers notice. */
   void crash() {
@@ -535,7 +487,7 @@ final class SimMember implements Inbox {
     busy.forEach(SimConnection::breakOff);
     busy.clear();
     shared.clear();
-    awaited.clear();
+    longRequests.clear();
     node = null;
     frontEnd = null;
     store = null;
@@ -615,10 +567,7 @@ final class SimMember implements Inbox {
   public void receive(NodeId from, Message message, ReplyTo replyTo) {
 
     if (message instanceof Message.Reply reply) {
-      OpenParts open = awaited.get(reply.id());
-      if (open != null && open.end(reply.parts()) > 0 && open.isEmpty()) {
-        awaited.remove(reply.id());
-      }
+      longRequests.received(reply);
       writes.received(reply);
     }
     node().inbox().receive(from, message, reply -> afterCommit(() -> replyTo.send(reply)));
