@@ -1,5 +1,6 @@
 package dev.rondo.compat.faults;
 
+import java.util.function.ObjIntConsumer;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.ThinkTime;
@@ -17,6 +18,8 @@ import org.awaitility.Awaitility;
  * Clients that write and read back, each its own keys through one node, and remember what was
  * acknowledged. Any answer that is not the right one is a failure; but patient clients repeat what
  * was refused, and count it.
+ *
+ * <p>Unlike those of a {@link Workload}, the clients never reconnect: their nodes must keep serving.
  */
 final class SteadyLoad {
   private static final int CLIENTS_A_NODE = 2;
@@ -66,18 +69,28 @@ final class SteadyLoad {
     for (InetSocketAddress node : nodes) {
       for (int i = 0; i < CLIENTS_A_NODE; i++) {
         String prefix = "load:" + load.threads.size() + ":";
-        load.threads.add(new Thread(() -> load.run(node, prefix), "load " + node));
+        load.addClient("load", node, (client, step) -> load.writeAndRead(client, prefix, step));
       }
     }
-    load.threads.forEach(Thread::start);
     return load;
   }
 
-  private void run(InetSocketAddress node, String prefix) {
-    try (RawClient client = RawClient.connect(node, PROGRESS_LIMIT)) {
-      for (int i = 0; !stopped; i++) {
-        String key = prefix + i % KEYS_A_CLIENT;
-        String value = "v" + i;
+
+  /** Repeats a numbered step on a connection and a thread of its own, until the load stops. */
+private void addClient(String name, InetSocketAddress node, ObjIntConsumer<RawClient> step) {
+Thread thread = new Thread(() -> repeat(node, step), name + " " + node);
+threads.add(thread);
+thread.start();
+}
+
+private void repeat(InetSocketAddress node, ObjIntConsumer<RawClient> step) {
+try (RawClient client = RawClient.connect(node, PROGRESS_LIMIT)) { for (int i = 0; !stopped; i++) { step.accept(client, i); } }
+catch (RuntimeException e) { failures.add(when() + node + ": " + e); }
+}
+
+private void writeAndRead(RawClient client, String prefix, int step) {
+        String key = prefix + step % KEYS_A_CLIENT;
+        String value = "v" + step;
         Reply written = timed(client, "SET", key, value);
         if (written.equals(Reply.line("+OK"))) {
           acknowledged.put(key, value);
@@ -89,12 +102,8 @@ final class SteadyLoad {
           failures.add(when() + "GET instead of " + value + ": " + read);
         }
       }
-    } catch (RuntimeException e) {
-      failures.add(when() + node + ": " + e);
-    }
-  }
 
-  /** When something goes wrong, for the report: the time since the load began. */
+/** When something goes wrong, for the report: the time since the load began. */
   private String when() {
     return (System.nanoTime() - beganNanos) / 1_000_000 + " ms ";
   }
@@ -158,30 +167,21 @@ final class SteadyLoad {
 
   /** Adds a client that only reads, and so does not wait for a write when a node fails. */
   void addReader(InetSocketAddress node) {
-    Thread thread = new Thread(() -> read(node), "reader " + node);
-    threads.add(thread);
-    thread.start();
+    addClient("reader", node, this::read);
   }
 
-  private void read(InetSocketAddress node) {
-    try (RawClient client = RawClient.connect(node, PROGRESS_LIMIT)) {
-      for (int i = 0; !stopped; i++) {
-        Reply reply = timed(client, "GET", "load:0:" + i % KEYS_A_CLIENT);
+
+  private void read(RawClient client, int step) {
+        Reply reply = timed(client, "GET", "load:0:" + step % KEYS_A_CLIENT);
         if (reply.isError()) {
           failures.add(when() + "GET: " + reply);
         }
       }
-    } catch (RuntimeException e) {
-      failures.add(when() + node + ": " + e);
-    }
-  }
 
-  /** Adds a client whose commands have keys of several slots. */
+/** Adds a client whose commands have keys of several slots. */
   void addMover(InetSocketAddress node) {
     String prefix = moverKeys(node) + threads.size() + ":";
-    Thread thread = new Thread(() -> move(node, prefix), "mover " + node);
-    threads.add(thread);
-    thread.start();
+    addClient("mover", node, (client, step) -> move(client, prefix, step));
   }
 
   /** No other load has these keys. */
@@ -189,19 +189,18 @@ final class SteadyLoad {
     return "move:" + beganNanos + ":" + node.getPort() + ":";
   }
 
-  private void move(InetSocketAddress node, String prefix) {
-    try (RawClient client = RawClient.connect(node, PROGRESS_LIMIT)) {
-      for (int i = 0; !stopped; i++) {
-        String one = prefix + "one:" + i;
-        String two = prefix + "two:" + i;
-        String kept = prefix + "kept:" + i;
-        String value = "v" + i;
+
+  private void move(RawClient client, String prefix, int step) {
+        String one = prefix + "one:" + step;
+        String two = prefix + "two:" + step;
+        String kept = prefix + "kept:" + step;
+        String value = "v" + step;
         if (answers(client, "OK", "MSET", one, value, two, "other")
             && moves(client, "OK", "RENAME", one, two)
             && answers(client, "1", "COPY", two, kept)) {
           acknowledged.put(kept, value);
         } else {
-          continue;
+          return;
         }
         var unused =
             answers(client, "2", "EXISTS", one, two, kept)
@@ -214,12 +213,8 @@ final class SteadyLoad {
                 && answers(client, "2", "SUNIONSTORE", two, one, two)
                 && answers(client, "2", "UNLINK", one, two);
       }
-    } catch (RuntimeException e) {
-      failures.add(when() + node + ": " + e);
-    }
-  }
 
-  /** Returns whether the reply was the right one. A TIMEOUT is noted, but is no failure. */
+/** Returns whether the reply was the right one. A TIMEOUT is noted, but is no failure. */
   private boolean answers(RawClient client, String text, String... command) {
     Reply reply = timed(client, command);
     if (text.equals(reply.text())) {
