@@ -78,7 +78,7 @@ public final class AntiEntropy {
   private boolean asked;
 
   @GuardedBy("this")
-  private boolean roundUnderWay;
+  private boolean roundInProgress;
 
   @GuardedBy("this")
   private int busyTurns;
@@ -219,19 +219,19 @@ this.state = state;
   private synchronized @Nullable Runnable nextRound(long now) {
     Pass current = currentPass(now);
     boolean isPassDue = current != null && isDue(current);
-    if (roundUnderWay || !(isPassDue || purgeSchedule.isDue(now)) || waitsForClients()) {
+    if (roundInProgress || !(isPassDue || purgeSchedule.isDue(now)) || waitsForClients()) {
       return null;
     }
     if (current != null && isPassDue) {
       SlotRange range = current.plan.get(current.next).withoutDead(state);
-      roundUnderWay = true;
+      roundInProgress = true;
       return () -> round(current, range);
     }
     SlotRange offered = purgeSchedule.take(now);
     if (offered == null) {
       return null;
     }
-    roundUnderWay = true;
+    roundInProgress = true;
     return () -> settleIfWorthwhile(offered);
   }
 
@@ -367,7 +367,7 @@ this.state = state;
   private void goOn() {
     boolean goesOn;
     synchronized (this) {
-      roundUnderWay = false;
+      roundInProgress = false;
       goesOn = asked || (pass != null && isDue(pass)) || purgeSchedule.isDue(nanoClock.getAsLong());
     }
     if (goesOn) {

@@ -48,7 +48,7 @@ final class Purge {
   private final Consumer<Key> onIntent;
   private final BitSet waiting = new BitSet();
   private final LongAdder purged = new LongAdder();
-  private boolean underWay;
+  private boolean inProgress;
 
   /** Where the search for the next slot begins. */
   private int position;
@@ -87,8 +87,8 @@ final class Purge {
     boolean begins;
     synchronized (this) {
       waiting.or(slots);
-      begins = !underWay;
-      underWay = true;
+      begins = !inProgress;
+      inProgress = true;
     }
     if (begins) {
       nextSoon();
@@ -107,8 +107,8 @@ final class Purge {
       // continues after the last slot, so that slots which are settled often do not block others
       first = waiting.nextSetBit(position);
       first = first < 0 ? waiting.nextSetBit(0) : first;
-      underWay = first >= 0;
-      if (!underWay) {
+      inProgress = first >= 0;
+      if (!inProgress) {
         return;
       }
       last = Math.min(waiting.nextClearBit(first), first + MAX_SLOTS) - 1;

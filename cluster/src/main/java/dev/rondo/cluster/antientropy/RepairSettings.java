@@ -30,7 +30,7 @@ public record RepairSettings(
       throw new IllegalArgumentException("times must be positive");
     }
     if (settleAgeMillis < recheckMillis) {
-      throw new IllegalArgumentException("writes that are still under way cannot be settled");
+      throw new IllegalArgumentException("writes that are still in progress cannot be settled");
     }
   }
 }

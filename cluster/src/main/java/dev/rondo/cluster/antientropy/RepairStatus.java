@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param urgent whether the pass runs as fast as the bandwidth allows, because it was requested or
  *     hints were dropped
- * @param underWay whether a pass is in progress
+ * @param inProgress whether a pass is in progress
  * @param slotsDone slots of this pass that were compared
  * @param slots slots of this pass
  * @param remainingMillis the estimated rest of the pass; 0 when none is in progress
@@ -24,7 +24,7 @@ import java.util.List;
  */
 public record RepairStatus(
     boolean urgent,
-    boolean underWay,
+    boolean inProgress,
     int slotsDone,
     int slots,
     long remainingMillis,

@@ -82,7 +82,7 @@ public final class HintDelivery {
   private final Timers timers;
   private final PeerCopies copies;
   private final long timeoutMillis;
-  private final Set<NodeId> underWay = ConcurrentHashMap.newKeySet();
+  private final Set<NodeId> inProgress = ConcurrentHashMap.newKeySet();
   private final Map<NodeId, Refusals> refusals = new ConcurrentHashMap<>();
 
   /**
@@ -141,7 +141,7 @@ public final class HintDelivery {
       boolean waits = refused != null && now - refused.untilNanos() < 0;
       if (isRegion(target) && regions.nodesOf(target).isEmpty()) {
         hints.removeAll(actor); // it has left the ring
-      } else if (!waits && isReachable(target) && underWay.add(target)) {
+      } else if (!waits && isReachable(target) && inProgress.add(target)) {
         chunk(target, SMALL_CHUNK_HINTS);
       }
     }
@@ -164,7 +164,7 @@ public final class HintDelivery {
         Completions.of(
             chunk -> {
               if (chunk.isEmpty()) {
-                underWay.remove(target);
+                inProgress.remove(target);
               } else {
                 deliver(target, chunk);
               }
@@ -172,7 +172,7 @@ public final class HintDelivery {
             cause -> {
               LOG.warn("hints for node {} cannot be read", target, cause);
               refused(target, ALL);
-              underWay.remove(target);
+              inProgress.remove(target);
             }));
   }
 
@@ -228,7 +228,7 @@ public final class HintDelivery {
     if (failures.get(firstFailed) == Outcome.REFUSED) {
       refused(target, firstFailed);
     }
-    underWay.remove(target);
+    inProgress.remove(target);
   }
 
   private void deliver(NodeId target, Hint hint, Consumer<Outcome> ended) {

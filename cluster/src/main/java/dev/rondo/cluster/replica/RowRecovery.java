@@ -39,7 +39,7 @@ final class RowRecovery {
   private final Replica replica;
   private final Store store;
   private final HybridClock clock;
-  private final Set<Key> underWay = ConcurrentHashMap.newKeySet();
+  private final Set<Key> inProgress = ConcurrentHashMap.newKeySet();
   private volatile OtherCopies others = OtherCopies.NONE;
 
   RowRecovery(Replica replica, Store store, HybridClock clock) {
@@ -90,10 +90,10 @@ final class RowRecovery {
   /** Starts the recovery of rows that are known to be unreadable; called regularly. */
   void tick() {
     for (Key key : store.unreadable()) {
-      if (underWay.size() >= WIDTH) {
+      if (inProgress.size() >= WIDTH) {
         return;
       }
-      if (areElsewhere(key) && underWay.add(key)) {
+      if (areElsewhere(key) && inProgress.add(key)) {
         fetch(key);
       }
     }
@@ -105,13 +105,13 @@ final class RowRecovery {
         new Completion<>() {
           @Override
           public void success(Boolean replaced) {
-            underWay.remove(key);
+            inProgress.remove(key);
           }
 
           @Override
           public void failure(Throwable cause) {
             LOG.debug("{} cannot be recovered yet", key, cause);
-            underWay.remove(key);
+            inProgress.remove(key);
           }
         });
   }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * without the whole entry need two transfers, not ten. Thread-safe.
  */
 final class CoalescedResends {
-  private final Map<Target, Waiting> underWay = new ConcurrentHashMap<>();
+  private final Map<Target, Waiting> inFlight = new ConcurrentHashMap<>();
 
   private final Timers timers;
 
@@ -46,7 +46,7 @@ final class CoalescedResends {
     timers.at(to.deadlineNanos(), () -> waiter.end(open -> open.accept(Written.FAILED)));
     Target target = new Target(to.node(), key, to.lease());
     boolean[] isFirst = {false};
-    underWay.compute(
+    inFlight.compute(
         target,
         (same, waiting) -> {
           if (waiting == null) {
@@ -64,7 +64,7 @@ final class CoalescedResends {
 
   private void ended(Target target) {
     Waiting next = new Waiting();
-    underWay.computeIfPresent(
+    inFlight.computeIfPresent(
         target,
         (same, waiting) -> {
           next.waiters = waiting.waiters;

@@ -275,7 +275,7 @@ public record Topology(Ring ring, @Nullable Plan plan) {
   /** Starts a plan. */
   public Topology begin(Plan.Kind kind, Ring target, List<NodeId> gone, NodeId proposer) {
     if (plan != null) {
-      throw new IllegalStateException("a plan is under way");
+      throw new IllegalStateException("a plan is in progress");
     }
     long next = epoch() + 1;
     return new Topology(

@@ -39,7 +39,7 @@ final class Search {
   private final Set<@Nullable String> values = new LinkedHashSet<>();
 
   /** Calls that have begun, without those whose replies have come. */
-  private final BitSet underWay = new BitSet();
+  private final BitSet inFlight = new BitSet();
 
   /** Unanswered calls whose effect does not depend on what was before. */
   private final BitSet overwriting = new BitSet();
@@ -110,13 +110,13 @@ final class Search {
     for (int answered : byEnd) {
       Window time = calls.get(answered).time();
       while (begun < calls.size() && calls.get(begun).time().fromNanos() <= time.toNanos()) {
-        underWay.set(begun++);
+        inFlight.set(begun++);
       }
       possible = explaining(answered, time.toNanos());
       if (possible.isEmpty()) {
         return calls.get(answered);
       }
-      underWay.clear(answered);
+      inFlight.clear(answered);
       passedNanos = Math.max(passedNanos, time.fromNanos());
       giveUpOldCalls();
     }
@@ -124,10 +124,10 @@ final class Search {
   }
 
   private void giveUpOldCalls() {
-    for (int call = underWay.nextSetBit(0); call >= 0; call = underWay.nextSetBit(call + 1)) {
+    for (int call = inFlight.nextSetBit(0); call >= 0; call = inFlight.nextSetBit(call + 1)) {
       if (!calls.get(call).isAnswered()
           && passedNanos - calls.get(call).time().fromNanos() > patienceNanos) {
-        underWay.clear(call);
+        inFlight.clear(call);
         possible = possible.forgetting(call);
       }
     }
@@ -153,7 +153,7 @@ final class Search {
       BitSet followers = followersOf(from);
       for (int next = followers.nextSetBit(0); next >= 0; next = followers.nextSetBit(next + 1)) {
         int same = sameBefore[next];
-        if (same == NONE || !underWay.get(same) || from.includes(same)) {
+        if (same == NONE || !inFlight.get(same) || from.includes(same)) {
           for (KeyState state : statesFor(from, next, nowNanos)) {
             Configuration to = carriedOut(from, next, state);
             if (to != null && seen.add(to)) {
@@ -168,7 +168,7 @@ final class Search {
 
   /** The calls that may be carried out next. */
   private BitSet followersOf(Configuration from) {
-    BitSet followers = (BitSet) underWay.clone();
+    BitSet followers = (BitSet) inFlight.clone();
     followers.andNot(from.answered());
     followers.andNot(from.unanswered());
     if (from.wasUnanswered()) {

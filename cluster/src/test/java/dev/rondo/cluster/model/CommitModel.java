@@ -122,7 +122,7 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
     int intentKeys;
     int validated;
     int applied;
-    boolean isCommitUnderWay;
+    boolean isCommitInFlight;
     boolean isEntered;
     boolean isClosed;
 
@@ -142,7 +142,7 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
       copy.intentKeys = intentKeys;
       copy.validated = validated;
       copy.applied = applied;
-      copy.isCommitUnderWay = isCommitUnderWay;
+      copy.isCommitInFlight = isCommitInFlight;
       copy.isEntered = isEntered;
       copy.isClosed = isClosed;
       copy.isApplied = isApplied;
@@ -152,7 +152,7 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
 
     long fingerprint() {
       long flags = 0;
-      for (boolean flag : List.of(isCommitUnderWay, isEntered, isClosed, isApplied, isRemoved)) {
+      for (boolean flag : List.of(isCommitInFlight, isEntered, isClosed, isApplied, isRemoved)) {
         flags = 2 * flags + (flag ? 1 : 0);
       }
       long progress =
@@ -308,10 +308,10 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
         setIntent(key);
         end(key);
       }
-      if (now.isCommitUnderWay) {
+      if (now.isCommitInFlight) {
         add("the commit arrives, and its answer does not", this::enter);
       }
-      if (now.isCommitUnderWay && now.phase == Phase.COMMITTING) {
+      if (now.isCommitInFlight && now.phase == Phase.COMMITTING) {
         add("the commit is answered", this::enterAndAnswer);
       }
       if (now.isEntered || Arrays.stream(state.intents).anyMatch(intent -> intent == id)) {
@@ -423,7 +423,7 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
             "the executor sends its commit",
             next -> {
               next.phase = Phase.COMMITTING;
-              next.isCommitUnderWay = true;
+              next.isCommitInFlight = true;
               next.isApplied = !has(Cure.EFFECTS_FOLLOW_THE_COMMIT);
             });
       }
@@ -439,7 +439,7 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
     }
 
     private void enter(Attempt attempt) {
-      attempt.isCommitUnderWay = false;
+      attempt.isCommitInFlight = false;
       attempt.isEntered = !attempt.isClosed;
     }
 

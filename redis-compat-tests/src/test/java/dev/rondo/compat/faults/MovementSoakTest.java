@@ -114,7 +114,7 @@ class MovementSoakTest {
   private static void killOne(
       RondoCluster cluster, SteadyLoad load, int nodesAfter, RandomGenerator random) {
     await(
-        "a plan is under way, or over",
+        "a plan is in progress, or over",
         () ->
             !figure(cluster.node(0), "kind").equals("none") || isDone(cluster.node(0), nodesAfter));
     load.keepFor(Duration.ofMillis(random.nextInt(LONGEST_WAIT_MILLIS)));

@@ -166,7 +166,7 @@ public final class PlatformThreads implements StoreThreads {
           || !workers.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)
           || !scanners.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)
           || !longWorker.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-        LOG.error("operations are still under way after {} seconds", CLOSE_SECONDS);
+        LOG.error("operations are still in progress after {} seconds", CLOSE_SECONDS);
       }
     } catch (InterruptedException e) {
       interrupted = true;

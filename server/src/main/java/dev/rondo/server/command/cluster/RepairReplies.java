@@ -35,7 +35,7 @@ final class RepairReplies {
   static Reply stats(RepairStatus status) {
     Map<String, Long> stats = new LinkedHashMap<>();
     stats.put("pressed", status.urgent() ? 1L : 0L);
-    stats.put("under-way", status.underWay() ? 1L : 0L);
+    stats.put("under-way", status.inProgress() ? 1L : 0L);
     stats.put("slots-done", (long) status.slotsDone());
     stats.put("slots", (long) status.slots());
     stats.put("remaining-millis", status.remainingMillis());

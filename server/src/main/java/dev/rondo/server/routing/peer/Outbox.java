@@ -27,7 +27,7 @@ public final class Outbox<T> implements Completion<byte[]> {
   private final Runnable whenLost;
   private final Queue<T> waiting = new ArrayDeque<>();
   private long waitingBytes;
-  private boolean underWay;
+  private boolean inFlight;
 
   /**
    * The encoding of messages.
@@ -55,7 +55,7 @@ public final class Outbox<T> implements Completion<byte[]> {
       if (fits) {
         waiting.add(message);
         waitingBytes += format.bytes().applyAsInt(message);
-        batch = underWay ? null : takeBatch();
+        batch = inFlight ? null : takeBatch();
       }
     }
     if (fits) {
@@ -74,8 +74,8 @@ public final class Outbox<T> implements Completion<byte[]> {
       bytes += format.bytes().applyAsInt(next);
     }
     waitingBytes -= bytes;
-    underWay = !batch.isEmpty();
-    return underWay ? ForwardCodec.encode(format.request().apply(batch)) : null;
+    inFlight = !batch.isEmpty();
+    return inFlight ? ForwardCodec.encode(format.request().apply(batch)) : null;
   }
 
   private void forward(byte @Nullable [] batch) {

@@ -195,7 +195,7 @@ final class BlockedClientsTest {
   }
 
   @Test
-  void anAttemptThatIsUnderWayDecidesWhetherATimeoutCounts() {
+  void anAttemptThatIsInProgressDecidesWhetherATimeoutCounts() {
     elsewhere = true;
     Client served = client().send("BLPOP k 1");
     Client timedOut = client().send("BLPOP k 1");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 final class OutboxTest {
   private final List<List<String>> batches = new ArrayList<>();
-  private final Deque<Completion<byte[]>> underWay = new ArrayDeque<>();
+  private final Deque<Completion<byte[]>> inFlight = new ArrayDeque<>();
   private int lost;
   private final Outbox<byte[]> outbox =
       new Outbox<>(
@@ -25,7 +25,7 @@ final class OutboxTest {
             ForwardRequest request = ForwardCodec.decode(command, RequestLimits.DEFAULT);
             batches.add(
                 ((ForwardRequest.Changed) request).keys().stream().map(Bytes::text).toList());
-            underWay.add(done);
+            inFlight.add(done);
           },
           new Outbox.Format<>(ForwardRequest.Changed::new, key -> key.length),
           () -> lost++);
@@ -35,11 +35,11 @@ final class OutboxTest {
   }
 
   private void succeed() {
-    underWay.remove().success(new byte[0]);
+    inFlight.remove().success(new byte[0]);
   }
 
   @Test
-  void oneBatchIsUnderWayAndTheRestFollowsInOrder() {
+  void oneBatchIsInFlightAndTheRestFollowsInOrder() {
     add(0, 1);
     assertThat(batches).containsExactly(List.of("k0"));
     add(1, 1502);
@@ -50,7 +50,7 @@ final class OutboxTest {
     succeed();
     assertThat(batches.get(2)).hasSize(501).startsWith("k1001").endsWith("k1501");
     succeed();
-    assertThat(underWay).isEmpty();
+    assertThat(inFlight).isEmpty();
     add(0, 1);
     assertThat(batches).hasSize(4);
     assertThat(lost).isZero();
@@ -59,7 +59,7 @@ final class OutboxTest {
   @Test
   void aBatchThatFailsIsLostAndTheNextIsSent() {
     add(0, 3);
-    underWay.remove().failure(new ClusterException(ClusterException.Kind.TIMEOUT, "cut"));
+    inFlight.remove().failure(new ClusterException(ClusterException.Kind.TIMEOUT, "cut"));
     assertThat(lost).isEqualTo(1);
     assertThat(batches.get(1)).containsExactly("k1", "k2");
   }
