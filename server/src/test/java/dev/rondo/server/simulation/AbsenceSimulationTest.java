@@ -48,7 +48,7 @@ final class AbsenceSimulationTest {
     Seeds.run(
         Seeds.count(10),
         simulation -> {
-          SimCluster cluster = SimCluster.of(simulation, 3).formed();
+          SimCluster cluster = SimCluster.of(simulation, 3).sloppy(false).fixedShares().formed();
           SimMember busy = cluster.member(2);
           busy.pause();
           awaitLoss(cluster, busy);
@@ -68,7 +68,7 @@ final class AbsenceSimulationTest {
     Seeds.run(
         Seeds.count(10),
         simulation -> {
-          SimCluster cluster = SimCluster.of(simulation, 3).formed();
+          SimCluster cluster = SimCluster.of(simulation, 3).sloppy(false).fixedShares().formed();
           SimMember gone = cluster.member(2);
           gone.vanish();
           awaitLoss(cluster, gone);
@@ -85,7 +85,7 @@ final class AbsenceSimulationTest {
     Seeds.run(
         Seeds.count(2),
         simulation -> {
-          SimCluster cluster = SimCluster.of(simulation, 5).sloppy(true).formed();
+          SimCluster cluster = SimCluster.of(simulation, 5).fixedShares().formed();
           simulation.runFor(Duration.ofSeconds(1));
           Key key = new Key(0, SimCommand.bytes("k"));
           List<SimMember> replicas =

@@ -35,7 +35,7 @@ final class BatchSimulationTest {
 
   private SimCluster formed(Simulation simulation, int nodes) {
     SimCluster cluster =
-        SimCluster.of(simulation, nodes).sloppy(true).slowPercent(SLOW_PERCENT).formed();
+        SimCluster.of(simulation, nodes).slowPercent(SLOW_PERCENT).fixedShares().formed();
     simulation.runFor(Duration.ofSeconds(2));
     return cluster;
   }

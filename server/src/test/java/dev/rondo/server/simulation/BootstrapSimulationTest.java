@@ -18,7 +18,7 @@ final class BootstrapSimulationTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   private static SimCluster withSeeds(Simulation simulation, int nodes, int seeds) {
-    return SimCluster.of(simulation, nodes).seeds(seeds).sloppy(true).build();
+    return SimCluster.of(simulation, nodes).seeds(seeds).fixedShares().build();
   }
 
   private static ClusterIdentity identity(SimMember member) {

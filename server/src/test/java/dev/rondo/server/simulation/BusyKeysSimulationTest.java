@@ -34,8 +34,7 @@ final class BusyKeysSimulationTest {
   }
 
   private static SimCluster fiveNodes(Simulation simulation, int hopMillis) {
-    SimCluster cluster = SimCluster.of(simulation, 5).seeds(3).sloppy(true).build();
-    cluster.shares = ShareSettings.DEFAULT;
+    SimCluster cluster = SimCluster.of(simulation, 5).seeds(3).build();
     FormedRings.formed(cluster).awaitTime();
     Duration hop = Duration.ofMillis(hopMillis);
     cluster.network.setQuality(new LinkQuality(hop.dividedBy(2), hop, 0, 0));

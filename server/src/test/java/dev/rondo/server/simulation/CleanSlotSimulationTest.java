@@ -28,7 +28,7 @@ final class CleanSlotSimulationTest {
     final Key key;
 
     Scene(Simulation simulation) {
-      cluster = SimCluster.of(simulation, 3).formed();
+      cluster = SimCluster.of(simulation, 3).sloppy(false).fixedShares().formed();
       simulation.runFor(Duration.ofSeconds(1));
       first = cluster.member(0);
       other = cluster.member(1);

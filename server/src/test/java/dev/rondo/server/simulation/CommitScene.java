@@ -58,9 +58,8 @@ final class CommitScene {
     this.cluster =
         SimCluster.of(simulation, nodes)
             .seeds(nodes)
-            .sloppy(true)
             .repair(FaultInjector.REPAIR)
-            .replicas(replicas)
+            .replicas(replicas).fixedShares()
             .formed();
     List<SimMember> ofLastSlot = replicas(Slots.COUNT - 1);
     this.a = ofLastSlot.get(0);

@@ -28,7 +28,7 @@ final class EvictionSimulationTest {
         Seeds.count(2, 20),
         simulation -> {
           SimCluster cluster =
-              SimCluster.of(simulation, 3).seeds(3).sloppy(true).slowPercent(10).formed();
+              SimCluster.of(simulation, 3).seeds(3).slowPercent(10).fixedShares().formed();
           simulation.runFor(Duration.ofSeconds(1));
           SimMember full = cluster.member(0);
           List<String> keys =

@@ -38,7 +38,7 @@ final class FailedWriteSimulationTest {
 
     Scene(Simulation simulation) {
       this.simulation = simulation;
-      this.cluster = SimCluster.of(simulation, 3).seeds(3).sloppy(true).formed();
+      this.cluster = SimCluster.of(simulation, 3).seeds(3).fixedShares().formed();
       List<SimMember> replicas =
           cluster.member(0).node().state().replicas(ONE.slot()).stream()
               .map(id -> cluster.member((int) id.actor() - 1))

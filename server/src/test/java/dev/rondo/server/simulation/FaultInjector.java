@@ -66,11 +66,10 @@ final class FaultInjector {
     this.cluster =
         SimCluster.of(simulation, shape.nodes())
             .seeds(shape.nodes())
-            .sloppy(true)
             .slowPercent(slowPercent)
             .repair(REPAIR)
             .centres(shape.centres())
-            .replicas(shape.replicas())
+            .replicas(shape.replicas()).fixedShares()
             .formed();
     this.network = cluster.network;
     this.preferenceList = ring().preferenceList(Slots.of(SimCommand.bytes("" + simulation.seed())));

@@ -33,7 +33,7 @@ final class ForgetSimulationTest {
 
   private static void withNodes(int size, Consumer<SimCluster> test) {
     Seeds.run(
-        Seeds.count(1, 4), simulation -> test.accept(SimCluster.of(simulation, size).formed()));
+        Seeds.count(1, 4), simulation -> test.accept(SimCluster.of(simulation, size).sloppy(false).fixedShares().formed()));
   }
 
   /** Stores sessions of which all these nodes are replicas. */

@@ -34,7 +34,7 @@ final class NodeSimulationTest {
     RandomGenerator random = simulation.newRandom();
     return SimCluster.of(simulation, 3 + random.nextInt(3))
         .sloppy(random.nextBoolean())
-        .slowPercent(random.nextInt(40))
+        .slowPercent(random.nextInt(40)).fixedShares()
         .build();
   }
 
@@ -124,7 +124,7 @@ final class NodeSimulationTest {
         Seeds.count(15),
         simulation -> {
           int size = 3 + (int) (simulation.seed() % 3);
-          SimCluster cluster = formed(SimCluster.of(simulation, size).slowPercent(20).build());
+          SimCluster cluster = formed(SimCluster.of(simulation, size).slowPercent(20).sloppy(false).fixedShares().build());
           storm(cluster, collecting());
           cluster.history.checkNoReaderGoesBack();
         });
@@ -143,7 +143,7 @@ final class NodeSimulationTest {
         Seeds.count(1, 40),
         simulation -> {
           int size = 3 + (int) (simulation.seed() % 3);
-          SimCluster cluster = formed(SimCluster.of(simulation, size).slowPercent(20).build());
+          SimCluster cluster = formed(SimCluster.of(simulation, size).slowPercent(20).sloppy(false).fixedShares().build());
           storm(cluster, hot());
           cluster.history.checkNoReaderGoesBack();
         });
@@ -213,7 +213,7 @@ final class NodeSimulationTest {
           SimCluster cluster =
               formed(
                   SimCluster.of(simulation, SimCluster.REPLICAS)
-                      .slowPercent(random.nextInt(20))
+                      .slowPercent(random.nextInt(20)).sloppy(false).fixedShares()
                       .build());
           Workload counting =
               new Workload(List.of(Kind.INCR), SimClient.keys("n", 20), Duration.ofMillis(20));
@@ -323,7 +323,7 @@ final class NodeSimulationTest {
         Seeds.count(2),
         simulation -> {
           int size = 3 + (int) (simulation.seed() % 3);
-          SimCluster cluster = SimCluster.of(simulation, size).seeds(2).sloppy(true).build();
+          SimCluster cluster = SimCluster.of(simulation, size).seeds(2).fixedShares().build();
           cluster.network.isolate(List.of(cluster.member(0).machine));
           cluster.members.forEach(SimMember::start);
           simulation.runUntil(
@@ -347,7 +347,7 @@ final class NodeSimulationTest {
     Seeds.run(
         Seeds.count(2),
         simulation -> {
-          SimCluster cluster = SimCluster.of(simulation, 3).seeds(3).sloppy(true).build();
+          SimCluster cluster = SimCluster.of(simulation, 3).seeds(3).fixedShares().build();
           for (SimMember member : cluster.members) {
             member.announce(new NodeAddress("bridge", 16379));
             member.start();
@@ -369,7 +369,7 @@ final class NodeSimulationTest {
     Seeds.run(
         Seeds.count(2),
         simulation -> {
-          SimCluster cluster = SimCluster.of(simulation, 3).seeds(3).sloppy(true).build();
+          SimCluster cluster = SimCluster.of(simulation, 3).seeds(3).fixedShares().build();
           cluster.member(0).start();
           cluster.member(1).start();
           simulation.runUntil(
@@ -420,7 +420,7 @@ final class NodeSimulationTest {
               formed(
                   SimCluster.of(simulation, 3)
                       .sloppy(random.nextBoolean())
-                      .slowPercent(random.nextInt(20))
+                      .slowPercent(random.nextInt(20)).fixedShares()
                       .build());
           Workload workload =
               new Workload(
@@ -469,7 +469,7 @@ final class NodeSimulationTest {
           SimCluster cluster =
               formed(
                   SimCluster.of(simulation, 4 + random.nextInt(2))
-                      .slowPercent(random.nextInt(20))
+                      .slowPercent(random.nextInt(20)).sloppy(false).fixedShares()
                       .build());
           Workload workload =
               new Workload(

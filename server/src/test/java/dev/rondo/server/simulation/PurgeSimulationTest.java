@@ -36,7 +36,7 @@ final class PurgeSimulationTest {
   }
 
   private static SimCluster formed(Simulation simulation, int size, RepairSettings repair) {
-    return SimCluster.of(simulation, size).repair(repair).formed();
+    return SimCluster.of(simulation, size).repair(repair).sloppy(false).fixedShares().formed();
   }
 
   /** Sends commands of one kind to some keys for a second. */

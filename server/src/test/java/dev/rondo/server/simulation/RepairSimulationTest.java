@@ -45,7 +45,7 @@ final class RepairSimulationTest {
     return SimCluster.of(simulation, size)
         .sloppy(sloppy)
         .slowPercent(random.nextInt(30))
-        .repair(repair)
+        .repair(repair).fixedShares()
         .formed();
   }
 

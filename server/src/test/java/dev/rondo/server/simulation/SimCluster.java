@@ -55,8 +55,8 @@ final class SimCluster {
   /** The setting cluster-bootstrap-quorum of the nodes that start from now on. */
   boolean needsSeedMajority;
 
-  /** Of the nodes that start from now on. Most scenarios need to know where the leases are. */
-  ShareSettings shares = new ShareSettings(0, 0);
+  /** Of the nodes that start from now on. */
+  ShareSettings shares;
 
   private boolean sharesMetadata;
 
@@ -78,7 +78,7 @@ final class SimCluster {
   /** Whether the clients of a node share one connection, as the threads of a Lettuce client do. */
   boolean sharesConnections;
 
-  /** By default there is one seed and one data centre, no fallback node, and no slow store. */
+  /** By default there is one seed, one data centre and no slow store. The settings are the product's. */
   static final class Builder {
     private final Simulation simulation;
     private final int nodes;
@@ -88,7 +88,8 @@ final class SimCluster {
     private List<String> racks = List.of("");
     private Duration wanDelay = Duration.ZERO;
     private PipelineOrder.Mode pipelineOrder = PipelineOrder.Mode.CONNECTION;
-    private boolean sloppy;
+    private boolean sloppy = RequestSettings.DEFAULT.sloppy();
+private ShareSettings shares = ShareSettings.DEFAULT;
     private int slowPercent;
     private RepairSettings repair = RepairSettings.DEFAULT;
 
@@ -131,7 +132,10 @@ final class SimCluster {
       return this;
     }
 
-    /** How many of a hundred operations of a store complete later. */
+    /** Nodes neither warm up nor shed leases, so that a scenario knows where the leases are. */
+Builder fixedShares() { this.shares = new ShareSettings(0, 0); return this; }
+
+/** How many of a hundred operations of a store complete later. */
     Builder slowPercent(int slowPercent) {
       this.slowPercent = slowPercent;
       return this;
@@ -164,6 +168,7 @@ final class SimCluster {
 
   private SimCluster(Builder options) {
     this.options = options;
+this.shares = options.shares;
     this.replicas = options.replicas;
     this.simulation = options.simulation;
     this.network = new SimNetwork(simulation, Frames::passed);

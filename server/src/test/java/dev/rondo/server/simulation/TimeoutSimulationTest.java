@@ -242,7 +242,7 @@ final class TimeoutSimulationTest {
         simulation -> {
           Level local = Level.Named.LOCAL_QUORUM;
           SimCluster cluster =
-              SimCluster.of(simulation, 6).seeds(6).centres(List.of("east", "west")).formed();
+              SimCluster.of(simulation, 6).seeds(6).centres(List.of("east", "west")).sloppy(false).fixedShares().formed();
           List<SimMember> east = new ArrayList<>(cluster.in("east"));
           cluster.awaitTime();
           cluster.network.isolate(east.stream().map(node -> node.machine).toList());

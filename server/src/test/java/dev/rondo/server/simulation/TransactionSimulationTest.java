@@ -35,8 +35,7 @@ final class TransactionSimulationTest {
     int slowPercent = simulation.newRandom().nextInt(20);
     return FormedRings.together(
         SimCluster.of(simulation, SimCluster.REPLICAS)
-            .sloppy(true)
-            .slowPercent(slowPercent)
+            .slowPercent(slowPercent).fixedShares()
             .build());
   }
 
@@ -88,8 +87,7 @@ final class TransactionSimulationTest {
               FormedRings.together(
                   SimCluster.of(simulation, SimCluster.REPLICAS)
                       .seeds(2)
-                      .sloppy(true)
-                      .slowPercent(random.nextInt(20))
+                      .slowPercent(random.nextInt(20)).fixedShares()
                       .build());
           Workload.start(cluster, transactions(), STORM);
           simulation.runFor(Duration.ofMillis(random.nextInt(2000)));

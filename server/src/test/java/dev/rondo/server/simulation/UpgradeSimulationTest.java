@@ -18,7 +18,7 @@ final class UpgradeSimulationTest {
   private static final Duration A_WHILE = Duration.ofSeconds(3);
 
   private static SimCluster founded(Simulation simulation, int olderNodes) {
-    SimCluster cluster = SimCluster.of(simulation, 3).seeds(3).sloppy(true).build();
+    SimCluster cluster = SimCluster.of(simulation, 3).seeds(3).fixedShares().build();
     cluster.members.stream()
         .skip(3L - olderNodes)
         .forEach(member -> member.protocolVersion = ClusterVersion.PREVIOUS);
@@ -95,8 +95,7 @@ final class UpgradeSimulationTest {
           SimCluster cluster =
               SimCluster.of(simulation, 6)
                   .seeds(6)
-                  .sloppy(true)
-                  .centres(List.of("east", "west"))
+                  .centres(List.of("east", "west")).fixedShares()
                   .build();
           SimMember last = cluster.in("west").get(0);
           last.protocolVersion = ClusterVersion.PREVIOUS;
