@@ -1,5 +1,10 @@
 package dev.rondo;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.JavaFieldAccess;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
@@ -196,6 +201,10 @@ final class ArchitectureTest {
           .accessTargetWhere(target(sleep()))
           .because("a scheduler waits, and a test can drive it");
 
+  /** Error Prone then checks all accesses. ArchUnit sees synchronized methods, but not blocks. */
+  @ArchTest
+  static final ArchRule guardedFieldsNameTheirLock = fields().that(describe("are assigned by a synchronized method of their class", ArchitectureTest::isSetUnderLock)).and().doNotHaveModifier(JavaModifier.VOLATILE).should().beAnnotatedWith(GuardedBy.class);
+
   @ArchTest
   static final ArchRule loggingGoesThroughSlf4j =
       noClasses().should().dependOnClassesThat(areIn("java.util.logging.."));
@@ -244,7 +253,11 @@ final class ArchitectureTest {
         .toList();
   }
 
-  private static String inServer(String name) {
+  private static boolean isSetUnderLock(JavaField field) {
+return field.getAccessesToSelf().stream().anyMatch(access -> access.getAccessType() == JavaFieldAccess.AccessType.SET && access.getOriginOwner().equals(field.getOwner()) && access.getOrigin().getModifiers().contains(JavaModifier.SYNCHRONIZED));
+}
+
+private static String inServer(String name) {
     return MAIN + "." + name + "..";
   }
 

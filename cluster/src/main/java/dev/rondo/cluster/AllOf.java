@@ -1,5 +1,6 @@
 package dev.rondo.cluster;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import java.util.Collection;
@@ -13,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 public final class AllOf<T extends @Nullable Object> implements Completion<Done> {
   private final T result;
   private final Completion<T> done;
+  @GuardedBy("this")
   private int missing;
+  @GuardedBy("this")
   private @Nullable Throwable failure;
 
   /**

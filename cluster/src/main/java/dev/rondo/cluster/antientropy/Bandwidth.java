@@ -1,5 +1,6 @@
 package dev.rondo.cluster.antientropy;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Scheduler;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -19,8 +20,11 @@ public final class Bandwidth {
   private final double burstSeconds;
   private final LongSupplier nanoClock;
   private final Scheduler scheduler;
+  @GuardedBy("this")
   private double bytes;
+  @GuardedBy("this")
   private long lastRefillNanos;
+  @GuardedBy("this")
   private long spentBytes;
 
   /**
@@ -51,6 +55,7 @@ public final class Bandwidth {
     return spentBytes;
   }
 
+  @GuardedBy("this")
   private void fill() {
     long now = nanoClock.getAsLong();
     long rate = bytesPerSecond.getAsLong();

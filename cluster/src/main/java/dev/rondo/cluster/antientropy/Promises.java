@@ -1,5 +1,6 @@
 package dev.rondo.cluster.antientropy;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
@@ -38,8 +39,11 @@ final class Promises {
   /** How old events are when they are settled. */
   private final long settleAgeMillis;
 
+  @GuardedBy("this")
   private long promisedUpTo;
+  @GuardedBy("this")
   private long promisedEpoch;
+  @GuardedBy("this")
   private long promisedNanos;
 
   

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.antientropy;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.Scheduler;
@@ -46,11 +47,14 @@ final class Purge {
   private final LongSupplier wallMillis;
   private final long expiryMarginMillis;
   private final Consumer<Key> onIntent;
+  @GuardedBy("this")
   private final BitSet waiting = new BitSet();
   private final LongAdder purged = new LongAdder();
+  @GuardedBy("this")
   private boolean inProgress;
 
   /** Where the search for the next slot begins. */
+  @GuardedBy("this")
   private int position;
 
   /**

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.antientropy;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.UndoWindow;
@@ -34,10 +35,15 @@ final class PurgeSchedule {
   private final int databases;
   private final long cycleNanos;
 
+  @GuardedBy("this")
   private List<SlotRange> cycle = List.of();
+  @GuardedBy("this")
   private long epoch;
+  @GuardedBy("this")
   private int next;
+  @GuardedBy("this")
   private long dueNanos;
+  @GuardedBy("this")
   private double liveRowsPerSlot;
 
   /**
@@ -72,6 +78,7 @@ final class PurgeSchedule {
     return cycle.isEmpty() ? null : cycle.get(next++);
   }
 
+  @GuardedBy("this")
   private void beginCycle() {
     long live = IntStream.range(0, databases).mapToLong(store::size).sum();
     long tombstones = IntStream.range(0, databases).mapToLong(store::tombstones).sum();

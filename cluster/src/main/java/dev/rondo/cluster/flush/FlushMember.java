@@ -1,5 +1,6 @@
 package dev.rondo.cluster.flush;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
@@ -74,20 +75,25 @@ public final class FlushMember {
   // Changed with this object's lock.
 
   /** When each hold runs out. */
+  @GuardedBy("this")
   private final Map<Flush, Long> holds = new HashMap<>();
 
   /** How many flushes are being applied. */
+  @GuardedBy("this")
   private int applying;
 
   private volatile boolean isHolding;
   private volatile boolean isInDoubt;
 
   /** As in {@link FlushState#openSince}. */
+  @GuardedBy("this")
   private long openSince;
 
   /** Whether the doubt is from before this node's start, so that {@link #latestStored} is void. */
+  @GuardedBy("this")
   private boolean hasRestarted;
 
+  @GuardedBy("this")
   private long quietNanos;
 
   /**
@@ -118,6 +124,7 @@ public final class FlushMember {
     }
   }
 
+  @GuardedBy("this")
   private void resume() {
     hasRestarted = true;
     isInDoubt = true;

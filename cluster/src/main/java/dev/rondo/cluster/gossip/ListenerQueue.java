@@ -1,5 +1,6 @@
 package dev.rondo.cluster.gossip;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Loop;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -19,6 +20,7 @@ final class ListenerQueue {
   private record Change(MembershipView before, MembershipView after) {}
 
   private final List<MembershipListener> listeners = new CopyOnWriteArrayList<>();
+  @GuardedBy("this")
   private final ArrayDeque<Change> waiting = new ArrayDeque<>();
   private final Loop delivery = new Loop(loop -> deliverAll());
 

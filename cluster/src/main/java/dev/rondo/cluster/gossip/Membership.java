@@ -1,5 +1,6 @@
 package dev.rondo.cluster.gossip;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.gossip.GossipPacket.State;
@@ -41,9 +42,14 @@ public final class Membership {
   private final LongAdder malformedPackets = new LongAdder();
 
   private final Object lock = new Object();
-  private final Gossiper gossiper;
+  
+/** Guarded by {@link #lock}. Its events are lambdas, which Error Prone cannot check. */
+private final Gossiper gossiper;
+  @GuardedBy("lock")
   private boolean started;
+  @GuardedBy("lock")
   private boolean stopped;
+  @GuardedBy("lock")
   private Scheduler.@Nullable Timer timer;
   private volatile MembershipView view;
 

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.keyspace;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.storage.Completion;
@@ -160,6 +161,7 @@ public final class KeyLocks {
   /** Changed only under this object's monitor, as are the lines and the keys of locks. */
   private final Map<Key, Line> lines = new ConcurrentHashMap<>();
 
+  @GuardedBy("this")
   private final Set<Line> awaited = new LinkedHashSet<>();
 
   /**
@@ -173,6 +175,7 @@ public final class KeyLocks {
   public final class KeyLock implements AutoCloseable {
     private final Kind kind;
     private final Age age;
+    @GuardedBy("KeyLocks.this")
     private final Set<Key> keys = new LinkedHashSet<>();
     private volatile boolean isClosed;
 
@@ -204,6 +207,7 @@ public final class KeyLocks {
       join(key, new Waiter(this, hasOtherKeys, patience, done)).run();
     }
 
+    @GuardedBy("KeyLocks.this")
     private void take(Line line) {
       line.owner = this;
       line.hasAdvanced = true;

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.keyspace;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -9,9 +10,12 @@ import java.util.List;
  */
 public final class OpenCommits {
   /** Each is an open transaction, of which there is a bounded number. */
+  @GuardedBy("this")
   private final List<Runnable> waiting = new ArrayList<>();
 
+  @GuardedBy("this")
   private int open;
+  @GuardedBy("this")
   private boolean isPaused;
 
   /** Starts a commit, at once or after the pause. It must call {@link #end}. */

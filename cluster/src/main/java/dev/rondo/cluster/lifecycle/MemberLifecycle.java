@@ -1,5 +1,6 @@
 package dev.rondo.cluster.lifecycle;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
@@ -46,17 +47,24 @@ public final class MemberLifecycle {
   private final long minNanos;
   private final long heardByAllNanos;
 
+  @GuardedBy("this")
   private final Set<NodeId> delivered = new HashSet<>();
+  @GuardedBy("this")
   private final DataLimitState dataLimit = new DataLimitState();
+  @GuardedBy("this")
   private long beganNanos;
+  @GuardedBy("this")
   private long becameUpNanos;
 
   /** When this node becomes LEFT; null while it is in the ring, or wants to be. */
+  @GuardedBy("this")
   private @Nullable Long leavingNanos;
 
   /** Before this time, reports of members may concern the previous ring. */
+  @GuardedBy("this")
   private long trustFromNanos;
 
+  @GuardedBy("this")
   private boolean isStopping;
 
   /**
@@ -194,6 +202,7 @@ public final class MemberLifecycle {
    * remedy when all disks are full, and its plan needs all nodes up. So meanwhile this node is up
    * for some seconds at a time, as long as it misses no writes.
    */
+  @GuardedBy("this")
   private boolean yieldsForItsDisk(Situation now, Topology topology, long nowNanos) {
     return now.refusesWrites()
         && (!isChanging(now, topology)
@@ -220,6 +229,7 @@ public final class MemberLifecycle {
             && now.hasFetchedAll());
   }
 
+  @GuardedBy("this")
   private boolean hasAllHints(MembershipView view, Topology topology, long nowNanos) {
     Ring ring = topology.ring();
     if (ring.nodes().size() > 1 && nowNanos - beganNanos < minNanos) {

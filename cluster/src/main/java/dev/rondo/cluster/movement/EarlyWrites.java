@@ -1,5 +1,6 @@
 package dev.rondo.cluster.movement;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.ring.SlotRun;
 import dev.rondo.cluster.ring.Topology;
@@ -14,9 +15,11 @@ import java.util.List;
  */
 final class EarlyWrites {
   private final NodeId self;
+  @GuardedBy("this")
   private final BitSet slots = new BitSet();
 
   /** The epoch of the newest topology by which they were written. */
+  @GuardedBy("this")
   private long epoch;
 
   EarlyWrites(NodeId self) {

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.movement;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.StateFile;
 import dev.rondo.cluster.ring.SlotRun;
@@ -19,6 +20,7 @@ final class Leftovers {
   private final BitSet slots;
 
   /** The slots whose rows are being dropped, or have been dropped. */
+  @GuardedBy("this")
   private final BitSet dropped = new BitSet();
 
   Leftovers(NodeId self, StateFile file) {

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.movement;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
@@ -41,12 +42,17 @@ final class SlotFetch {
   private final List<NodeId> gone;
   private final RowIntake intake;
   private final BodyFetch bodies;
+  @GuardedBy("this")
   private final List<Movement> missing = new ArrayList<>();
   private final int slotsInAll;
 
+  @GuardedBy("this")
   private int slotsDone;
+  @GuardedBy("this")
   private FetchedSlots taken;
+  @GuardedBy("this")
   private boolean complete;
+  @GuardedBy("this")
   private boolean stopped;
 
   /**

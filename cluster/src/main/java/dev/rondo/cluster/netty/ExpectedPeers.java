@@ -1,5 +1,6 @@
 package dev.rondo.cluster.netty;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.LinkedHashSet;
@@ -14,6 +15,7 @@ final class ExpectedPeers {
   static final int MAX_ADDRESSES = 4096;
 
   /** The most recent one is last. */
+  @GuardedBy("this")
   private final Set<InetSocketAddress> addresses = new LinkedHashSet<>();
 
   synchronized void add(InetSocketAddress address) {

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.netty;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.transport.NodeAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -23,6 +24,7 @@ final class RefusalLog {
   private record Noted(Refusal refusal, long loggedAtNanos) {}
 
   private final LongSupplier nanoClock;
+  @GuardedBy("this")
   private final Map<String, Noted> byPeer = new LinkedHashMap<>();
 
   RefusalLog(LongSupplier nanoClock) {

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.read;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
@@ -36,9 +37,12 @@ public final class CopyCount {
   private final int wanted;
   private final Predicate<Entry> isExpired;
   private final Completion<Copies> done;
+  @GuardedBy("this")
   private final Map<NodeId, Optional<Entry>> answers = new HashMap<>();
+  @GuardedBy("this")
   private @Nullable VectorClock version;
 
+  @GuardedBy("this")
   private boolean finished;
 
   /**
@@ -107,6 +111,7 @@ public final class CopyCount {
     done.success(copies);
   }
 
+  @GuardedBy("this")
   private Copies count() {
     VectorClock target = version;
     if (target == null) {
@@ -126,6 +131,7 @@ public final class CopyCount {
     return new Copies(count, target);
   }
 
+  @GuardedBy("this")
   private boolean knowsNewest() {
     if (replicasOfLevel.isEmpty()) {
       return false;
@@ -140,6 +146,7 @@ public final class CopyCount {
         && answered > replicasOfLevel.size() / 2;
   }
 
+  @GuardedBy("this")
   private VectorClock newest() {
     VectorClock merged = VectorClock.EMPTY;
     for (Optional<Entry> each : answers.values()) {

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.recovery;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.StateFile;
@@ -22,13 +23,18 @@ final class RollbackCounters {
 
   private final StateFile file;
   private final Store store;
+  @GuardedBy("this")
   private final ContactHistory history;
 
   /** The counters to send: those of the last save that has ended. */
+  @GuardedBy("this")
   private Map<NodeId, Long> durable;
 
+  @GuardedBy("this")
   private boolean isChanged;
+  @GuardedBy("this")
   private boolean isSaving;
+  @GuardedBy("this")
   private boolean hasFailed;
 
   /**
@@ -55,6 +61,7 @@ final class RollbackCounters {
     }
   }
 
+  @GuardedBy("this")
   private Map<NodeId, Long> told() {
     Map<NodeId, Long> told = new HashMap<>();
     history.rows.forEach((member, row) -> told.put(member, row.told));

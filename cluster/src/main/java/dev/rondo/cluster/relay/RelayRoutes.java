@@ -1,5 +1,6 @@
 package dev.rondo.cluster.relay;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.gossip.Member;
@@ -51,9 +52,10 @@ public final class RelayRoutes {
   private final Requests requests;
   private final Timers timers;
 
+  @GuardedBy("this")
   private final Map<NodeId, Watch> watches = new HashMap<>();
 
-  /** What is known of the paths to one node. A path is named by its first hop. */
+  /** What is known of the paths to one node. A path is named by its first hop. Guarded by the lock of the routes. */
   private static final class Watch {
     NodeId path;
     int silentTicks;
@@ -95,6 +97,7 @@ public final class RelayRoutes {
     actions.forEach(Runnable::run); // without the lock: failed requests continue on this thread
   }
 
+  @GuardedBy("this")
   private void check(Member node, MembershipView view, List<Runnable> actions) {
     Watch watch = watches.computeIfAbsent(node.id(), Watch::new);
     RelayingTransport.Activity activity = paths.takeActivity(node);

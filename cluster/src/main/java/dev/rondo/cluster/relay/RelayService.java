@@ -1,5 +1,6 @@
 package dev.rondo.cluster.relay;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
@@ -74,6 +75,7 @@ public final class RelayService {
         relay::withId,
         new Requests.Outcome() {
           /** The reply to a part may meet a failure, which has answered all parts. */
+          @GuardedBy("this")
           private boolean hasFailed;
 
           @Override

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.replica;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
@@ -30,12 +31,15 @@ final class RangeMergeQueue {
   private record Task(
       Line line, boolean isUrgent, Consumer<Completion<Boolean>> merge, Completion<Boolean> done) {}
 
+  @GuardedBy("this")
   private final Set<Line> running = new HashSet<>();
+  @GuardedBy("this")
   private final Deque<Task> waiting = new ArrayDeque<>();
 
   private final Loop starting = new Loop(loop -> startAll());
 
   /** Whether an urgent merge has to wait for the running one of a key. */
+  @SuppressWarnings("GuardedBy") // the lambda runs at once, under the lock
   synchronized boolean delaysOthers(Key key) {
     return waiting.stream()
         .anyMatch(
@@ -81,6 +85,7 @@ final class RangeMergeQueue {
     return null;
   }
 
+  @GuardedBy("this")
   private boolean hasRoom(Line line) {
     return running.size() < MAX_RUNNING
         && (!line.isFar() || running.stream().filter(Line::isFar).count() < MAX_RUNNING - 1);

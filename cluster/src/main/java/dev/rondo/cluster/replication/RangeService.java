@@ -1,5 +1,6 @@
 package dev.rondo.cluster.replication;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.replica.Replica;
@@ -38,6 +39,7 @@ public final class RangeService {
   private final LongSupplier nanoClock;
 
   /** By their numbers, which are hybrid times: a restarted node does not repeat one. */
+  @GuardedBy("this")
   private final Map<Long, Snapshot> snapshots = new HashMap<>();
 
   private static final class Snapshot {

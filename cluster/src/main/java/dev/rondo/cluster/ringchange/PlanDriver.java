@@ -65,12 +65,15 @@ public final class PlanDriver {
    */
   private record SkippedNodes(long epoch, Set<NodeId> nodes) {}
 
+  @GuardedBy("this")
   private long epoch;
 
   /** When this node began to lead the present phase. */
+  @GuardedBy("this")
   private long epochSinceNanos;
 
   /** Since when a new node has been unreachable; null when none is. */
+  @GuardedBy("this")
   private @Nullable Long missingSinceNanos;
 
   /**
@@ -183,6 +186,7 @@ public final class PlanDriver {
    * Whether an unreachable node has lost its leases of the moving slots: the others have not
    * renewed them since the phase began.
    */
+  @GuardedBy("this")
   private boolean leasesHaveEnded() {
     return timers.deadlineIn(-SlotLeases.LONGEST_MILLIS) - epochSinceNanos >= 0;
   }

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.ringchange;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
@@ -42,6 +43,7 @@ public final class RingHolder implements SharedState {
   private final List<BiConsumer<@Nullable Topology, Topology>> listeners =
       new CopyOnWriteArrayList<>();
   private volatile Runnable beforeSubstituting = () -> {};
+  @GuardedBy("this")
   private Runnable upgradeFormat = () -> {};
   private final List<BiConsumer<@Nullable Topology, Topology>> entering =
       new CopyOnWriteArrayList<>();
@@ -131,6 +133,7 @@ public final class RingHolder implements SharedState {
     upgradeFormatFor(clusterVersion());
   }
 
+  @GuardedBy("this")
   private void upgradeFormatFor(int clusterVersion) {
     if (Feature.DISK_FORMAT_10.isIn(clusterVersion)) {
       upgradeFormat.run();

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.time;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.gossip.Member;
@@ -78,8 +79,11 @@ public final class ClockComparison {
   private final IntSupplier replicas;
 
   private final long startedNanos;
+  @GuardedBy("this")
   private final Map<NodeId, Reading> readings = new TreeMap<>();
+  @GuardedBy("this")
   private final Set<NodeId> named = new HashSet<>();
+  @GuardedBy("this")
   private boolean isDivided;
   private int ticks;
   private int next;
@@ -88,17 +92,21 @@ public final class ClockComparison {
   private volatile long machineNanos;
 
   /** When it last jumped; at first, when this node started. */
+  @GuardedBy("this")
   private long jumpedNanos;
 
   /** Whether it has jumped since it was compared with the others. */
+  @GuardedBy("this")
   private boolean isInDoubt;
 
   /** The offset of the earliest clock that was seen before the nodes agreed on the time. */
+  @GuardedBy("this")
   private long earliestNanos = Long.MAX_VALUE;
 
   private volatile boolean ready;
 
   private volatile boolean isAgreedHere;
+  @GuardedBy("this")
   private boolean isBetweenClusters;
 
   /**
@@ -302,6 +310,7 @@ public final class ClockComparison {
     return Math.max(highest - tookNanos, Math.min(highest, clock.originNanos()));
   }
 
+  @SuppressWarnings("GuardedBy") // the lambdas run at once, under the lock
   private synchronized void judge() {
     long nowNanos = nanoClock.getAsLong();
     readings.values().removeIf(reading -> nowNanos - reading.atNanos() > FRESH_NANOS);
@@ -345,6 +354,7 @@ public final class ClockComparison {
   /**
    * Only a node of the ring can report an agreed time; another one's is that of its own cluster.
    */
+  @GuardedBy("this")
   private PeerClock clockOf(NodeId node, List<NodeId> nodes) {
     Reading reading = Objects.requireNonNull(readings.get(node));
     PeerClock reported = reading.reported();
@@ -355,6 +365,7 @@ public final class ClockComparison {
   /**
    * Without an agreement, the right time is somewhere between the earliest clock and the latest.
    */
+  @GuardedBy("this")
   private void doubt(long time, ClockVote vote) {
     earliestNanos = Math.min(earliestNanos, vote.earliest());
     long spreadNanos = time - earliestNanos;
@@ -386,6 +397,7 @@ public final class ClockComparison {
     }
   }
 
+  @GuardedBy("this")
   private void nameWrongClocks(boolean divided) {
     if (divided && !isDivided) {
       LOG.error(

@@ -1,5 +1,6 @@
 package dev.rondo.server.acl;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -83,8 +84,11 @@ public final class AccessLog {
 
   private final InstantSource clock;
   private final IntSupplier maxLength;
+  @GuardedBy("this")
   private final List<Entry> entries = new ArrayList<>();
+  @GuardedBy("this")
   private final Map<Reason, Long> counts = new EnumMap<>(Reason.class);
+  @GuardedBy("this")
   private long nextId;
 
   /**
@@ -117,6 +121,7 @@ public final class AccessLog {
     shorten();
   }
 
+  @GuardedBy("this")
   private void shorten() {
     int most = Math.max(0, maxLength.getAsInt());
     if (entries.size() > most) {

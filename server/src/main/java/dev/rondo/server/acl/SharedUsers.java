@@ -1,5 +1,6 @@
 package dev.rondo.server.acl;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.server.metadata.Exchange;
 import dev.rondo.server.metadata.Item;
@@ -47,16 +48,21 @@ public final class SharedUsers implements Users.Journal, Sharing {
   private final Users users;
   private final Metadata metadata;
   private final CredentialHistory history;
+  @GuardedBy("users")
   private final UserVersions versions;
   private final Executor background;
   private final Exchange exchange;
   private final String self;
 
   /** The users of the metadata, and the items that they were decoded from. */
+  @GuardedBy("users")
   private final Map<String, User> stored = new HashMap<>();
 
+  @GuardedBy("users")
   private Map<String, Item> decoded = Map.of();
+  @GuardedBy("users")
   private final Set<String> ignored = new HashSet<>();
+  @GuardedBy("users")
   private ConfiguredUsers configured = new ConfiguredUsers(List.of(), "", false);
   private volatile @Nullable Start unconfirmed;
 
@@ -137,18 +143,22 @@ public final class SharedUsers implements Users.Journal, Sharing {
   }
 
   /** Leaves out the users that were changed again after the start. */
+  @GuardedBy("users")
+  @SuppressWarnings("GuardedBy") // the lambdas run at once, under the lock
   private ConfiguredUsers.Edit editAt(Start start) {
     ConfiguredUsers.Edit edit = start.configured().editSince(start.summary(), stored, history);
     edit.changes().keySet().removeIf(name -> isChangedSince(start, name));
     return edit;
   }
 
+  @GuardedBy("users")
   private boolean isChangedSince(Start start, String name) {
     Item item = decoded.get(name);
     return item != null && item.time() > start.time() && !item.equals(start.items().get(name));
   }
 
   /** Makes the node's users equal to the metadata, with the unconfirmed configuration on top. */
+  @SuppressWarnings("GuardedBy") // the lambdas run at once, under the lock
   private void follow() {
     synchronized (users) {
       decodeChanges();
@@ -162,6 +172,7 @@ public final class SharedUsers implements Users.Journal, Sharing {
     }
   }
 
+  @GuardedBy("users")
   private void apply(User user) {
     Account account = users.find(user.name());
     if (account == null) {
@@ -181,6 +192,7 @@ public final class SharedUsers implements Users.Journal, Sharing {
     }
   }
 
+  @GuardedBy("users")
   private void decodeChanges() {
     Map<String, Item> items = versions.merged();
     items.forEach(
@@ -208,11 +220,13 @@ public final class SharedUsers implements Users.Journal, Sharing {
     }
   }
 
+  @GuardedBy("users")
   private void store(String name, @Nullable User user) {
     changed(name, user, UserVersions.RESET);
   }
 
   @Override
+  @GuardedBy("users")
   public void changed(String name, @Nullable User user, List<String> rules) {
     Start start = unconfirmed;
     if (start != null) { // the definition that this change revokes is not in the history yet
@@ -239,6 +253,7 @@ public final class SharedUsers implements Users.Journal, Sharing {
    * outdated.
    */
   @Override
+  @GuardedBy("users")
   public void loaded(List<User> read) {
     follow();
     String summary = configured.summary();
@@ -256,12 +271,14 @@ public final class SharedUsers implements Users.Journal, Sharing {
   }
 
   @Override
+  @GuardedBy("users")
   public void saved(List<User> written) {
     remember(written);
     ignored.clear();
     publish(UNANSWERED);
   }
 
+  @GuardedBy("users")
   private void remember(List<User> inFile) {
     configured = new ConfiguredUsers(inFile, configured.password(), configured.hasAclFile());
     metadata.put(Namespace.CONFIGURED_USERS, self, configured.summary());

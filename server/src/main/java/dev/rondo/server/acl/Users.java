@@ -1,5 +1,6 @@
 package dev.rondo.server.acl;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,7 @@ public final class Users {
   private final Supplier<String> requiredPassword;
   private final BooleanSupplier allChannels;
   private volatile Listener listener = Listener.NONE;
+  @GuardedBy("this")
   private @Nullable Journal journal;
   private volatile List<User> configured = List.of();
 
@@ -80,6 +82,7 @@ public final class Users {
     journal = keeper;
   }
 
+  @GuardedBy("this")
   private void record(String name, @Nullable User user, List<String> rules) {
     if (journal != null) {
       journal.changed(name, user, rules);

@@ -1,5 +1,6 @@
 package dev.rondo.server.metadata;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import java.util.HashMap;
@@ -34,7 +35,9 @@ public final class Metadata {
   private volatile Items items;
   private volatile Items saved;
   private final Map<String, Item> usersAtStart;
+  @GuardedBy("this")
   private long joins;
+  @GuardedBy("this")
   private boolean isJoining;
 
   /**

@@ -1,5 +1,6 @@
 package dev.rondo.server.node;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
@@ -27,10 +28,12 @@ final class SentinelPort implements SentinelAvailability.Ports {
   private final ClientPorts clients;
   private final BooleanSupplier isFull;
   private final SentinelListener listener;
+  @GuardedBy("this")
   private final SentinelAvailability availability;
   private final ThreadScheduler timer = new ThreadScheduler("rondo-sentinel");
   private boolean isOpen;
   private boolean hasWarned;
+  @GuardedBy("this")
   private boolean isStopped;
 
   private SentinelPort(NodeParts parts, ClientPorts clients, int dataPort) {

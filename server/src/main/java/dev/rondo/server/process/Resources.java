@@ -1,5 +1,6 @@
 package dev.rondo.server.process;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
@@ -8,6 +9,7 @@ import java.util.function.Consumer;
  * What a node has opened. All of it is closed in reverse order, at the end or when the start fails.
  */
 public final class Resources implements AutoCloseable {
+  @GuardedBy("this")
   private final Deque<Runnable> closers = new ArrayDeque<>();
 
   /** Remembers how to close a resource that was just opened, and returns the resource. */

@@ -1,5 +1,6 @@
 package dev.rondo.server.routing;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Lists;
@@ -32,8 +33,10 @@ final class EffectBarrier {
   private final BiConsumer<NodeId, Completion<Done>> awaitEffects;
 
   /** The executors of this node's clients, each with the number of its last reply. */
+  @GuardedBy("this")
   private final Map<NodeId, Long> executors = new TreeMap<>();
 
+  @GuardedBy("this")
   private long replies;
 
   EffectBarrier(ClusterState state, BiConsumer<NodeId, Completion<Done>> awaitEffects) {

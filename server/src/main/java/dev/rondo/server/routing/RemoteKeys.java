@@ -1,5 +1,6 @@
 package dev.rondo.server.routing;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Level;
@@ -36,6 +37,7 @@ public final class RemoteKeys {
   private final int awaitMillis;
   private final Predicate<WaitTarget> isAwaited;
   private final Consumer<WaitTarget> wake;
+  @GuardedBy("this")
   private final Map<WaitTarget, Long> answers = new HashMap<>();
 
   /**

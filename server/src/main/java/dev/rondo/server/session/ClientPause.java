@@ -1,5 +1,6 @@
 package dev.rondo.server.session;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,7 @@ public final class ClientPause {
   private volatile boolean awaitsEviction;
   private volatile boolean awaitsStart;
   private volatile boolean awaitsUsers;
+  @GuardedBy("this")
   private final List<Runnable> waiting = new ArrayList<>();
 
   public ClientPause(InstantSource clock) {

@@ -1,5 +1,6 @@
 package dev.rondo.server.session;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
@@ -38,6 +39,7 @@ public final class WatchedKeys {
     }
   }
 
+  @GuardedBy("this")
   private final Map<Key, @Nullable Version> versions;
 
   private WatchedKeys(Map<Key, @Nullable Version> versions) {

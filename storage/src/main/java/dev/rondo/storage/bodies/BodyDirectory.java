@@ -1,5 +1,6 @@
 package dev.rondo.storage.bodies;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.compression.DictionaryDirectory;
 import dev.rondo.storage.compression.DictionaryFiles;
@@ -44,6 +45,7 @@ public final class BodyDirectory implements BodyFiles {
   /** Changed under this object's lock, so that no deleted file stays open. */
   private final Map<Long, FileChannel> readers = new ConcurrentHashMap<>();
 
+  @GuardedBy("this")
   private boolean isClosed;
 
   public BodyDirectory(Path dataDirectory) {

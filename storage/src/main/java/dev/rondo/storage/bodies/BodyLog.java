@@ -1,5 +1,6 @@
 package dev.rondo.storage.bodies;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.compression.Dictionaries;
@@ -74,15 +75,19 @@ public final class BodyLog implements AutoCloseable {
   /** Held while a file is appended to; guards the two fields below. */
   private final Object writing = new Object();
 
+  @GuardedBy("writing")
   private @Nullable OpenFile current;
+  @GuardedBy("writing")
   private final List<OpenFile> ended = new ArrayList<>();
 
   /** Held while files are forced; guards the two fields below. */
   private final Object forcing = new Object();
 
+  @GuardedBy("forcing")
   private @Nullable IOException forceFailure;
 
   /** The files of earlier processes that were forced. */
+  @GuardedBy("forcing")
   private final Set<Long> confirmed = new HashSet<>();
 
   private final LongAdder releasedBytes = new LongAdder();
@@ -290,6 +295,7 @@ public final class BodyLog implements AutoCloseable {
     }
   }
 
+  @GuardedBy("writing")
   private void write(Tail.Chunk chunk) throws IOException {
     endFileFrom(MAX_FILE_FACTOR * fileBytes);
     if (current == null) {
@@ -307,6 +313,7 @@ public final class BodyLog implements AutoCloseable {
     lengths.put(open.start, open.bytes);
   }
 
+  @GuardedBy("writing")
   private void cutTorn(OpenFile open) {
     try {
       open.file.truncate(open.bytes);
@@ -329,10 +336,12 @@ public final class BodyLog implements AutoCloseable {
   }
 
   /** The next bodies go to a new file. */
+  @GuardedBy("writing")
   private void endFile() {
     endFileFrom(0);
   }
 
+  @GuardedBy("writing")
   private void endFileFrom(long minBytes) {
     if (current != null && current.bytes >= minBytes) {
       ended.add(current);

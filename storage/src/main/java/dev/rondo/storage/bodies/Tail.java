@@ -1,5 +1,6 @@
 package dev.rondo.storage.bodies;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -27,7 +28,9 @@ final class Tail {
     }
   }
 
+  @GuardedBy("this")
   private final Deque<Chunk> chunks = new ArrayDeque<>();
+  @GuardedBy("this")
   private final Deque<Chunk> spare = new ArrayDeque<>();
 
   // Positions; changed under this object's lock.

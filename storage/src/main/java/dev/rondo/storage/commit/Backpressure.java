@@ -1,5 +1,6 @@
 package dev.rondo.storage.commit;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.threads.StoreThreads;
 import dev.rondo.storage.threads.StoreThreads.Task;
@@ -27,6 +28,7 @@ public final class Backpressure {
   private final BooleanSupplier isFull;
   private final StoreThreads threads;
   private final LongAdder parkedEver = new LongAdder();
+  @GuardedBy("parked")
   private final Queue<Task> parked = new ArrayDeque<>();
   private final AtomicInteger fullSeconds = new AtomicInteger();
   private volatile boolean waiting;

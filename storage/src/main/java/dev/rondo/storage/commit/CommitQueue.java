@@ -1,5 +1,6 @@
 package dev.rondo.storage.commit;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.change.BatchOperation;
@@ -55,14 +56,18 @@ public final class CommitQueue implements AutoCloseable {
   private volatile boolean writing;
 
   /** Whether the commit thread has work; then all other commits wait for it. */
+  @GuardedBy("lock")
   private boolean background;
 
   /** Whether a thread has taken a batch and is writing it; then no other one starts. */
+  @GuardedBy("lock")
   private boolean hasBatch;
 
   /** Whether the commit thread was woken since it last checked for work. */
+  @GuardedBy("lock")
   private boolean asked;
 
+  @GuardedBy("lock")
   private List<CommitListener> listeners = new ArrayList<>();
 
   private volatile Fsync fsync;
@@ -196,6 +201,7 @@ public final class CommitQueue implements AutoCloseable {
     }
   }
 
+  @GuardedBy("lock")
   private void wakeCommitThread() {
     asked = true;
     writing = true;
@@ -362,6 +368,7 @@ public final class CommitQueue implements AutoCloseable {
     outcomes.madeRoom();
   }
 
+  @GuardedBy("lock")
   private void awaitBatch() {
     while (hasBatch) {
       batchEnded.awaitUninterruptibly();

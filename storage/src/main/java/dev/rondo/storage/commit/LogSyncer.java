@@ -1,5 +1,6 @@
 package dev.rondo.storage.commit;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.StoreException;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -20,8 +21,11 @@ public final class LogSyncer {
   private final BatchSink sink;
   private final InstantSource clock;
   private final Object lock = new Object();
+  @GuardedBy("lock")
   private final Queue<Waiting> waiting = new ArrayDeque<>();
+  @GuardedBy("lock")
   private long written;
+  @GuardedBy("lock")
   private long synced;
   private volatile long lastSyncMillis;
 

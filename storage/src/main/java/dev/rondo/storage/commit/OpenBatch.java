@@ -1,5 +1,6 @@
 package dev.rondo.storage.commit;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.change.BatchOperation;
@@ -60,13 +61,17 @@ public final class OpenBatch {
   private final SlotCounts slots;
   private final MerkleLeaves leaves;
   private final Object lock = new Object();
+  @GuardedBy("lock")
   private List<BatchOperation> operations = new ArrayList<>();
+  @GuardedBy("lock")
   private Records records = new Records(Records.newBuffer());
 
   /** The buffer of a batch that was written; it is still in the CPU cache. */
   private final AtomicReference<@Nullable ByteCursor> spare = new AtomicReference<>();
 
+  @GuardedBy("lock")
   private final BitSet counted = new BitSet(DatabaseMap.IDS);
+  @GuardedBy("lock")
   private Map<Key, RowChange> large = new HashMap<>();
   // Written under the lock, whose end publishes them; read without it.
   private final AtomicInteger size = new AtomicInteger();
@@ -147,6 +152,7 @@ public final class OpenBatch {
     return record;
   }
 
+  @GuardedBy("lock")
   private void add(BatchOperation operation, long weight, @Nullable LogFrame encoded) {
     if (operation instanceof RowChange change) {
       if (counts.add(change)) {
@@ -181,6 +187,7 @@ public final class OpenBatch {
   }
 
   /** A thousand APPENDs to a large string write one string to the log. */
+  @GuardedBy("lock")
   private void supersede(RowChange change, long weight) {
     if (change.kind() == RowChange.Kind.MOVE || !change.isLogged()) {
       large.remove(change.key()); // a move needs the earlier records of its source
@@ -198,6 +205,7 @@ public final class OpenBatch {
   }
 
   /** A database that is neither in use nor retained has no counts. */
+  @GuardedBy("lock")
   private void forget(int id) {
     counts.set(id, 0, 0, 0, 0);
     slots.forget(id);
@@ -226,6 +234,7 @@ public final class OpenBatch {
     spare.set(batch.records().firstBuffer());
   }
 
+  @GuardedBy("lock")
   private List<RowCounts.Of> changedCounts() {
     List<RowCounts.Of> changed = new ArrayList<>();
     for (int id = counted.nextSetBit(0); id >= 0; id = counted.nextSetBit(id + 1)) {

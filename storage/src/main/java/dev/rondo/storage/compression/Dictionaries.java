@@ -42,6 +42,7 @@ public final class Dictionaries implements Decompressor, AutoCloseable {
   /**
    * The databases that were flushed since the last sample began. Locked to change the next field.
    */
+  @GuardedBy("flushed")
   private final BitSet flushed = new BitSet();
 
   private volatile @Nullable Current current;

@@ -1,5 +1,6 @@
 package dev.rondo.storage.compression;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.github.luben.zstd.Zstd;
 import dev.rondo.storage.bytes.ByteCursor;
 import java.nio.ByteBuffer;
@@ -24,6 +25,7 @@ public final class DictionaryTrainer {
   private static final double MIN_IMPROVEMENT = 0.95;
 
   /** Reused, because only the garbage collector frees a direct buffer. */
+  @GuardedBy("DictionaryTrainer.class")
   private static @Nullable ByteBuffer workspace;
 
   private DictionaryTrainer() {}

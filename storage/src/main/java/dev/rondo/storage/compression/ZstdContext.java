@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The working memory of zstd for one call at a time. The process has a few, which all threads
- * share.
+ * share. All fields of one are guarded by its lock.
  *
  * <p>Bytes pass through direct buffers. With arrays, each call would block the garbage collector,
  * and on a nearly full heap that can fail the allocations of other threads.

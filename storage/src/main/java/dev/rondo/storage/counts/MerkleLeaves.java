@@ -1,5 +1,6 @@
 package dev.rondo.storage.counts;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
@@ -32,17 +33,24 @@ public final class MerkleLeaves {
   /** Shared by the slots without rows, until their first change. */
   private static final long[] NO_SUMS = new long[SlotLeaves.COUNT];
 
+  @GuardedBy("this")
   private final long[][] sums = new long[Slots.COUNT][];
 
   /** Whether a slot has sums; this fits the CPU cache, and that array does not. */
+  @GuardedBy("this")
   private final BitSet isKnown = new BitSet(Slots.COUNT);
 
+  @GuardedBy("this")
   private final int[] tombstones = new int[Slots.COUNT];
+  @GuardedBy("this")
   private final @Nullable Counting[] counting = new Counting[Slots.COUNT];
 
   // What is still to be added to known leaves. Adding many at once waits less for memory.
+  @GuardedBy("this")
   private final int[] laterLeaves = new int[MAX_LATER];
+  @GuardedBy("this")
   private final long[] laterSums = new long[MAX_LATER];
+  @GuardedBy("this")
   private int laterCount;
 
   /** How many slots are known or being counted. */
@@ -67,7 +75,9 @@ public final class MerkleLeaves {
   public final class Counting {
     private final int slot;
     private long[] counted = NO_SUMS;
-    private final Map<Key, Share> changed = new HashMap<>();
+    
+// Both are guarded by the lock of the leaves.
+private final Map<Key, Share> changed = new HashMap<>();
     private int countedTombstones;
     private byte[] visited = {};
 
@@ -151,6 +161,7 @@ public final class MerkleLeaves {
     }
   }
 
+  @GuardedBy("this")
   private void addLater() {
     for (int i = 0; i < laterCount; i++) {
       int slot = laterLeaves[i] / SlotLeaves.COUNT;

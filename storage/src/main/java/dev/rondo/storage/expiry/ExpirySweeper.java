@@ -1,5 +1,6 @@
 package dev.rondo.storage.expiry;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.change.PhysicalDatabases;
 import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.change.StripedLocks;
@@ -60,6 +61,7 @@ public final class ExpirySweeper {
   private static final Logger LOG = LoggerFactory.getLogger(ExpirySweeper.class);
 
   private final RowMemory memory;
+  @GuardedBy("this")
   private final Table table;
   private final RowLookup lookup;
   private final RowPublisher publisher;
@@ -72,12 +74,16 @@ public final class ExpirySweeper {
   private final ExpiryRules rules;
 
   private final LongAdder purgedRows = new LongAdder();
+  @GuardedBy("this")
   private byte[] position = BEGINNING;
+  @GuardedBy("this")
   private long restartAtMillis;
 
   /** Up to this time nothing is due in the table's index, unless the horizon says so. */
+  @GuardedBy("this")
   private long quietUntilMillis;
 
+  @GuardedBy("this")
   private int tickRows = MIN_TICK_ROWS;
   private volatile boolean paused;
 
@@ -155,6 +161,7 @@ public final class ExpirySweeper {
     tickRows = more ? Math.min(2 * tickRows, MAX_TICK_ROWS) : MIN_TICK_ROWS;
   }
 
+  @GuardedBy("this")
   private boolean isQuiet(long now) {
     return now <= quietUntilMillis
         && quietUntilMillis - now <= LOOK_AHEAD_MILLIS // else the clock was set back
@@ -162,6 +169,7 @@ public final class ExpirySweeper {
   }
 
   /** Rows whose places in the index are not in the table. */
+  @GuardedBy("this")
   private void sweepChanged(long now) {
     List<PendingExpiries.Due> due;
     do {
@@ -178,11 +186,14 @@ public final class ExpirySweeper {
   }
 
   /** The next index rows that are due; expired means that the time has passed. */
+  @GuardedBy("this")
+  @SuppressWarnings("GuardedBy") // the lambdas run at once, under the lock
   private List<byte[]> due(long now) {
     byte[] end = ExpiryIndex.before(now + LOOK_AHEAD_MILLIS);
     return table.walkUntil(Family.EXPIRY, end, rows -> collect(rows, now));
   }
 
+  @GuardedBy("this")
   private List<byte[]> collect(Table.Cursor rows, long now) {
     List<byte[]> due = new ArrayList<>();
     rows.seek(position);
@@ -200,6 +211,7 @@ public final class ExpirySweeper {
   }
 
   /** Nothing is due before the iterator's position: records when and where to scan next. */
+  @GuardedBy("this")
   private void planNextScan(Table.Cursor rows, long now) {
     long end = now + LOOK_AHEAD_MILLIS;
     if (!rows.isValid() && Damage.stops(rows)) {
@@ -215,6 +227,7 @@ public final class ExpirySweeper {
     }
   }
 
+  @GuardedBy("this")
   private void sweep(List<byte[]> due, long now) {
     List<Expired> expired = new ArrayList<>();
     for (byte[] indexRow : due) {
@@ -239,6 +252,7 @@ public final class ExpirySweeper {
     }
   }
 
+  @GuardedBy("this")
   private @Nullable Expired sweepRow(Key physical, long indexedAt, long now) {
     if (databases.current().isDropped(physical.database())) {
       return null;
@@ -269,6 +283,7 @@ public final class ExpirySweeper {
     return loaded.row().serves(needsElements) ? loaded : lookup.find(physical, true);
   }
 
+  @GuardedBy("this")
   private @Nullable Expired sweepLocked(Key physical, StoredRow row, long indexedAt, long now) {
     int logical = databases.current().logical(physical.database());
     if (logical < 0) {
@@ -306,6 +321,7 @@ public final class ExpirySweeper {
    * Removes a stale index row. If its row has changed, it is removed when that change reaches the
    * table.
    */
+  @GuardedBy("this")
   private void removeTrace(Key physical, long indexedAt) {
     if (!memory.isChanged(physical)) {
       table.delete(Family.EXPIRY, ExpiryIndex.encode(indexedAt, RowKey.encode(physical)));

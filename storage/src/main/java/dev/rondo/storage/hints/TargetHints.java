@@ -1,5 +1,6 @@
 package dev.rondo.storage.hints;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.change.BatchOperation;
 import dev.rondo.storage.commit.OpenBatch;
@@ -28,10 +29,15 @@ final class TargetHints {
   private final HintLimits limits;
   private final Admission admission;
   private final OpenBatch open;
+  @GuardedBy("this")
   private final HintCounts counts = new HintCounts();
+  @GuardedBy("this")
   private final RecentHints recent = new RecentHints();
+  @GuardedBy("this")
   private long nextSequence;
+  @GuardedBy("this")
   private long dropped;
+  @GuardedBy("this")
   private boolean overflown;
 
   /**
@@ -67,6 +73,7 @@ final class TargetHints {
     return true;
   }
 
+  @GuardedBy("this")
   private void drop() {
     dropped++;
     if (!overflown) {

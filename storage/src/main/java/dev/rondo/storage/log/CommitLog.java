@@ -51,12 +51,13 @@ public final class CommitLog implements Log {
 
   private volatile @Nullable Thread lastAppender;
 
-  /** Guards what follows; never held while the disk is waited for. */
+  /** Never held while the disk is waited for. The current file and its positions change under this lock and {@link #appending}, so either is enough to read them. */
   private final Object lock = new Object();
 
   private @Nullable LogFile current;
 
   /** Files that were ended and are not on the disk yet. */
+  @GuardedBy("lock")
   private final List<LogFile> ended = new ArrayList<>();
 
   /** Where the current file begins. */
@@ -65,6 +66,7 @@ public final class CommitLog implements Log {
   /** Where the next frame goes. */
   private long end;
 
+  @GuardedBy("lock")
   private long forced;
 
   /** Held while files are forced: one that was ended is forced and closed by one thread. */
@@ -74,7 +76,7 @@ public final class CommitLog implements Log {
   @GuardedBy("forcing")
   private @Nullable IOException forceFailure;
 
-  /** Whether a failed append may have left a part of a frame behind {@link #end}. */
+  /** Whether a failed append may have left a part of a frame behind {@link #end}. Guarded by {@link #appending}. */
   private boolean torn;
 
   private CommitLog(

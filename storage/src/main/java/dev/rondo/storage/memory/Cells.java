@@ -98,6 +98,7 @@ final class Cells {
   /** The length of each slab's cells, apart from the slabs: a look-up mostly waits for memory. */
   private volatile int[] capacities = new int[16];
 
+  @GuardedBy("this")
   private final BitSet numbers = new BitSet();
 
   /** Whether the collector was seen to have taken a slab. */

@@ -1,5 +1,6 @@
 package dev.rondo.storage.memory;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -9,8 +10,11 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class ExpiryQueue {
+  @GuardedBy("this")
   private long[] millis = new long[16];
+  @GuardedBy("this")
   private int[] rowHashes = new int[16];
+  @GuardedBy("this")
   private int size;
 
   /** A row's hash with its time in the index, in milliseconds since 1970. */
@@ -49,6 +53,7 @@ final class ExpiryQueue {
   }
 
   /** Moves a place into a hole, and returns the new hole. */
+  @GuardedBy("this")
   private int fill(int hole, int from) {
     millis[hole] = millis[from];
     rowHashes[hole] = rowHashes[from];

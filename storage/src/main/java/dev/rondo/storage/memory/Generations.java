@@ -22,6 +22,7 @@ public final class Generations {
   private final long seed;
 
   // These change with everything locked, except when a generation was written.
+  @GuardedBy("this")
   private int lastGeneration;
   private volatile Generation current;
   private volatile @Nullable EndedGeneration beingWritten;
@@ -43,12 +44,14 @@ public final class Generations {
     this.current = withoutRows(isTableEmpty, false);
   }
 
+  @GuardedBy("this")
   private Generation withoutRows(boolean isComplete, boolean replacesTable) {
     RowTable rows = new RowTable(budget, decompressor, seed, isComplete);
     return new Generation(
         ++lastGeneration, rows, new RowEvictor(rows, budget, watermark), replacesTable);
   }
 
+  @GuardedBy("this")
   private Generation successorOf(Generation earlier) {
     return new Generation(++lastGeneration, earlier.rows, earlier.evictor, false);
   }

@@ -1,5 +1,6 @@
 package dev.rondo.storage.memory;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.bytes.SplitMix;
 import dev.rondo.storage.change.DatabaseMap;
 import dev.rondo.storage.entry.Body;
@@ -36,6 +37,7 @@ final class RowEvictor {
   private final ReentrantLock lock = new ReentrantLock(true);
   private final UnusedRows unused;
   private long draws;
+  @GuardedBy("lock")
   private boolean isClosed;
 
   RowEvictor(RowTable rows, Budget budget, Watermark watermark) {

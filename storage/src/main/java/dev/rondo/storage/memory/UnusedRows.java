@@ -45,9 +45,13 @@ final class UnusedRows {
   @GuardedBy("evictions")
   private long sumOfUses;
 
+  @GuardedBy("this")
   private int part;
+  @GuardedBy("this")
   private int place;
+  @GuardedBy("this")
   private int openGeneration;
+  @GuardedBy("this")
   private int unwritten;
 
   UnusedRows(RowTable rows, Watermark watermark, Consumer<Head> evictContents) {
@@ -98,6 +102,7 @@ final class UnusedRows {
   }
 
   /** Returns whether it has freed any memory. */
+  @GuardedBy("this")
   private boolean step(DatabaseMap databases, long idleBefore) {
     RowIndex index = indexes.get(part);
     boolean hasFreed = false;
@@ -121,6 +126,7 @@ final class UnusedRows {
     return hasFreed;
   }
 
+  @GuardedBy("this")
   private boolean frees(Head head, RowIndex index, DatabaseMap databases, long idleBefore) {
     boolean isFlushed = databases.isDropped(head.database());
     if (!isFlushed && head.lastUse() >= idleBefore) {

@@ -1,5 +1,6 @@
 package dev.rondo.storage.pages;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Map;
@@ -38,6 +39,7 @@ final class ClockMap<K, V extends ClockMap.Value> {
 
   private final Map<K, V> byKey = new ConcurrentHashMap<>();
   private final AtomicLong weightBytes = new AtomicLong();
+  @GuardedBy("this")
   private Iterator<Map.Entry<K, V>> hand = Collections.emptyIterator();
 
   /** The value of a key, which counts as a use; null for none. */

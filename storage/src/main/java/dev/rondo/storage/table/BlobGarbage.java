@@ -1,5 +1,6 @@
 package dev.rondo.storage.table;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDB;
@@ -16,9 +17,11 @@ final class BlobGarbage {
   /** The share of the files that a compaction empties. */
   private static final double OLDEST_SHARE = 0.2;
 
+  @GuardedBy("this")
   private boolean isCollecting;
 
   /** Whether a compaction of everything runs, which empties all files. */
+  @GuardedBy("this")
   private boolean collectsAll;
 
   /** Turns the copying on or off. */
@@ -37,6 +40,7 @@ final class BlobGarbage {
     set(database, bodies, begins, 1);
   }
 
+  @GuardedBy("this")
   private void set(RocksDB database, ColumnFamilyHandle bodies, boolean collects, double share)
       throws RocksDBException {
     database.setOptions(

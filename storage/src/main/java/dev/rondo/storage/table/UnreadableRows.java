@@ -1,5 +1,6 @@
 package dev.rondo.storage.table;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.change.DatabaseMap;
 import dev.rondo.storage.change.PhysicalDatabases;
@@ -33,6 +34,7 @@ public final class UnreadableRows {
   /** By physical key. */
   private final Set<Key> rows = ConcurrentHashMap.newKeySet();
 
+  @GuardedBy("damagedSlots")
   private final BitSet damagedSlots = new BitSet();
   private volatile boolean anyDamage;
 

@@ -1,5 +1,6 @@
 package dev.rondo.storage.tree;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
 import java.io.ByteArrayOutputStream;
@@ -33,8 +34,10 @@ public final class PageExport {
   }
 
   /** The id of a page is one more than its index. */
+  @GuardedBy("this")
   private final List<Known> pages = new ArrayList<>();
 
+  @GuardedBy("this")
   private final List<PageRef> roots = new ArrayList<>(2);
 
   /** Adds a tree, and returns the reference under which the reader finds it. */
@@ -44,6 +47,7 @@ public final class PageExport {
     return renamed;
   }
 
+  @GuardedBy("this")
   private PageRef add(PageRef ref, PageSource source) {
     pages.add(new Known(ref, source));
     return new PageRef(ref.firstKey(), ref.summary(), pages.size());
@@ -59,6 +63,7 @@ public final class PageExport {
     return out.toByteArray();
   }
 
+  @GuardedBy("this")
   private void writeEdge(long root, boolean isLast, ByteArrayOutputStream out) {
     for (long id = root; id != PageRef.UNSTORED; ) {
       PageRef[] known = known(id).children;
@@ -84,6 +89,7 @@ public final class PageExport {
   }
 
   /** Returns how many of the wanted pages were not written. */
+  @GuardedBy("this")
   private int writeUnsent(long from, int step, int wanted, ByteArrayOutputStream out) {
     int left = wanted;
     for (long id = from + step; left > 0 && id >= 1 && id <= pages.size(); id += step) {
@@ -95,6 +101,7 @@ public final class PageExport {
     return left;
   }
 
+  @GuardedBy("this")
   private Known known(long id) {
     if (id < 1 || id > pages.size()) {
       throw new IllegalArgumentException("no page " + id);
@@ -102,6 +109,7 @@ public final class PageExport {
     return pages.get((int) id - 1);
   }
 
+  @GuardedBy("this")
   private PageRef[] write(long id, ByteArrayOutputStream out) {
     Known known = known(id);
     Page page = known.ref.page(known.source);
@@ -118,6 +126,8 @@ public final class PageExport {
     return children;
   }
 
+  @GuardedBy("this")
+  @SuppressWarnings("GuardedBy") // the lambdas run at once, under the lock
   private PageRef[] childrenOf(Page page, PageSource source) {
     return page instanceof Page.Inner inner
         ? Arrays.stream(inner.children()).map(child -> add(child, source)).toArray(PageRef[]::new)

@@ -1,5 +1,6 @@
 package dev.rondo.storage.writeback;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.commit.CommitQueue;
 import dev.rondo.storage.commit.DiskGuard;
@@ -95,21 +96,27 @@ public final class BodyCollector {
   private final AtomicReference<@Nullable Range> toRewrite = new AtomicReference<>();
 
   /** The files of the round in progress. */
+  @GuardedBy("this")
   private @Nullable List<SparseFiles.Sparse> round;
 
   /** Whether an ordinary round has moved bodies, which may keep a retired dictionary. */
+  @GuardedBy("this")
   private boolean hasCopied;
 
   /** Whether a round has measured the garbage since the start. */
+  @GuardedBy("this")
   private boolean isMeasured;
 
   /** The garbage, less what the body log counts as released. */
+  @GuardedBy("this")
   private long correctionBytes;
 
   /** The garbage that the last round was not meant to free, or could not. */
+  @GuardedBy("this")
   private long leftBytes;
 
   /** For how many ticks since the last round the garbage was above {@link #LASTING_GARBAGE}. */
+  @GuardedBy("this")
   private long ticksWithGarbage;
 
   private volatile boolean isCancelled;
@@ -148,6 +155,7 @@ public final class BodyCollector {
     }
   }
 
+  @GuardedBy("this")
   private void beginIfDue() {
     followCopies();
     Range range = dueRewrite();
@@ -187,6 +195,7 @@ public final class BodyCollector {
   }
 
   /** Extends a forced rewrite to the bodies that left its range with a retired dictionary. */
+  @GuardedBy("this")
   private void followCopies() {
     Range range = toRewrite.get();
     if (hasCopied && range != null && range.isForced()) {
@@ -196,6 +205,7 @@ public final class BodyCollector {
   }
 
   /** The last round finds nothing to move, and deletes the dictionaries that were left. */
+  @GuardedBy("this")
   private void rewriteSome(Range range) {
     commits.commitAndWait(); // so that the files have the whole range
     // bodies may grow, so these rounds must not use the space that min-free-disk reserves
@@ -220,6 +230,7 @@ public final class BodyCollector {
   }
 
   /** The counts of all rows also show what an earlier process or a FLUSHALL has left. */
+  @GuardedBy("this")
   private long garbageBytes() {
     long all = bodies.diskBytes();
     long counted = Math.min(all, correctionBytes + bodies.releasedBytes());
@@ -230,6 +241,7 @@ public final class BodyCollector {
     return Math.max(0, counts.bytes() - bodies.usage().savedBytes());
   }
 
+  @GuardedBy("this")
   private boolean isDue() {
     if (!isMeasured && guard.isFull()) {
       return bodies.diskBytes() > 0;
@@ -248,6 +260,7 @@ public final class BodyCollector {
     return garbage > allowed && garbage - leftBytes > worthwhile;
   }
 
+  @GuardedBy("this")
   private void begin(double maxShare) {
     round = null;
 
@@ -263,6 +276,7 @@ public final class BodyCollector {
   }
 
   /** Reads all heads, corrects the estimates, and deletes the dictionaries without rows. */
+  @GuardedBy("this")
   private SparseFiles survey(double maxShare, Predicate<BodyLog.Segment> rewritten) {
     long released = bodies.releasedBytes();
     SparseFiles files = new SparseFiles(bodies.segments(), maxShare, rewritten);
@@ -305,6 +319,7 @@ public final class BodyCollector {
     return isCancelled ? List.of() : files.emptiest(Math.min(maxMovedBytes, guard.freeBytes() / 4));
   }
 
+  @GuardedBy("this")
   private void finish() {
     List<SparseFiles.Sparse> ending = round;
     round = null;
@@ -319,6 +334,7 @@ public final class BodyCollector {
   }
 
   /** Moves the bodies out of some files, and returns those that it could delete. */
+  @GuardedBy("this")
   private List<BodyLog.Segment> free(List<SparseFiles.Sparse> files) {
     List<BodyLog.Segment> freed = new ArrayList<>();
     List<SparseFiles.Sparse> emptied = new ArrayList<>();
@@ -340,12 +356,14 @@ public final class BodyCollector {
     return freed;
   }
 
+  @GuardedBy("this")
   private void delete(SparseFiles.Sparse file) {
     bodies.delete(file.segment);
     correctionBytes -= file.garbageBytes();
   }
 
   /** Moves the bodies out of a file; false if one stays. */
+  @GuardedBy("this")
   private boolean empties(SparseFiles.Sparse file) {
     hasCopied |= !file.isRewritten;
     boolean isEmpty = true;

@@ -1,5 +1,6 @@
 package dev.rondo.storage.writeback;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.bodies.BodyRecord;
 import dev.rondo.storage.bodies.BodyUsage;
@@ -62,15 +63,21 @@ public final class DictionaryLearner implements Compression {
   /** The requests for a rewrite that the collector does not have yet. */
   private final AtomicInteger rewrites = new AtomicInteger();
 
+  @GuardedBy("this")
   private long learnedMillis;
+  @GuardedBy("this")
   private long writesAtAttempt;
+  @GuardedBy("this")
   private long ticksSinceAttempt;
+  @GuardedBy("this")
   private int pauseTicks = 1;
 
   /** Whether the last sample was so small that more writes would give a better dictionary. */
+  @GuardedBy("this")
   private boolean wasSampleSmall;
 
   /** The position of the body log since which there has been no current dictionary. */
+  @GuardedBy("this")
   private long backlogStart;
 
   /**
@@ -143,6 +150,7 @@ public final class DictionaryLearner implements Compression {
   }
 
   /** The old dictionaries have to go even if no successor can be learned. */
+  @GuardedBy("this")
   private void beginRewrite(int requests) {
     writer.writeAll(); // waits for the writes that use a retired dictionary, and serves the sampler
     try {
@@ -154,6 +162,7 @@ public final class DictionaryLearner implements Compression {
   }
 
   /** The successor is ready first, so that no value is stored plain in between. */
+  @GuardedBy("this")
   private void replaceExpired() {
     boolean isReplaced = false;
     try {
@@ -165,10 +174,12 @@ public final class DictionaryLearner implements Compression {
     }
   }
 
+  @GuardedBy("this")
   private long newWrites() {
     return bodies.recent().count() - writesAtAttempt;
   }
 
+  @GuardedBy("this")
   private boolean isDue() {
     if (newWrites() < minSamples) {
       return false;
@@ -181,6 +192,7 @@ public final class DictionaryLearner implements Compression {
     return isWanted && ticksSinceAttempt >= pauseTicks;
   }
 
+  @GuardedBy("this")
   private boolean hasDrifted() {
     double stored = 0;
     double saved = 0;
@@ -193,6 +205,8 @@ public final class DictionaryLearner implements Compression {
     return share > usualShare * DRIFT || share < usualShare / DRIFT;
   }
 
+  @GuardedBy("this")
+  @SuppressWarnings("GuardedBy") // the lambdas run at once, under the lock
   private boolean learn(boolean mustImprove) {
     if (lifetimeMillis == 0 || !isAllowed.getAsBoolean()) {
       return false;
@@ -217,6 +231,7 @@ public final class DictionaryLearner implements Compression {
     return isLearned;
   }
 
+  @GuardedBy("this")
   private Dictionaries.Sample sample() {
     Dictionaries.Sample sample = sampler.take(minSamples);
     wasSampleSmall =
@@ -224,6 +239,7 @@ public final class DictionaryLearner implements Compression {
     return sample;
   }
 
+  @GuardedBy("this")
   private void compressBacklog() {
     long end = bodies.end();
     long start = Math.max(backlogStart, end - MAX_BACKLOG_BYTES);

@@ -1,5 +1,6 @@
 package dev.rondo.server.admin.capacity;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +21,7 @@ public final class CpuUse {
 
   private final LongSupplier nanoClock;
   private final LongSupplier usedNanos;
+  @GuardedBy("this")
   private final Deque<Sample> samples = new ArrayDeque<>();
 
   /**

@@ -1,5 +1,6 @@
 package dev.rondo.server.admin.capacity;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
@@ -37,10 +38,14 @@ public final class LoadMeter {
   private volatile int period = 1;
 
   // under the lock of this object
+  @GuardedBy("this")
   private final double[] slotOperations = new double[Slots.COUNT];
+  @GuardedBy("this")
   private final double[] slotBytes = new double[Slots.COUNT];
   private final SpaceSaving<Key> keys = new SpaceSaving<>(KEYS_COUNTED);
+  @GuardedBy("this")
   private long fadedNanos;
+  @GuardedBy("this")
   private long operationsSinceFading;
 
   /** How many commands of a thread are skipped until one is sampled. */
@@ -154,6 +159,7 @@ public final class LoadMeter {
   }
 
   /** The factor that converts a decaying weight to a rate. */
+  @GuardedBy("this")
   private double perSecond() {
     double ageSeconds = Math.max(1, (fadedNanos - startedNanos) / NANOS_A_SECOND);
     return 1 / (MEMORY_SECONDS * (1 - Math.exp(-ageSeconds / MEMORY_SECONDS)));
@@ -164,6 +170,7 @@ public final class LoadMeter {
    *
    * @param count the most slots and keys to return
    */
+  @SuppressWarnings("GuardedBy") // the lambdas run at once, under the lock
   public synchronized Load load(int count) {
     double perSecond = perSecond();
     double operations = 0;

@@ -1,5 +1,6 @@
 package dev.rondo.server.admin.clustermetadata;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.ring.Topology;
@@ -42,6 +43,7 @@ public final class ClusterWideSettings implements SharedSettings {
   private final Metadata metadata;
   private final Exchange exchange;
   private final SharedUsers users;
+  @GuardedBy("this")
   private @Nullable Item appliedEvents;
 
   public ClusterWideSettings(

@@ -1,5 +1,6 @@
 package dev.rondo.server.admin.clustermetadata;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.Setting;
@@ -29,9 +30,11 @@ public final class CommonSettings {
   private final Metadata metadata;
   private final Config config;
   private final Consumer<List<Config.Change>> listener;
+  @GuardedBy("this")
   private final Map<String, Item> applied = new HashMap<>();
 
   /** What the node had before a setting was shared. */
+  @GuardedBy("this")
   private final Map<String, String> own = new HashMap<>();
 
   /**

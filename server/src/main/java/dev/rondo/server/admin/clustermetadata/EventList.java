@@ -1,5 +1,6 @@
 package dev.rondo.server.admin.clustermetadata;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.server.admin.doctor.Layout;
 import dev.rondo.server.metadata.Item;
@@ -39,8 +40,10 @@ public final class EventList {
    * What this node has seen last. Two nodes with different views must not correct each other
    * forever.
    */
+  @GuardedBy("this")
   private final Map<String, String> seen = new HashMap<>();
 
+  @GuardedBy("this")
   private Layout.@Nullable Change seenPlan;
 
   public EventList(Metadata metadata) {
@@ -76,6 +79,7 @@ public final class EventList {
    * Records how the cluster differs from its last recorded state, if this node is the keeper of the
    * ring.
    */
+  @SuppressWarnings("GuardedBy") // the lambdas run at once, under the lock
   public synchronized void observe(Layout layout) {
     if (!layout.isKeeper()) {
       seen.clear();
@@ -130,6 +134,7 @@ public final class EventList {
     return name.isEmpty() ? otherwise : name;
   }
 
+  @GuardedBy("this")
   private boolean isSamePlan(Layout.@Nullable Change plan) {
     return plan != null
         && seenPlan != null
@@ -138,6 +143,7 @@ public final class EventList {
   }
 
   /** Returns the former state if it was another. */
+  @GuardedBy("this")
   private Optional<String> changeState(String key, String state) {
     String before = metadata.text(Namespace.STATES, key);
     if (state.equals(seen.put(key, state)) || state.equals(before)) {

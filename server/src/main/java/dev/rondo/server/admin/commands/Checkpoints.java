@@ -1,5 +1,6 @@
 package dev.rondo.server.admin.commands;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.files.Directories;
 import dev.rondo.storage.files.DurableFiles;
@@ -70,6 +71,7 @@ public final class Checkpoints {
   private final Executor executor;
   private final AtomicBoolean rewritingLog = new AtomicBoolean();
   private volatile Preparation preparation = () -> {};
+  @GuardedBy("this")
   private Status status;
 
   /**

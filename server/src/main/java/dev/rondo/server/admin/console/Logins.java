@@ -1,5 +1,6 @@
 package dev.rondo.server.admin.console;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.acl.User;
 import java.time.Duration;
@@ -22,6 +23,7 @@ final class Logins {
    */
   private record Login(Account account, User then, Instant ends) {}
 
+  @GuardedBy("this")
   private final Map<String, Login> byToken = new LinkedHashMap<>();
   private final InstantSource clock;
   private final RandomGenerator random;

@@ -1,5 +1,6 @@
 package dev.rondo.server.admin.doctor;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.server.admin.doctor.Layout.Node;
 import java.time.InstantSource;
@@ -31,6 +32,7 @@ public final class Doctor {
   private final Inquiry inquiry;
   private final InstantSource clock;
   private final LongSupplier nanoClock;
+  @GuardedBy("this")
   private final Map<NodeId, CompletableFuture<?>> questions = new HashMap<>();
   private final Map<NodeId, Answer> answers = new ConcurrentHashMap<>();
 

@@ -1,5 +1,6 @@
 package dev.rondo.server.admin.doctor;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -13,6 +14,7 @@ public final class History {
 
   private static final int MAX_SAMPLES = 3_600_000 / PERIOD_MILLIS;
 
+  @GuardedBy("this")
   private final Deque<Sample> samples = new ArrayDeque<>();
 
   /**

@@ -1,5 +1,6 @@
 package dev.rondo.server.admin.metrics;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -62,6 +63,7 @@ public final class LatencyMonitor {
   }
 
   private final InstantSource clock;
+  @GuardedBy("this")
   private final SortedMap<String, Series> events = new TreeMap<>();
   private volatile long thresholdMillis;
 

@@ -1,5 +1,6 @@
 package dev.rondo.server.admin.metrics;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
@@ -10,9 +11,13 @@ import java.util.concurrent.TimeUnit;
 final class RateSampler {
   static final int SAMPLES = 16;
 
+  @GuardedBy("this")
   private final double[] rates = new double[SAMPLES];
+  @GuardedBy("this")
   private int next;
+  @GuardedBy("this")
   private long lastTotal;
+  @GuardedBy("this")
   private long lastNanos;
   private volatile double perSecond;
 

@@ -1,5 +1,6 @@
 package dev.rondo.server.admin.metrics;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -37,9 +38,11 @@ public final class SlowLog {
       String clientAddress,
       String clientName) {}
 
+  @GuardedBy("this")
   private final Deque<Entry> entries = new ArrayDeque<>();
   private volatile long thresholdMicros;
   private volatile int maxEntries;
+  @GuardedBy("this")
   private long nextId;
 
   /**

@@ -1,5 +1,6 @@
 package dev.rondo.server.admin.metrics;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.sun.net.httpserver.HttpExchange;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -18,6 +19,7 @@ final class UnfinishedRequests {
 
   private static final int MAX_BODY_BYTES = 8192;
 
+  @GuardedBy("this")
   private final Set<Thread> readers = new LinkedHashSet<>();
 
   /** Runs a task of the server, which reads one request and calls its handler. */

@@ -1,5 +1,6 @@
 package dev.rondo.server.admin.status;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.region.RegionLag;
 import dev.rondo.server.admin.doctor.Layout;
 import dev.rondo.server.admin.metrics.AdminServer.Health;
@@ -34,6 +35,7 @@ public final class Probes {
   private final List<Executor> loops;
 
   /** The latest task of each event loop. A loop that hangs gets no further ones. */
+  @GuardedBy("this")
   private final Map<Executor, CompletableFuture<?>> tasks = new HashMap<>();
 
   public Probes(

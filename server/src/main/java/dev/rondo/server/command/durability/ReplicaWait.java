@@ -108,7 +108,7 @@ final class ReplicaWait {
   }
 
   private void note(int key, Copies answer) {
-    synchronized (copies) {
+    synchronized (copies) { // guards both arrays while answers arrive
       copies[key] = Math.max(copies[key], answer.count());
       if (answer.count() > 0) {
         versions[key] = answer.version();

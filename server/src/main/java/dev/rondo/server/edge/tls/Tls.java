@@ -1,5 +1,6 @@
 package dev.rondo.server.edge.tls;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.netty.Encryption;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
@@ -91,12 +92,16 @@ public final class Tls implements AutoCloseable {
 
   // The following fields are used by one thread at a time.
 
+  @GuardedBy("this")
   private TlsFiles files;
 
   /** Why the files could not be used last time; empty when they could. */
+  @GuardedBy("this")
   private String rejection = "";
 
+  @GuardedBy("this")
   private boolean rejectionLogged;
+  @GuardedBy("this")
   private Instant nextWarning = Instant.MIN;
 
   private Tls(Config config, InstantSource clock, TlsFiles files, TlsContexts contexts) {
@@ -141,6 +146,7 @@ public final class Tls implements AutoCloseable {
     }
   }
 
+  @GuardedBy("this")
   private void use(TlsFiles found, TlsContexts made) {
     contexts = made;
     files = found;
@@ -163,6 +169,7 @@ public final class Tls implements AutoCloseable {
     }
   }
 
+  @GuardedBy("this")
   private void takeValid(TlsFiles found) throws IOException {
     TlsContexts next = TlsContexts.of(config, found);
     if (expiry(next.own().certificate()).isBefore(clock.instant())) {
@@ -175,6 +182,7 @@ public final class Tls implements AutoCloseable {
   }
 
   /** Logs a problem only when it is seen twice, because files are replaced one after the other. */
+  @GuardedBy("this")
   private void reject(String reason) {
     if (!reason.equals(rejection)) {
       rejection = reason;
@@ -185,6 +193,7 @@ public final class Tls implements AutoCloseable {
     }
   }
 
+  @GuardedBy("this")
   private void warnOfExpiry() {
     Instant now = clock.instant();
     if (now.isBefore(nextWarning)) {

@@ -1,5 +1,6 @@
 package dev.rondo.server.keyspace.blocking;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.replica.PutListener;
@@ -40,7 +41,9 @@ public final class AwaitedKeys implements PutListener {
 
   private final Scheduler scheduler;
   private final Replica replica;
+  @GuardedBy("this")
   private final Map<WaitTarget, Set<Question>> questions = new HashMap<>();
+  @GuardedBy("this")
   private int open;
   private volatile boolean listening;
 

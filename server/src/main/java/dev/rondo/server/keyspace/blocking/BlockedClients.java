@@ -1,5 +1,6 @@
 package dev.rondo.server.keyspace.blocking;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.replica.PutListener;
@@ -53,10 +54,14 @@ public final class BlockedClients implements Blocking, PutListener {
   private final LongSupplier nanoClock;
   private final long repeatMillis;
   private volatile Consumer<WaitTarget> whenAwaited = waitTarget -> {};
+  @GuardedBy("this")
   private final Map<WaitTarget, ClientQueues> queues = new HashMap<>();
+  @GuardedBy("this")
   private final Map<Long, BlockedClient> bySession = new HashMap<>();
+  @GuardedBy("this")
   private int taken;
   private volatile boolean listening;
+  @GuardedBy("this")
   private int blocked;
 
   /**
@@ -121,6 +126,7 @@ public final class BlockedClients implements Blocking, PutListener {
   }
 
   /** Adds a client to its queues, and returns whether it tries now. */
+  @GuardedBy("this")
   private boolean join(BlockedClient client) {
     boolean behind = false;
     for (WaitTarget waitTarget : client.waitTargets) {
@@ -235,6 +241,7 @@ public final class BlockedClients implements Blocking, PutListener {
     return session.closing() || session.connection().hasHungUp();
   }
 
+  @GuardedBy("this")
   private void leave(BlockedClient client, List<BlockedClient> next) {
     boolean wakesNext = client.woken || client.repeating || client.again;
     client.state = State.DONE;

@@ -1,5 +1,6 @@
 package dev.rondo.server.keyspace.events;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.LeaseShare;
 import dev.rondo.cluster.peer.ClusterState;
@@ -45,11 +46,17 @@ public final class ClusterExpiryPublisher implements ExpiryPublisher {
 
   private final ClusterState state;
   private final InstantSource clock;
+  @GuardedBy("this")
   private final long[] oursSinceMillis = new long[Slots.COUNT];
+  @GuardedBy("this")
   private final Deque<Ended> ofOthers = new ArrayDeque<>();
+  @GuardedBy("this")
   private Set<Published> published = new HashSet<>();
+  @GuardedBy("this")
   private Set<Published> publishedBefore = new HashSet<>();
+  @GuardedBy("this")
   private long rotatedAtMillis;
+  @GuardedBy("this")
   private List<Object> lastView = List.of();
 
   private record Ended(Key key, Entry entry) {}
@@ -74,6 +81,7 @@ public final class ClusterExpiryPublisher implements ExpiryPublisher {
     return notePublished(key, ended);
   }
 
+  @GuardedBy("this")
   private boolean notePublished(Key key, Entry ended) {
     long end = ended.endMillis();
     long now = clock.millis();
@@ -100,6 +108,7 @@ public final class ClusterExpiryPublisher implements ExpiryPublisher {
     }
   }
 
+  @SuppressWarnings("GuardedBy") // the lambdas run at once, under the lock
   private synchronized List<Ended> takenOver() {
     long now = clock.millis();
     forgetOld(now);
@@ -126,6 +135,7 @@ public final class ClusterExpiryPublisher implements ExpiryPublisher {
     return ours;
   }
 
+  @GuardedBy("this")
   private void forgetOld(long now) {
     while (!ofOthers.isEmpty()
         && ofOthers.getFirst().entry().endMillis() < now - 2 * OVERLAP_MILLIS) {
@@ -134,6 +144,7 @@ public final class ClusterExpiryPublisher implements ExpiryPublisher {
   }
 
   /** Whether ring or membership have changed. */
+  @GuardedBy("this")
   private boolean viewChanged() {
     List<Object> view = new ArrayList<>();
     view.add(state.epoch());

@@ -1,5 +1,6 @@
 package dev.rondo.server.routing.peer;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.storage.Completion;
@@ -25,8 +26,11 @@ public final class Outbox<T> implements Completion<byte[]> {
   private final Forwarder forwarder;
   private final Format<T> format;
   private final Runnable whenLost;
+  @GuardedBy("this")
   private final Queue<T> waiting = new ArrayDeque<>();
+  @GuardedBy("this")
   private long waitingBytes;
+  @GuardedBy("this")
   private boolean inFlight;
 
   /**
@@ -65,6 +69,7 @@ public final class Outbox<T> implements Completion<byte[]> {
     }
   }
 
+  @GuardedBy("this")
   private byte @Nullable [] takeBatch() {
     List<T> batch = new ArrayList<>();
     int bytes = 0;

@@ -1,5 +1,6 @@
 package dev.rondo.server.routing.tracking;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
@@ -52,10 +53,15 @@ public final class RemoteTracking implements PutListener {
   private final AtomicLong origins = new AtomicLong();
 
   // As a watcher; under the lock of this object.
+  @GuardedBy("this")
   private final Set<NodeId> notifiers = new HashSet<>();
+  @GuardedBy("this")
   private List<NodeId> liveBefore = List.of();
+  @GuardedBy("this")
   private long renewedNanos;
+  @GuardedBy("this")
   private long epoch = -1;
+  @GuardedBy("this")
   private boolean wasCatchingUp;
 
   /** A registered watcher, the end of its registration, and its waiting notifications. */

@@ -1,5 +1,6 @@
 package dev.rondo.server.session.tracking;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.server.session.OwnChange;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ final class ForwardedWrites {
   private final long lateNanos;
 
   /** The least recently written first. */
+  @GuardedBy("this")
   private final Map<ClientKey, Writes> writes = new LinkedHashMap<>();
 
   private volatile boolean isUsed;

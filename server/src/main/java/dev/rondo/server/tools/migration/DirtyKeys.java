@@ -1,5 +1,6 @@
 package dev.rondo.server.tools.migration;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,9 +23,13 @@ final class DirtyKeys {
   private final long maxBytes;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition added = lock.newCondition();
+  @GuardedBy("lock")
   private final Set<Key> keys = new LinkedHashSet<>();
+  @GuardedBy("lock")
   private long bytes;
+  @GuardedBy("lock")
   private boolean everything;
+  @GuardedBy("lock")
   private boolean functions;
 
   /**
@@ -67,6 +72,7 @@ final class DirtyKeys {
     }
   }
 
+  @GuardedBy("lock")
   private void everythingChanged() {
     everything = true;
     keys.clear();

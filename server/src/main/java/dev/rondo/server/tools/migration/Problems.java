@@ -1,5 +1,6 @@
 package dev.rondo.server.tools.migration;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.key.Key;
 import java.util.List;
 import java.util.Map;
@@ -12,9 +13,13 @@ public final class Problems {
   /** How many are named; the others are only counted. */
   private static final int MAX_NAMED = 10_000;
 
+  @GuardedBy("this")
   private final Map<String, String> refused = new TreeMap<>();
+  @GuardedBy("this")
   private final Map<String, String> reduced = new TreeMap<>();
+  @GuardedBy("this")
   private final Set<String> warnings = new TreeSet<>();
+  @GuardedBy("this")
   private long unnamed;
 
   /** Records that the target rejected a key. */
@@ -42,6 +47,7 @@ public final class Problems {
     return List.copyOf(warnings);
   }
 
+  @GuardedBy("this")
   private void add(Map<String, String> problems, String name, String reason) {
     if (problems.size() < MAX_NAMED || problems.containsKey(name)) {
       problems.put(name, reason);

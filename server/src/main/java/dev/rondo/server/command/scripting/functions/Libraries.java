@@ -1,5 +1,6 @@
 package dev.rondo.server.command.scripting.functions;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.metadata.Items;
 import dev.rondo.server.metadata.Metadata;
@@ -14,6 +15,7 @@ import java.util.Set;
 public final class Libraries {
   private final Metadata metadata;
   private volatile LocalCatalog known;
+  @GuardedBy("this")
   private long lastTime = Long.MIN_VALUE;
 
   public Libraries(Metadata metadata) {

@@ -1,5 +1,6 @@
 package dev.rondo.server.command.scripting.runtime;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.scratch.ScratchMemory;
 import dev.rondo.server.command.CommandException;
@@ -78,6 +79,7 @@ public final class Execution {
   private volatile @Nullable Running running;
   private volatile boolean runsFunction;
   private volatile @Nullable Stop requested;
+  @GuardedBy("this")
   private boolean applying;
 
   /**

@@ -1,5 +1,6 @@
 package dev.rondo.server.command.scripting.runtime;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.server.command.CommandException;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -19,13 +20,17 @@ public final class ScriptCache {
   private static final long MAX_EVALUATED_BYTES = 16L << 20;
   private static final long MAX_LOADED_BYTES = 32L << 20;
 
+  @GuardedBy("this")
   private final Map<String, Script> evaluated = new LinkedHashMap<>(16, 0.75f, true);
+  @GuardedBy("this")
   private final Map<String, Script> loaded = new LinkedHashMap<>();
 
   /** One of the known scripts for each length. */
   private final Map<Integer, Script> byLength = new ConcurrentHashMap<>();
 
+  @GuardedBy("this")
   private long evaluatedBytes;
+  @GuardedBy("this")
   private long loadedBytes;
   private final Runnable whenEvicted;
 
