@@ -1,5 +1,6 @@
 package dev.rondo.server.simulation;
 
+import static dev.rondo.server.simulation.CommitScene.scenes;
 import static dev.rondo.server.simulation.CommitScene.HOP_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,9 +17,6 @@ final class CommitRemainsSimulationTest {
   /** Longer than any request waits. */
   private static final int NEVER_MILLIS = 5000;
 
-  private static void scenes(Consumer<CommitScene> test) {
-    Seeds.run(Seeds.count(1), simulation -> test.accept(new CommitScene(simulation, 3, 3)));
-  }
 
   @Test
   void failedIntentReturnsBeforeOrAfterTheNextWrite() {

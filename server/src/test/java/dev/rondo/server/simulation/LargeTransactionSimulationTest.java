@@ -1,5 +1,6 @@
 package dev.rondo.server.simulation;
 
+import static dev.rondo.server.simulation.CommitScene.scenes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.keyspace.Level;
@@ -19,9 +20,6 @@ import org.junit.jupiter.api.Test;
 final class LargeTransactionSimulationTest {
   private static final int KEYS = 128;
 
-  private static void scenes(Consumer<CommitScene> test) {
-    Seeds.run(Seeds.count(1), simulation -> test.accept(new CommitScene(simulation, 3, 3)));
-  }
 
   private static String forKeys(String format, String separator) {
     return IntStream.range(0, KEYS)

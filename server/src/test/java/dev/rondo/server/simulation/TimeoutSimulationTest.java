@@ -1,5 +1,6 @@
 package dev.rondo.server.simulation;
 
+import static dev.rondo.server.simulation.CommitScene.scenes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
@@ -25,9 +26,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class TimeoutSimulationTest {
   private static final String FINAL_READ = PayingClients.finalRead() + " %s";
 
-  private static void scenes(Consumer<CommitScene> test) {
-    Seeds.run(Seeds.count(1), simulation -> test.accept(new CommitScene(simulation, 3, 3)));
-  }
 
   private static String lines(PayingClients.Way way, String account, String id) {
     return String.join(Model.THEN, way.lines(account, id));
