@@ -1,6 +1,7 @@
 package dev.rondo.cluster.antientropy;
 
-import java.nio.ByteBuffer;
+import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.transport.FieldReader;
 import java.util.BitSet;
 
 /** Encodes numbers of slots: 2 bytes each, ascending. */
@@ -8,17 +9,17 @@ final class SlotNumbers {
   private SlotNumbers() {}
 
   static byte[] encode(BitSet slots) {
-    ByteBuffer into = ByteBuffer.allocate(slots.cardinality() * Short.BYTES);
-    slots.stream().forEach(slot -> into.putShort((short) slot));
-    return into.array();
+    FieldWriter out = new FieldWriter();
+slots.stream().forEach(out::u16);
+return out.done();
   }
 
   /** Decodes slots; a last odd byte is ignored. */
   static BitSet decode(byte[] bytes) {
-    ByteBuffer from = ByteBuffer.wrap(bytes);
+    FieldReader from = new FieldReader(bytes);
     BitSet slots = new BitSet();
     while (from.remaining() >= Short.BYTES) {
-      slots.set(from.getShort() & 0xFFFF);
+      slots.set(from.u16());
     }
     return slots;
   }

@@ -1,11 +1,12 @@
 package dev.rondo.cluster.flush;
 
+import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.transport.FieldReader;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.StateFile;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.store.Store;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
@@ -47,15 +48,16 @@ final class FlushFile {
   }
 
   static byte[] encode(long openSince) {
-    return ByteBuffer.allocate(BYTES).put(VERSION).putLong(openSince).array();
+    return new FieldWriter().u8(VERSION).i64(openSince).done();
   }
 
   static long decode(byte[] bytes) {
-    if (bytes.length != BYTES || bytes[0] != VERSION) {
+    FieldReader in = new FieldReader(bytes);
+if (bytes.length != BYTES || in.u8() != VERSION) {
       LOG.warn("the file FLUSH is corrupt, so this node cannot finish an interrupted flush");
       return 0;
     }
-    return ByteBuffer.wrap(bytes).getLong(1);
+    return in.i64();
   }
 
   /** The time in the file; 0 for none. */

@@ -1,10 +1,11 @@
 package dev.rondo.cluster.forward;
 
+import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.ForwardMessages.ForwardReply;
 import dev.rondo.cluster.transport.Message.Status;
-import java.nio.ByteBuffer;
 
 /** The failure of a forwarded request on the wire: its kind is the status of the reply. */
 final class Refusals {
@@ -16,7 +17,7 @@ final class Refusals {
       return new ForwardReply(
           id,
           Status.NOT_MINE,
-          ByteBuffer.allocate(Long.BYTES).putLong(moved.coordinator().actor()).array());
+          new FieldWriter().i64(moved.coordinator().actor()).done());
     }
     if (!(cause instanceof ClusterException known)) {
       return ForwardReply.refusal(id, Status.FAILED, "");
@@ -34,7 +35,7 @@ final class Refusals {
   /** The failure in a reply that is not OK. */
   static ClusterException decode(NodeId from, ForwardReply reply) {
     if (reply.status() == Status.NOT_MINE && reply.reply().length == Long.BYTES) {
-      return new MovedException(new NodeId(ByteBuffer.wrap(reply.reply()).getLong()));
+      return new MovedException(new NodeId(new FieldReader(reply.reply()).i64()));
     }
     String reason = reply.reason();
     return switch (reply.status()) {

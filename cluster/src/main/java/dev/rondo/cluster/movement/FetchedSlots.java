@@ -1,8 +1,9 @@
 package dev.rondo.cluster.movement;
 
+import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.cluster.ring.SlotRun;
 import dev.rondo.storage.key.Slots;
-import java.nio.ByteBuffer;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
@@ -30,29 +31,27 @@ record FetchedSlots(long epoch, BitSet slots, BodyFetch.Place bodies) {
     if (saved == null || saved.length < HEAD_BYTES) {
       return none(epoch);
     }
-    ByteBuffer in = ByteBuffer.wrap(saved);
-    byte version = in.get();
+    FieldReader in = new FieldReader(saved);
+    int version = in.u8();
     boolean hasPlace = version == WITH_PLACE && saved.length >= HEAD_BYTES + PLACE_BYTES;
-    if (in.getLong() != epoch || !(hasPlace || version == WITHOUT_PLACE)) {
+    if (in.i64() != epoch || !(hasPlace || version == WITHOUT_PLACE)) {
       return none(epoch);
     }
     BodyFetch.Place place =
         hasPlace
-            ? new BodyFetch.Place(in.getLong(), in.getLong(), in.getLong())
+            ? new BodyFetch.Place(in.i64(), in.i64(), in.i64())
             : BodyFetch.Place.START;
-    BitSet slots = BitSet.valueOf(in);
+    BitSet slots = BitSet.valueOf(in.rest());
     return slots.length() > Slots.COUNT ? none(epoch) : new FetchedSlots(epoch, slots, place);
   }
 
   byte[] toBytes() {
-    byte[] bits = slots.toByteArray();
     boolean hasPlace = !bodies.equals(BodyFetch.Place.START);
-    ByteBuffer out = ByteBuffer.allocate(HEAD_BYTES + (hasPlace ? PLACE_BYTES : 0) + bits.length);
-    out.put(hasPlace ? WITH_PLACE : WITHOUT_PLACE).putLong(epoch);
+    FieldWriter out = new FieldWriter().u8(hasPlace ? WITH_PLACE : WITHOUT_PLACE).i64(epoch);
     if (hasPlace) {
-      out.putLong(bodies.cursor()).putLong(bodies.bytesRead()).putLong(bodies.bytesInAll());
+      out.i64(bodies.cursor()).i64(bodies.bytesRead()).i64(bodies.bytesInAll());
     }
-    return out.put(bits).array();
+    return out.raw(slots.toByteArray()).done();
   }
 
   boolean contains(SlotRun run) {

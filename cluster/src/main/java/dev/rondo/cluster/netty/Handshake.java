@@ -3,10 +3,10 @@ package dev.rondo.cluster.netty;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.cluster.netty.PeerAdmission.Demand;
 import dev.rondo.cluster.netty.Refusal.Reason;
 import dev.rondo.cluster.transport.ConnectionClass;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -226,9 +226,9 @@ final class Handshake {
   }
 
   private static byte[] prove(List<ClusterSecret> secrets, byte[]... parts) {
-    ByteBuffer proofs = ByteBuffer.allocate(PROOF_BYTES * Math.min(secrets.size(), MAX_PROOFS));
-    secrets.stream().limit(MAX_PROOFS).forEach(each -> proofs.put(each.sign(parts)));
-    return proofs.array();
+    FieldWriter proofs = new FieldWriter();
+    secrets.stream().limit(MAX_PROOFS).forEach(each -> proofs.raw(each.sign(parts)));
+    return proofs.done();
   }
 
   /** Returns the first secret that one of the proofs was made with, or null. */
@@ -290,7 +290,7 @@ final class Handshake {
     byte[] text = refusal.text().getBytes(US_ASCII);
     return new Packet(
         Packet.REFUSED,
-        ByteBuffer.allocate(1 + text.length).put((byte) refusal.reason().code()).put(text).array());
+        new FieldWriter().u8(refusal.reason().code()).raw(text).done());
   }
 
   private static Refusal readRefusal(byte[] body) {

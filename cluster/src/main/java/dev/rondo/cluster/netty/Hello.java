@@ -2,11 +2,11 @@ package dev.rondo.cluster.netty;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.NodeAddress;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
@@ -32,12 +32,9 @@ record Hello(
   byte[] encode() {
     byte[] name = clusterName.getBytes(UTF_8);
     byte[] host = address.host().getBytes(UTF_8);
-    ByteBuffer out = ByteBuffer.allocate(47 + name.length + host.length);
-    out.put((byte) minVersion).put((byte) maxVersion).putLong(node.actor());
-    out.put((byte) CLASSES.indexOf(connectionClass)).put(nonce);
-    out.put((byte) name.length).put(name);
-    out.put((byte) host.length).put(host);
-    return out.putShort((short) address.port()).array();
+    FieldWriter out = new FieldWriter().u8(minVersion).u8(maxVersion).i64(node.actor());
+out.u8(CLASSES.indexOf(connectionClass)).raw(nonce).u8(name.length).raw(name);
+return out.u8(host.length).raw(host).u16(address.port()).done();
   }
 
   /**
@@ -46,33 +43,11 @@ record Hello(
    * @throws IllegalArgumentException when it is malformed
    */
   static Hello decode(byte[] bytes) {
-    ByteBuffer in = ByteBuffer.wrap(bytes);
-    try {
-      int minVersion = in.get() & 0xFF;
-      int maxVersion = in.get() & 0xFF;
-      NodeId node = new NodeId(in.getLong());
-      ConnectionClass connectionClass = connectionClass(in.get());
-      byte[] nonce = new byte[NONCE_BYTES];
-      in.get(nonce);
-      String name = text(in);
-      String host = text(in);
-      NodeAddress address = new NodeAddress(host, in.getShort() & 0xFFFF);
-      return new Hello(minVersion, maxVersion, node, connectionClass, nonce, name, address);
-    } catch (BufferUnderflowException e) {
-      throw new IllegalArgumentException("a hello is cut short", e);
-    }
-  }
+    FieldReader in = new FieldReader(bytes);
+return new Hello(in.u8(), in.u8(), new NodeId(in.i64()), in.oneOf(CLASSES), in.raw(NONCE_BYTES), text(in), new NodeAddress(text(in), in.u16()));
+}
 
-  private static String text(ByteBuffer in) {
-    byte[] bytes = new byte[in.get() & 0xFF];
-    in.get(bytes);
-    return new String(bytes, UTF_8);
-  }
-
-  private static ConnectionClass connectionClass(int number) {
-    if (number < 0 || number >= CLASSES.size()) {
-      throw new IllegalArgumentException("unknown connection class " + number);
-    }
-    return CLASSES.get(number);
+private static String text(FieldReader in) {
+return new String(in.raw(in.u8()), UTF_8);
   }
 }

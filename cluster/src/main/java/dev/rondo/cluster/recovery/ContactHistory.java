@@ -1,9 +1,9 @@
 package dev.rondo.cluster.recovery;
 
+import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.NodeAddress;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Map;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ContactHistory {
   private static final int VERSION = 1;
-  private static final int ROW_BYTES = 3 * Long.BYTES + 1;
+  
 
   /** Twice the largest cluster; beyond it, the rows of former members are removed. */
   private static final int MAX_ROWS = 2000;
@@ -55,22 +55,17 @@ final class ContactHistory {
   byte[] encode() {
     byte[] where =
         address == null ? new byte[0] : address.toString().getBytes(StandardCharsets.UTF_8);
-    ByteBuffer out = ByteBuffer.allocate(8 + where.length + rows.size() * ROW_BYTES);
-    out.put((byte) VERSION).put(flag(wentBack));
-    out.putShort((short) where.length).put(where);
+    FieldWriter out = new FieldWriter().u8(VERSION).flag(wentBack).u16(where.length).raw(where);
     rows.forEach(
         (id, row) ->
-            out.putLong(id.actor()).putLong(row.told).putLong(row.heard).put(flag(row.isUnmerged)));
-    return out.putInt(checksum(out.array())).array();
+            out.i64(id.actor()).i64(row.told).i64(row.heard).flag(row.isUnmerged));
+    byte[] fields = out.done();
+return new FieldWriter().raw(fields).i32(checksum(fields)).done();
   }
 
-  private static byte flag(boolean isSet) {
-    return (byte) (isSet ? 1 : 0);
-  }
-
-  private static int checksum(byte[] file) {
+  private static int checksum(byte[] fields) {
     CRC32C crc = new CRC32C();
-    crc.update(file, 0, file.length - Integer.BYTES);
+    crc.update(fields);
     return (int) crc.getValue();
   }
 
@@ -78,27 +73,24 @@ final class ContactHistory {
    * @throws IllegalArgumentException if the bytes are damaged, or of an unknown version
    */
   static ContactHistory decode(byte[] file) {
-    int end = file.length - Integer.BYTES;
-    if (end <= 0 || ByteBuffer.wrap(file).getInt(end) != checksum(file) || file[0] != VERSION) {
-      throw new IllegalArgumentException("a wrong checksum or version");
-    }
-    ByteBuffer in = ByteBuffer.wrap(file, 1, end - 1);
+    FieldReader whole = new FieldReader(file);
+byte[] fields = whole.raw(file.length - Integer.BYTES);
+if (whole.i32() != checksum(fields)) {
+throw new IllegalArgumentException("a wrong checksum");
+}
+FieldReader in = new FieldReader(fields);
+in.expectVersion(VERSION);
     ContactHistory history = new ContactHistory();
-    try {
-      history.wentBack = in.get() != 0;
-      byte[] where = new byte[Short.toUnsignedInt(in.getShort())];
-      in.get(where);
+    history.wentBack = in.flag();
+      byte[] where = in.raw(in.u16());
       history.address =
           where.length == 0 ? null : NodeAddress.parse(new String(where, StandardCharsets.UTF_8));
-      while (in.hasRemaining()) {
-        Row row = history.of(new NodeId(in.getLong()));
-        row.told = in.getLong();
-        row.heard = in.getLong();
-        row.isUnmerged = in.get() != 0;
+      while (in.remaining() > 0) {
+        Row row = history.of(new NodeId(in.i64()));
+        row.told = in.i64();
+        row.heard = in.i64();
+        row.isUnmerged = in.flag();
       }
-    } catch (BufferUnderflowException tooShort) {
-      throw new IllegalArgumentException("it is cut short", tooShort);
-    }
     return history;
   }
 }

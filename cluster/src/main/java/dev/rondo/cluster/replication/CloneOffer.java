@@ -1,5 +1,7 @@
 package dev.rondo.cluster.replication;
 
+import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.cluster.replica.Merges;
 import dev.rondo.cluster.replica.RangeSource;
 import dev.rondo.cluster.replica.Replica;
@@ -8,8 +10,6 @@ import dev.rondo.storage.entry.ElementRange;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.key.Key;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,12 +26,7 @@ public record CloneOffer(long number, Entry version) {
   private static final int HEADER_BYTES = 1 + Long.BYTES;
 
   public byte[] encode() {
-    byte[] offer = OfferCodec.encode(version);
-    return ByteBuffer.allocate(HEADER_BYTES + offer.length)
-        .put(TAG)
-        .putLong(number)
-        .put(offer)
-        .array();
+    return new FieldWriter().u8(TAG).i64(number).raw(OfferCodec.encode(version)).done();
   }
 
   /**
@@ -43,9 +38,9 @@ public record CloneOffer(long number, Entry version) {
     if (row.length <= HEADER_BYTES || row[0] != TAG) {
       return null;
     }
-    return new CloneOffer(
-        ByteBuffer.wrap(row).getLong(1),
-        OfferCodec.decodeRowOrOffer(Arrays.copyOfRange(row, HEADER_BYTES, row.length)));
+    FieldReader in = new FieldReader(row);
+var unusedTag = in.u8();
+return new CloneOffer(in.i64(), OfferCodec.decodeRowOrOffer(in.rest()));
   }
 
   /**

@@ -1,14 +1,14 @@
 package dev.rondo.cluster.ring;
 
-import java.nio.ByteBuffer;
+import dev.rondo.cluster.transport.FieldReader;
 
-/** Reads the bits of a {@link BitWriter}. Throws BufferUnderflowException after the end. */
+/** Reads the bits of a {@link BitWriter}. Throws MalformedMessageException after the end. */
 final class BitReader {
-  private final ByteBuffer bytes;
+  private final FieldReader bytes;
   private int current;
   private int left;
 
-  BitReader(ByteBuffer bytes) {
+  BitReader(FieldReader bytes) {
     this.bytes = bytes;
   }
 
@@ -16,7 +16,7 @@ final class BitReader {
     int value = 0;
     for (int i = 0; i < bits; i++) {
       if (left == 0) {
-        current = bytes.get();
+        current = bytes.u8();
         left = Byte.SIZE;
       }
       value = value << 1 | (current >>> --left & 1);
@@ -42,6 +42,6 @@ final class BitReader {
 
   /** Whether only the zeros are left that fill the last byte. */
   boolean atEnd() {
-    return !bytes.hasRemaining() && (current & ((1 << left) - 1)) == 0;
+    return bytes.remaining() == 0 && (current & ((1 << left) - 1)) == 0;
   }
 }

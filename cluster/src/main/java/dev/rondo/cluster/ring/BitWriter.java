@@ -1,10 +1,10 @@
 package dev.rondo.cluster.ring;
 
-import java.io.ByteArrayOutputStream;
+import dev.rondo.cluster.transport.FieldWriter;
 
 /** Writes numbers as bits, the highest bit first; the last byte is filled with zeros. */
 final class BitWriter {
-  private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+  private final FieldWriter bytes = new FieldWriter();
   private int current;
   private int used;
 
@@ -29,7 +29,7 @@ final class BitWriter {
   }
 
   private void flush() {
-    bytes.write(current);
+    bytes.u8(current);
     current = 0;
     used = 0;
   }
@@ -38,6 +38,6 @@ final class BitWriter {
     if (used > 0) {
       write(0, Byte.SIZE - used);
     }
-    return bytes.toByteArray();
+    return bytes.done();
   }
 }

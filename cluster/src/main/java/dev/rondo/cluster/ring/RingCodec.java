@@ -1,13 +1,11 @@
 package dev.rondo.cluster.ring;
 
+import dev.rondo.cluster.transport.MalformedMessageException;
+import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.key.Slots;
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -44,63 +42,55 @@ public final class RingCodec {
 
   /** Encodes a ring; equal rings have equal bytes. */
   public static byte[] encode(Ring ring) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (DataOutputStream out = new DataOutputStream(bytes)) {
+    FieldWriter out = new FieldWriter();
       byte format = format(ring);
       ClusterIdentity identity = ring.identity();
-      out.writeByte(format);
-      out.writeLong(ring.epoch());
-      out.writeLong(ring.proposer().actor());
-      out.writeLong(identity.founder().actor());
+      out.u8(format);
+      out.i64(ring.epoch());
+      out.i64(ring.proposer().actor());
+      out.i64(identity.founder().actor());
       if (format == WITH_IDENTITY) {
-        out.writeByte(identity.version());
-        out.writeLong(identity.bootstrapMillis());
-        out.writeByte(
+        out.u8(identity.version());
+        out.i64(identity.bootstrapMillis());
+        out.u8(
             (ring.keepsTogether() ? TOGETHER : 0)
                 | (identity.isProvisional() ? PROVISIONAL : 0)
                 | (identity.substitutions().isEmpty() ? 0 : SUBSTITUTED));
         write(identity.substitutions(), out);
       } else if (format >= NAMED) {
-        out.writeInt(identity.leaseName());
+        out.i32(identity.leaseName());
       }
-      out.writeByte(ring.replicas());
+      out.u8(ring.replicas());
       Map<String, Integer> names = names(ring);
-      out.writeShort(names.size());
+      out.u16(names.size());
       for (String name : names.keySet()) {
         byte[] utf8 = name.getBytes(StandardCharsets.UTF_8);
-        out.writeByte(utf8.length);
-        out.write(utf8);
+        out.u8(utf8.length).raw(utf8);
       }
-      out.writeShort(ring.nodes().size());
+      out.u16(ring.nodes().size());
       for (RingNode node : ring.nodes()) {
-        out.writeLong(node.id().actor());
-        out.writeShort(node.weight());
-        out.writeShort(names.getOrDefault(node.rack(), 0));
-        out.writeShort(names.getOrDefault(node.dataCentre(), 0));
+        out.i64(node.id().actor());
+        out.u16(node.weight());
+        out.u16(names.getOrDefault(node.rack(), 0));
+        out.u16(names.getOrDefault(node.dataCentre(), 0));
       }
-      out.write(runs(ring));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e); // writing to memory does not fail
-    }
-    return bytes.toByteArray();
+      return out.raw(runs(ring)).done();
   }
 
-  private static void write(List<Substitution> substitutions, DataOutputStream out)
-      throws IOException {
+  private static void write(List<Substitution> substitutions, FieldWriter out)
+       {
     if (!substitutions.isEmpty()) {
-      out.writeByte(substitutions.size());
+      out.u8(substitutions.size());
     }
     for (Substitution each : substitutions) {
-      out.writeLong(each.epoch());
-      out.writeLong(each.lost().actor());
-      out.writeLong(each.fresh().actor());
+      out.i64(each.epoch()).i64(each.lost().actor()).i64(each.fresh().actor());
     }
   }
 
-  private static List<Substitution> substitutions(ByteBuffer in) {
+  private static List<Substitution> substitutions(FieldReader in) {
     List<Substitution> all = new ArrayList<>();
-    for (int left = Byte.toUnsignedInt(in.get()); left > 0; left--) {
-      all.add(new Substitution(in.getLong(), new NodeId(in.getLong()), new NodeId(in.getLong())));
+    for (int left = in.u8(); left > 0; left--) {
+      all.add(new Substitution(in.i64(), new NodeId(in.i64()), new NodeId(in.i64())));
     }
     return all;
   }
@@ -152,28 +142,28 @@ public final class RingCodec {
   public static Ring decode(byte[] bytes) {
     require(bytes.length <= MAX_BYTES, "ring is larger than " + MAX_BYTES + " bytes");
     try {
-      return decode(ByteBuffer.wrap(bytes));
-    } catch (BufferUnderflowException e) {
+      return decode(new FieldReader(bytes));
+    } catch (MalformedMessageException e) {
       throw new IllegalArgumentException("ring is cut short", e);
     } catch (CharacterCodingException e) {
       throw new IllegalArgumentException("ring has a malformed name", e);
     }
   }
 
-  private static Ring decode(ByteBuffer in) throws CharacterCodingException {
-    byte format = in.get();
+  private static Ring decode(FieldReader in) throws CharacterCodingException {
+    int format = in.u8();
     require(
         format == WITHOUT_FOUNDER || (format >= OLDEST && format <= WITH_IDENTITY),
         "ring has unknown version " + format);
-    long epoch = in.getLong();
-    NodeId proposer = new NodeId(in.getLong());
-    NodeId founder = format == WITHOUT_FOUNDER ? proposer : new NodeId(in.getLong());
+    long epoch = in.i64();
+    NodeId proposer = new NodeId(in.i64());
+    NodeId founder = format == WITHOUT_FOUNDER ? proposer : new NodeId(in.i64());
     ClusterIdentity identity = ClusterIdentity.of(founder, ClusterVersion.OLDEST);
     boolean keepsTogether = format == OLDEST_TOGETHER || format == NAMED_TOGETHER;
     if (format == WITH_IDENTITY) {
-      int version = Byte.toUnsignedInt(in.get());
-      long bootstrapMillis = in.getLong();
-      int flags = Byte.toUnsignedInt(in.get());
+      int version = in.u8();
+      long bootstrapMillis = in.i64();
+      int flags = in.u8();
       require(version >= ClusterIdentity.COMPLETE_SINCE, "ring's cluster version is too low");
       require(flags <= (TOGETHER | PROVISIONAL | SUBSTITUTED), "ring has unknown flags");
       identity =
@@ -185,47 +175,39 @@ public final class RingCodec {
               (flags & SUBSTITUTED) == 0 ? List.of() : substitutions(in));
       keepsTogether = (flags & TOGETHER) != 0;
     } else if (format >= NAMED) {
-      require(in.getInt() == identity.leaseName(), "ring's lease name is not its founder's");
+      require(in.i32() == identity.leaseName(), "ring's lease name is not its founder's");
       identity = identity.upgradedTo(NAMED_VERSION);
     }
-    int replicas = Byte.toUnsignedInt(in.get());
+    int replicas = in.u8();
     List<String> names = new ArrayList<>();
-    int nameCount = Short.toUnsignedInt(in.getShort());
+    int nameCount = in.u16();
     require(nameCount <= 2 * Ring.MAX_NODES, "ring has too many names");
     for (int i = 0; i < nameCount; i++) {
-      byte length = in.get();
-      ByteBuffer name = slice(in, Byte.toUnsignedInt(length));
+      ByteBuffer name = ByteBuffer.wrap(in.raw(in.u8()));
       names.add(StandardCharsets.UTF_8.newDecoder().decode(name).toString());
     }
-    int nodeCount = Short.toUnsignedInt(in.getShort());
+    int nodeCount = in.u16();
     require(nodeCount >= 1 && nodeCount <= Ring.MAX_NODES, "ring has too many nodes, or none");
     List<RingNode> nodes = new ArrayList<>();
     for (int i = 0; i < nodeCount; i++) {
-      NodeId id = new NodeId(in.getLong());
+      NodeId id = new NodeId(in.i64());
       require(i == 0 || nodes.get(i - 1).id().compareTo(id) < 0, "ring's nodes are not in order");
-      int weight = Short.toUnsignedInt(in.getShort());
+      int weight = in.u16();
       nodes.add(new RingNode(id, weight, name(in, names), name(in, names)));
     }
     int[] owners = owners(in, nodeCount);
     return new Ring(epoch, proposer, identity, replicas, keepsTogether, nodes, owners);
   }
 
-  private static ByteBuffer slice(ByteBuffer in, int length) {
-    if (length > in.remaining()) {
-      throw new BufferUnderflowException();
-    }
-    ByteBuffer slice = in.slice(in.position(), length);
-    in.position(in.position() + length);
-    return slice;
-  }
+  
 
-  private static String name(ByteBuffer in, List<String> names) {
-    int place = Short.toUnsignedInt(in.getShort());
+  private static String name(FieldReader in, List<String> names) {
+    int place = in.u16();
     require(place < names.size(), "ring is missing a name");
     return names.get(place);
   }
 
-  private static int[] owners(ByteBuffer in, int nodeCount) {
+  private static int[] owners(FieldReader in, int nodeCount) {
     BitReader bits = new BitReader(in);
     int ownerBits = ownerBits(nodeCount);
     int[] owners = new int[Slots.COUNT];

@@ -1,9 +1,9 @@
 package dev.rondo.cluster.ring;
 
+import dev.rondo.cluster.transport.MalformedMessageException;
+import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.cluster.NodeId;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -22,14 +22,10 @@ public final class TopologyCodec {
     if (plan == null) {
       return ring;
     }
-    byte[] other = RingCodec.encode(plan.other());
-    int gone = plan.gone().size();
-    ByteBuffer bytes = ByteBuffer.allocate(5 + 8 * gone + 4 + ring.length + other.length);
-    bytes.put(WITH_PLAN).put((byte) number(plan.kind())).put((byte) number(plan.phase()));
-    bytes.putShort((short) gone);
-    plan.gone().forEach(node -> bytes.putLong(node.actor()));
-    bytes.putInt(ring.length).put(ring).put(other);
-    return bytes.array();
+    FieldWriter out = new FieldWriter().u8(WITH_PLAN);
+out.u8(number(plan.kind())).u8(number(plan.phase())).u16(plan.gone().size());
+plan.gone().forEach(node -> out.i64(node.actor()));
+return out.i32(ring.length).raw(ring).raw(RingCodec.encode(plan.other())).done();
   }
 
   /**
@@ -43,21 +39,19 @@ public final class TopologyCodec {
     }
     require(bytes.length <= 2 * RingCodec.MAX_BYTES, "topology is too large");
     try {
-      return decodePlanned(ByteBuffer.wrap(bytes, 1, bytes.length - 1));
-    } catch (BufferUnderflowException e) {
+      return decodePlanned(new FieldReader(bytes));
+    } catch (MalformedMessageException e) {
       throw new IllegalArgumentException("topology is cut short", e);
     }
   }
 
-  private static Topology decodePlanned(ByteBuffer in) {
-    Plan.Kind kind = kind(in.get());
-    Plan.Phase phase = phase(in.get());
-    List<NodeId> gone = new ArrayList<>();
-    for (int left = Short.toUnsignedInt(in.getShort()); left > 0; left--) {
-      gone.add(new NodeId(in.getLong()));
-    }
-    Ring ring = RingCodec.decode(slice(in, in.getInt()));
-    Ring other = RingCodec.decode(slice(in, in.remaining()));
+  private static Topology decodePlanned(FieldReader in) {
+    in.expectVersion(WITH_PLAN);
+Plan.Kind kind = kind(in.u8());
+    Plan.Phase phase = phase(in.u8());
+    List<NodeId> gone = in.shortList(Long.BYTES, () -> new NodeId(in.i64()));
+    Ring ring = RingCodec.decode(in.raw(in.i32()));
+    Ring other = RingCodec.decode(in.rest());
     require(
         ring.epoch() == other.epoch() && ring.proposer().equals(other.proposer()),
         "rings of a topology differ in their epoch");
@@ -66,12 +60,7 @@ public final class TopologyCodec {
     return new Topology(ring, new Plan(kind, phase, other, gone));
   }
 
-  private static byte[] slice(ByteBuffer in, int length) {
-    require(length >= 0 && length <= in.remaining(), "topology is missing a ring");
-    byte[] slice = new byte[length];
-    in.get(slice);
-    return slice;
-  }
+  
 
   private static int number(Plan.Kind kind) {
     return switch (kind) {
@@ -83,7 +72,7 @@ public final class TopologyCodec {
     };
   }
 
-  private static Plan.Kind kind(byte number) {
+  private static Plan.Kind kind(int number) {
     for (Plan.Kind kind : Plan.Kind.values()) {
       if (number(kind) == number) {
         return kind;
@@ -100,7 +89,7 @@ public final class TopologyCodec {
     };
   }
 
-  private static Plan.Phase phase(byte number) {
+  private static Plan.Phase phase(int number) {
     for (Plan.Phase phase : Plan.Phase.values()) {
       if (number(phase) == number) {
         return phase;

@@ -38,7 +38,7 @@
  * <p>The package may use {@link dev.rondo.cluster.NodeId} and {@link dev.rondo.storage.key.Slots},
  * and nothing else of this project.
  *
- * <p>In this module it may use no other sub-package.
+ * <p>In this module it may use {@code transport}, for the fields of its codecs.
  */
 @NullMarked
 package dev.rondo.cluster.ring;

@@ -1,12 +1,13 @@
 package dev.rondo.cluster.ringchange;
 
+import java.util.Arrays;
+import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.VectorClock;
-import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -67,16 +68,11 @@ record FormerSlots(BitSet slots, boolean wasSingle) {
     if (saved.length < HEAD_BYTES || saved[0] != VERSION) {
       throw new IllegalArgumentException("the file MERGE is corrupt, or has an unknown version");
     }
-    BitSet slots = BitSet.valueOf(ByteBuffer.wrap(saved, HEAD_BYTES, saved.length - HEAD_BYTES));
+    BitSet slots = BitSet.valueOf(Arrays.copyOfRange(saved, HEAD_BYTES, saved.length));
     return new FormerSlots(slots, saved[1] != 0);
   }
 
   byte[] encode() {
-    byte[] bits = slots.toByteArray();
-    return ByteBuffer.allocate(HEAD_BYTES + bits.length)
-        .put(VERSION)
-        .put((byte) (wasSingle ? 1 : 0))
-        .put(bits)
-        .array();
+    return new FieldWriter().u8(VERSION).flag(wasSingle).raw(slots.toByteArray()).done();
   }
 }

@@ -1,6 +1,7 @@
 package dev.rondo.cluster.time;
 
-import java.nio.ByteBuffer;
+import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.transport.FieldReader;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,20 +22,18 @@ record TimeBound(long millis, boolean isAhead) {
   }
 
   byte[] encode() {
-    return ByteBuffer.allocate(BYTES)
-        .put(VERSION)
-        .put((byte) (isAhead ? 1 : 0))
-        .putLong(millis)
-        .array();
+    return new FieldWriter().u8(VERSION).flag(isAhead).i64(millis).done();
   }
 
   /** Returns null if the bytes are no bound. */
   static @Nullable TimeBound decode(byte[] bytes) {
-    if (bytes.length != BYTES || bytes[0] != VERSION) {
+    FieldReader in = new FieldReader(bytes);
+if (bytes.length != BYTES || in.u8() != VERSION) {
       return null;
     }
-    long millis = ByteBuffer.wrap(bytes).getLong(2);
+    boolean isAhead = in.u8() != 0;
+long millis = in.i64();
     // the range of the times in messages
-    return millis >>> 43 == 0 ? new TimeBound(millis, bytes[1] != 0) : null;
+    return millis >>> 43 == 0 ? new TimeBound(millis, isAhead) : null;
   }
 }

@@ -88,6 +88,11 @@ public class FieldReader {
     return Arrays.copyOfRange(bytes, at - length, at);
   }
 
+  /** Reads all remaining bytes. */
+  public byte[] rest() {
+    return raw(remaining());
+  }
+
   /** Passes over bytes with a length prefix. */
   public void skipBytes() {
     int length = varint(Integer.MAX_VALUE);
@@ -157,7 +162,7 @@ public class FieldReader {
   }
 
   private void require(int more) {
-    if (bytes.length - at < more) {
+    if (more < 0 || bytes.length - at < more) {
       throw new MalformedMessageException("ends early");
     }
   }

@@ -1,7 +1,6 @@
 package dev.rondo.cluster.transport;
 
 import dev.rondo.storage.key.Key;
-import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 
@@ -21,17 +20,8 @@ public record KeyedRow(Key key, byte[] bytes) {
   }
 
   public void writeTo(ByteBuffer out) {
-    writeHead(out).put(bytes);
-  }
-
-  public void writeTo(ByteArrayOutputStream out) {
-    out.writeBytes(writeHead(ByteBuffer.allocate(HEAD_BYTES + key.bytes().length)).array());
-    out.writeBytes(bytes);
-  }
-
-  private ByteBuffer writeHead(ByteBuffer out) {
     byte[] name = key.bytes();
-    return out.put((byte) key.database()).putInt(name.length).put(name).putInt(bytes.length);
+    out.put((byte) key.database()).putInt(name.length).put(name).putInt(bytes.length).put(bytes);
   }
 
   /**

@@ -76,7 +76,7 @@ final class MessageReader extends FieldReader {
 
   /** A key is the rest of the head. */
   Key key() {
-    return new Key(u8(), raw(remaining()));
+    return new Key(u8(), rest());
   }
 
   /** Reads a count of at least one, and so many items. */

@@ -6,7 +6,6 @@ import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingCodec;
 import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.cluster.transport.FieldWriter;
-import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.store.Retention;
 import dev.rondo.storage.store.Store;
@@ -74,7 +73,7 @@ public final class FlushRings {
       FieldReader in = new FieldReader(saved);
       in.expectVersion(VERSION);
       return in.list(1, MAX_RINGS, () -> RingCodec.decode(in.bytes(saved.length)));
-    } catch (MalformedMessageException | IllegalArgumentException e) {
+    } catch ( IllegalArgumentException e) {
       LOG.warn("the file FLUSH_RINGS is corrupt, so an undo may need --force: {}", e.getMessage());
       return List.of();
     }

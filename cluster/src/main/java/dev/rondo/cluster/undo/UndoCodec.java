@@ -77,7 +77,7 @@ final class UndoCodec {
   }
 
   private static FieldWriter write(FlushedKey name, FieldWriter out) {
-    return out.i64(name.time()).u8(name.key().database()).bytes(name.key().bytes());
+    return out.i64(name.time()).key(name.key());
   }
 
   private static FlushedKey key(FieldReader in) {

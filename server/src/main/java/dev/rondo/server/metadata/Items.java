@@ -1,7 +1,8 @@
 package dev.rondo.server.metadata;
 
+import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.storage.bytes.SplitMix;
-import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -121,9 +122,9 @@ public final class Items {
 
   /** Eight bytes for each namespace, which are equal if the namespaces are. */
   public byte[] digest() {
-    ByteBuffer digest = ByteBuffer.allocate(Long.BYTES * Namespace.values().length);
-    Stream.of(Namespace.values()).forEach(namespace -> digest.putLong(hash(namespace)));
-    return digest.array();
+    FieldWriter digest = new FieldWriter();
+    Stream.of(Namespace.values()).forEach(namespace -> digest.i64(hash(namespace)));
+    return digest.done();
   }
 
   /** A key and a stamp identify a value, so large values need no hashing. */
@@ -139,10 +140,10 @@ public final class Items {
 
   /** Returns the namespaces that a {@link #digest} covers, and in which it differs. */
   public Items differingFrom(byte[] digest) {
-    ByteBuffer theirs = ByteBuffer.wrap(digest);
+    FieldReader theirs = new FieldReader(digest);
     Set<Namespace> differing = EnumSet.noneOf(Namespace.class);
     for (Namespace namespace : Namespace.values()) {
-      if (theirs.remaining() >= Long.BYTES && theirs.getLong() != hash(namespace)) {
+      if (theirs.remaining() >= Long.BYTES && theirs.i64() != hash(namespace)) {
         differing.add(namespace);
       }
     }

@@ -3,9 +3,9 @@ package dev.rondo.server.metadata;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.server.json.Json;
 import dev.rondo.server.json.JsonReader;
-import java.nio.ByteBuffer;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
@@ -29,53 +29,59 @@ public enum LegacyFormat {
   /** Throws an {@link IllegalArgumentException} if the bytes are malformed. */
   public Items decode(byte[] bytes) {
     return switch (this) {
-      case USERS -> Fields.decode(bytes, LegacyFormat::readUsers);
-      case FUNCTIONS -> Fields.decode(bytes, LegacyFormat::readFunctions);
+      case USERS -> decodeUsers(bytes);
+      case FUNCTIONS -> decodeFunctions(bytes);
       case LOGBOOK -> decodeLogbook(bytes);
     };
   }
 
-  private static Items readUsers(ByteBuffer in) {
-    Fields.requireVersion(in.get(), VERSION);
+  private static Items decodeUsers(byte[] bytes) {
+FieldReader in = new FieldReader(bytes);
+    in.expectVersion(VERSION);
     Map<String, Item> users = new HashMap<>();
-    for (int left = in.getInt(); left > 0; left--) {
+    for (int left = in.i32(); left > 0; left--) {
       users.put(
-          Fields.text(in, ISO_8859_1),
-          Item.of(Fields.stamp(in), Fields.optionalText(in, ISO_8859_1)));
+          TextField.read(in, ISO_8859_1),
+          Item.of(new Stamp(in.i64(), in.i64()), TextField.readOptional(in, ISO_8859_1)));
     }
-    return Items.EMPTY.merge(Namespace.USERS, users);
+    in.end();
+return Items.EMPTY.merge(Namespace.USERS, users);
   }
 
-  private static Items readFunctions(ByteBuffer in) {
-    Fields.requireVersion(in.get(), VERSION);
+  private static Items decodeFunctions(byte[] bytes) {
+FieldReader in = new FieldReader(bytes);
+    in.expectVersion(VERSION);
     Map<String, Item> libraries = new HashMap<>();
-    Stamp flushed = Fields.stamp(in);
+    Stamp flushed = new Stamp(in.i64(), in.i64());
     if (flushed.isAfter(Stamp.NEVER)) {
       libraries.put(Namespace.FLUSH_KEY, Item.of(flushed, null));
     }
-    for (int left = in.getInt(); left > 0; left--) {
+    for (int left = in.i32(); left > 0; left--) {
       libraries.put(
-          Fields.text(in, ISO_8859_1),
-          Item.of(Fields.stamp(in), in.get() == 0 ? null : readLibrary(in)));
+          TextField.read(in, ISO_8859_1),
+          Item.of(new Stamp(in.i64(), in.i64()), in.u8() == 0 ? null : readLibrary(in, bytes)));
     }
-    return Items.EMPTY.merge(Namespace.FUNCTIONS, libraries);
+    in.end();
+return Items.EMPTY.merge(Namespace.FUNCTIONS, libraries);
   }
 
   /** A library has no length, so its fields are skipped to find its end. */
-  private static String readLibrary(ByteBuffer in) {
-    ByteBuffer end = in.duplicate();
-    Fields.text(end, ISO_8859_1);
-    for (int functions = end.getInt(); functions > 0; functions--) {
-      Fields.text(end, ISO_8859_1);
-      Fields.optionalText(end, ISO_8859_1);
-      end.get();
-    }
-    return Fields.text(in, end.position() - in.position(), ISO_8859_1);
+  private static String readLibrary(FieldReader in, byte[] bytes) {
+int before = in.remaining();
+TextField.read(in, ISO_8859_1);
+for (int functions = in.i32(); functions > 0; functions--) {
+TextField.read(in, ISO_8859_1);
+TextField.readOptional(in, ISO_8859_1);
+in.u8();
+}
+return new String(bytes, bytes.length - before, before - in.remaining(), ISO_8859_1);
   }
 
   private static Items decodeLogbook(byte[] bytes) {
     Sections read = JsonReader.read(new String(bytes, UTF_8), Sections.class);
-    Fields.requireVersion(read.version(), VERSION);
+    if (read.version() != VERSION) {
+throw new IllegalArgumentException("unknown version " + read.version());
+}
     Items items = Items.EMPTY;
     for (Namespace section : SECTIONS) {
       items = items.merge(section, read.sections().getOrDefault(Json.name(section), Map.of()));

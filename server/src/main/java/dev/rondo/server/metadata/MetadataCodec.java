@@ -2,7 +2,8 @@ package dev.rondo.server.metadata;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.nio.ByteBuffer;
+import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.transport.FieldReader;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,48 +17,40 @@ public final class MetadataCodec {
 
   public static byte[] encode(Items items) {
     List<Namespace> used = NAMESPACES.stream().filter(each -> !items.in(each).isEmpty()).toList();
-    return Fields.encode(
-        out -> {
-          out.writeByte(VERSION);
-          out.writeByte(used.size());
+    FieldWriter out = new FieldWriter().u8(VERSION).u8(used.size());
           for (Namespace namespace : used) {
-            out.writeByte(NAMESPACES.indexOf(namespace));
-            out.writeInt(items.in(namespace).size());
+            out.u8(NAMESPACES.indexOf(namespace));
+            out.i32(items.in(namespace).size());
             for (Map.Entry<String, Item> each : items.in(namespace).entrySet()) {
-              Fields.writeText(out, each.getKey(), UTF_8);
-              Fields.writeStamp(out, each.getValue().stamp());
-              Fields.writeText(out, each.getValue().text(), UTF_8);
-              Fields.writeText(out, each.getValue().user(), UTF_8);
+              TextField.write(out, each.getKey(), UTF_8);
+              out.i64(each.getValue().time()).i64(each.getValue().node());
+              TextField.write(out, each.getValue().text(), UTF_8);
+              TextField.write(out, each.getValue().user(), UTF_8);
             }
           }
-        });
+        return out.done();
   }
 
   /** Throws an {@link IllegalArgumentException} if the bytes are malformed. */
   public static Items decode(byte[] bytes) {
-    return Fields.decode(bytes, MetadataCodec::read);
-  }
-
-  private static Items read(ByteBuffer in) {
-    Fields.requireVersion(in.get(), VERSION);
+    FieldReader in = new FieldReader(bytes);
+    in.expectVersion(VERSION);
     Items all = Items.EMPTY;
-    for (int namespaces = Byte.toUnsignedInt(in.get()); namespaces > 0; namespaces--) {
-      int code = Byte.toUnsignedInt(in.get());
-      if (code >= NAMESPACES.size()) {
-        throw new IllegalArgumentException("unknown namespace " + code);
-      }
+    for (int namespaces = in.u8(); namespaces > 0; namespaces--) {
+      Namespace namespace = in.oneOf(NAMESPACES);
       Map<String, Item> items = new HashMap<>();
-      for (int left = in.getInt(); left > 0; left--) {
+      for (int left = in.i32(); left > 0; left--) {
         items.put(
-            Fields.text(in, UTF_8),
+            TextField.read(in, UTF_8),
             new Item(
-                in.getLong(),
-                in.getLong(),
-                Fields.optionalText(in, UTF_8),
-                Fields.optionalText(in, UTF_8)));
+                in.i64(),
+                in.i64(),
+                TextField.readOptional(in, UTF_8),
+                TextField.readOptional(in, UTF_8)));
       }
-      all = all.merge(NAMESPACES.get(code), items);
+      all = all.merge(namespace, items);
     }
-    return all;
+    in.end();
+return all;
   }
 }

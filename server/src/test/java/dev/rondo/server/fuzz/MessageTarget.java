@@ -14,8 +14,8 @@ import java.util.List;
 
 /** What one node sends to another: messages, and everything that is encoded inside them. */
 final class MessageTarget implements FuzzTarget {
-  private static final String ILLEGAL = "IllegalArgumentException";
   private static final String MALFORMED = "MalformedMessageException";
+  private static final String ILLEGAL = "IllegalArgumentException|" + MALFORMED;
   private static final String CORRUPT = "StoreException";
 
   static final List<Decoder> DECODERS =
@@ -32,7 +32,7 @@ final class MessageTarget implements FuzzTarget {
           Decoder.of("cluster.transaction.LeaseholderCodec.decodeReply", MALFORMED + "|" + CORRUPT),
           Decoder.of(
               "cluster.transaction.TransactionRecord.decode",
-              MALFORMED + "|" + CORRUPT + "|" + ILLEGAL),
+              CORRUPT + "|" + ILLEGAL),
           Decoder.of("cluster.antientropy.RowList.decode", CORRUPT),
           Decoder.of("cluster.replication.CloneOffer.decode", CORRUPT),
           Decoder.of("storage.entry.OfferCodec.decodeRowOrOffer", CORRUPT),

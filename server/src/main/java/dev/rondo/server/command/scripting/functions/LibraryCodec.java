@@ -2,12 +2,11 @@ package dev.rondo.server.command.scripting.functions;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.rondo.server.metadata.TextField;
+import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.server.command.scripting.runtime.Script;
-import dev.rondo.server.metadata.Fields;
 import dev.rondo.server.redis.lua.LuaState;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -28,18 +27,14 @@ final class LibraryCodec {
   private LibraryCodec() {}
 
   static String encode(Library library) {
-    return new String(Fields.encode(out -> write(library, out)), ISO_8859_1);
-  }
-
-  private static void write(Library library, DataOutputStream out) throws IOException {
-    out.writeInt(library.body().length);
-    out.write(library.body());
-    out.writeInt(library.functions().size());
+    FieldWriter out = new FieldWriter().i32(library.body().length).raw(library.body());
+    out.i32(library.functions().size());
     for (Library.Function function : library.functions()) {
-      Fields.writeText(out, function.name(), ISO_8859_1);
-      Fields.writeText(out, function.description(), ISO_8859_1);
-      out.writeByte(bits(function.flags()));
-    }
+      TextField.write(out, function.name(), ISO_8859_1);
+      TextField.write(out, function.description(), ISO_8859_1);
+      out.u8(bits(function.flags()));
+}
+return new String(out.done(), ISO_8859_1);
   }
 
   private static int bits(Set<Script.Flag> flags) {
@@ -48,18 +43,16 @@ final class LibraryCodec {
 
   /** Throws an {@link IllegalArgumentException} if the text is malformed. */
   static Library decode(String name, String text) {
-    return Fields.decode(text.getBytes(ISO_8859_1), in -> read(name, in));
-  }
-
-  private static Library read(String name, ByteBuffer in) {
-    byte[] body = Fields.text(in, ISO_8859_1).getBytes(ISO_8859_1);
+    FieldReader in = new FieldReader(text.getBytes(ISO_8859_1));
+byte[] body = in.raw(in.i32());
     List<Library.Function> functions = new ArrayList<>();
-    for (int left = in.getInt(); left > 0; left--) {
+    for (int left = in.i32(); left > 0; left--) {
       functions.add(
           new Library.Function(
-              Fields.text(in, ISO_8859_1), Fields.optionalText(in, ISO_8859_1), flags(in.get())));
+              TextField.read(in, ISO_8859_1), TextField.readOptional(in, ISO_8859_1), flags(in.u8())));
     }
-    return new Library(name, LuaState.sha1(body), body, functions);
+    in.end();
+return new Library(name, LuaState.sha1(body), body, functions);
   }
 
   private static Set<Script.Flag> flags(int bits) {
