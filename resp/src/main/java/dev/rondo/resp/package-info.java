@@ -1,5 +1,6 @@
 /**
- * Redis's protocol, and nothing else: bytes become requests, replies become bytes.
+ * Redis's protocol, and nothing else: bytes become requests, replies become bytes. {@link
+ * dev.rondo.resp.RequestEncoder} serves Rondo's own clients.
  *
  * <h2>A tour</h2>
  *

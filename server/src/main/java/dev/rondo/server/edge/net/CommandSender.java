@@ -1,5 +1,6 @@
 package dev.rondo.server.edge.net;
 
+import dev.rondo.resp.RequestEncoder;
 import dev.rondo.server.command.dump.OtherServers;
 import dev.rondo.storage.Completion;
 import io.netty.bootstrap.Bootstrap;
@@ -29,7 +30,6 @@ import java.util.concurrent.TimeUnit;
 /** Sends commands to other servers, on the event loops of this one. */
 public final class CommandSender implements OtherServers {
   private static final int MAX_LINE_BYTES = 64 << 10;
-  private static final String END = "\r\n";
   private static final String CONNECTING = "connecting to the client";
   private static final String WRITING = "writing to target instance";
   private static final String READING = "reading to target instance";
@@ -98,21 +98,14 @@ public final class CommandSender implements OtherServers {
     private static void send(List<List<byte[]>> commands, ChannelHandlerContext context) {
       List<byte[]> parts = new ArrayList<>();
       for (List<byte[]> words : commands) {
-        parts.add(ascii("*" + words.size() + END));
-        for (byte[] word : words) {
-          parts.add(ascii("$" + word.length + END));
-          parts.add(word);
-          parts.add(ascii(END));
-        }
+        RequestEncoder.encode(words.toArray(byte[][]::new), parts::add);
       }
       context
           .writeAndFlush(Unpooled.wrappedBuffer(parts.size(), parts.toArray(byte[][]::new)))
           .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
     }
 
-    private static byte[] ascii(String text) {
-      return text.getBytes(StandardCharsets.US_ASCII);
-    }
+    
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf line) {

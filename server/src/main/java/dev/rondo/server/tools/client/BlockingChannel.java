@@ -9,7 +9,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -23,12 +22,10 @@ import io.netty.handler.codec.redis.LastBulkStringRedisContent;
 import io.netty.handler.codec.redis.RedisCodecException;
 import io.netty.handler.codec.redis.RedisDecoder;
 import io.netty.handler.codec.redis.RedisMessage;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
-import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -72,14 +69,13 @@ final class BlockingChannel extends OutputStream {
   BlockingChannel(ServerAddress address) throws IOException {
     this.address = address;
     this.timeoutMillis = address.timeoutMillis();
-    ChannelFuture connected =
+    Bootstrap sockets =
         new Bootstrap()
             .group(LOOPS)
             .channel(NioSocketChannel.class)
             .option(ChannelOption.AUTO_READ, false)
-            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, address.timeoutMillis())
-            .handler(new Pipeline())
-            .connect(new InetSocketAddress(address.host(), address.port()));
+            ;
+ChannelFuture connected = Connector.connect(sockets, address, new LongStringDecoder(), new RedisDecoder(), new Receiver());
     this.channel = connected.channel();
     if (!connected.awaitUninterruptibly().isSuccess()) {
       throw failure(connected.cause());
@@ -173,19 +169,6 @@ final class BlockingChannel extends OutputStream {
       reason = "the connection was closed";
     }
     return new IOException(address + ": " + reason, cause);
-  }
-
-  private final class Pipeline extends ChannelInitializer<Channel> {
-    @Override
-    protected void initChannel(Channel opened) {
-      ServerAddress.Encryption encryption = address.encryption();
-      if (encryption != null) {
-        SslHandler tls = new SslHandler(encryption.engine(address.host(), address.port()));
-        tls.setHandshakeTimeoutMillis(address.timeoutMillis());
-        opened.pipeline().addLast(tls);
-      }
-      opened.pipeline().addLast(new LongStringDecoder(), new RedisDecoder(), new Receiver());
-    }
   }
 
   /** Runs on the event loop. */

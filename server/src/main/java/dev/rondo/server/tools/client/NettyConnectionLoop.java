@@ -1,5 +1,6 @@
 package dev.rondo.server.tools.client;
 
+import dev.rondo.resp.RequestEncoder;
 import dev.rondo.server.redis.reply.RedisValue;
 import dev.rondo.server.redis.reply.ServerAddress;
 import io.netty.bootstrap.Bootstrap;
@@ -8,7 +9,6 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.FixedRecvByteBufAllocator;
@@ -19,7 +19,6 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.util.Arrays;
@@ -31,7 +30,7 @@ import java.util.function.BooleanSupplier;
  * A {@link ConnectionLoop} on sockets. It prefers epoll, whose timer is finer than a millisecond.
  */
 public final class NettyConnectionLoop implements ConnectionLoop, AutoCloseable {
-  private static final int MAX_FRAMING_BYTES = 16;
+  
 
   private final byte[] received = new byte[32 << 10];
   private final long originNanos = System.nanoTime();
@@ -92,29 +91,15 @@ public final class NettyConnectionLoop implements ConnectionLoop, AutoCloseable 
 
     SocketLink(ServerAddress address, Listener listener) {
       this.listener = listener;
-      ChannelFuture connected =
+      Bootstrap sockets =
           new Bootstrap()
               .group(loop)
               .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
               .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
               .option(
                   ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(received.length))
-              .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, address.timeoutMillis())
-              .handler(
-                  new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel opened) {
-                      ServerAddress.Encryption encryption = address.encryption();
-                      if (encryption != null) {
-                        opened
-                            .pipeline()
-                            .addLast(
-                                new SslHandler(encryption.engine(address.host(), address.port())));
-                      }
-                      opened.pipeline().addLast(SocketLink.this);
-                    }
-                  })
-              .connect(address.host(), address.port());
+              ;
+ChannelFuture connected = Connector.connect(sockets, address, this);
       channel = connected.channel();
       var unused = connected.addListener(result -> loop.execute(() -> opened(connected)));
     }
@@ -129,36 +114,16 @@ public final class NettyConnectionLoop implements ConnectionLoop, AutoCloseable 
 
     @Override
     public void send(byte[]... words) {
-      writeHeader('*', words.length);
-      for (byte[] word : words) {
-        writeHeader('$', word.length);
-        System.arraycopy(word, 0, unsent, unsentBytes, word.length);
-        unsentBytes += word.length;
-        endLine();
-      }
-    }
+      RequestEncoder.encode(words, this::append);
+}
 
-    /** Also makes room for a string of that length. */
-    private void writeHeader(char kind, int length) {
-      int needed = unsentBytes + length + MAX_FRAMING_BYTES;
-      if (needed > unsent.length) {
-        unsent = Arrays.copyOf(unsent, 2 * needed);
-      }
-      unsent[unsentBytes++] = (byte) kind;
-      writeDigits(length);
-      endLine();
-    }
-
-    private void writeDigits(int number) {
-      if (number >= 10) {
-        writeDigits(number / 10);
-      }
-      unsent[unsentBytes++] = (byte) ('0' + number % 10);
-    }
-
-    private void endLine() {
-      unsent[unsentBytes++] = '\r';
-      unsent[unsentBytes++] = '\n';
+private void append(byte[] part) {
+int end = unsentBytes + part.length;
+if (end > unsent.length) {
+unsent = Arrays.copyOf(unsent, 2 * end);
+}
+System.arraycopy(part, 0, unsent, unsentBytes, part.length);
+unsentBytes = end;
     }
 
     @Override

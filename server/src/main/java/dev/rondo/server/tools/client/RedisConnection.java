@@ -2,6 +2,7 @@ package dev.rondo.server.tools.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.resp.RequestEncoder;
 import dev.rondo.server.redis.reply.RedisValue;
 import dev.rondo.server.redis.reply.ServerAddress;
 import dev.rondo.server.redis.reply.ServerErrorException;
@@ -28,7 +29,7 @@ public final class RedisConnection implements Closeable {
 
   private static final int MAX_DEPTH = 32;
   private static final int UNKNOWN = -1;
-  private static final byte[] END_OF_LINE = {'\r', '\n'};
+  
 
   private final ServerAddress address;
   private final BlockingChannel link;
@@ -58,7 +59,7 @@ public final class RedisConnection implements Closeable {
   public static RedisConnection open(ServerAddress address, boolean isReserved) throws IOException {
     RedisConnection connection = new RedisConnection(address);
     if (isReserved) {
-      connection.header('*', 0);
+      connection.send(new byte[0][]);
     }
     if (!address.password().isEmpty()) {
       connection.logIn();
@@ -157,19 +158,7 @@ public final class RedisConnection implements Closeable {
 
   /** Adds a request to those that leave with {@link #flush} at the latest. */
   public void send(byte[]... words) throws IOException {
-    header('*', words.length);
-    for (byte[] word : words) {
-      header('$', word.length);
-      out.write(word);
-      out.write(END_OF_LINE);
-    }
-  }
-
-  /** Netty's encoder takes three buffers for each word, which slows an import of small values. */
-  private void header(char kind, int number) throws IOException {
-    out.write(kind);
-    out.write(Integer.toString(number).getBytes(UTF_8));
-    out.write(END_OF_LINE);
+    RequestEncoder.<IOException>encode(words, out::write);
   }
 
   /** Sends all requests. */
