@@ -1,5 +1,6 @@
 package dev.rondo.cluster.undo;
 
+import dev.rondo.storage.entry.ElementSplitter;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
@@ -29,6 +30,12 @@ import org.slf4j.LoggerFactory;
  */
 final class KeyUndo {
   private static final Logger LOG = LoggerFactory.getLogger(KeyUndo.class);
+
+  /** A smaller value is one part, so clients never see only some of it. */
+  private static final long WHOLE_BYTES = 1 << 20;
+
+  private static final long PART_BYTES = 256 << 10;
+  private static final int PART_ELEMENTS = 2000;
 
   /** A replica's row that no other replica's row covers. */
   static final class Candidate {
@@ -162,7 +169,10 @@ final class KeyUndo {
   }
 
   private void write(Entry saved, Completion<Done> done) {
-    FlushedParts parts = new FlushedParts(saved);
+    ElementSplitter parts = new ElementSplitter(saved, /* alwaysRenumbers= */ false);
+boolean isWhole = saved.shownElements().weightBytes() <= WHOLE_BYTES;
+long maxBytes = isWhole ? Long.MAX_VALUE : PART_BYTES;
+int maxElements = isWhole ? Integer.MAX_VALUE : PART_ELEMENTS;
     KeyRestore.Saved origin =
         new KeyRestore.Saved(
             saved, List.copyOf(later), isForced, guard, target.local().hybridClock());
@@ -181,7 +191,7 @@ final class KeyUndo {
                       });
               compute(
                   saved.isTemporary(),
-                  () -> new KeyRestore(origin, parts.next()),
+                  () -> new KeyRestore(origin, parts.next(maxBytes, maxElements, value -> true)),
                   Completions.then(
                       done, update -> target.keyspace().updateUnderLease(key, update, written)));
             })

@@ -1,12 +1,11 @@
 package dev.rondo.server.admin.backup;
 
+import dev.rondo.storage.entry.ElementSplitter;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HashFields;
-import dev.rondo.storage.entry.ListPositions;
 import dev.rondo.storage.entry.MapElements;
-import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import org.jspecify.annotations.Nullable;
@@ -25,13 +24,11 @@ public final class SavedParts {
   private static final int PART_ELEMENTS = 1000;
 
   private final Entry saved;
-  private final MapElements elements;
-  private int next;
-  private byte[] listPosition = ListPositions.first();
+  private final ElementSplitter splitter;
 
   public SavedParts(Entry saved) {
     this.saved = saved;
-    this.elements = (MapElements) saved.shownElements();
+    this.splitter = new ElementSplitter(saved, /* alwaysRenumbers= */ true);
   }
 
   /**
@@ -49,19 +46,9 @@ public final class SavedParts {
    */
   public @Nullable Entry next(long nowMillis) {
     ElementEdits part = new ElementEdits();
-    for (long bytes = 0;
-        next < elements.size() && bytes < PART_BYTES && part.size() < PART_ELEMENTS;
-        next++) {
-      byte[] key = elements.key(next);
-      byte[] value = elements.value(next);
-      if (saved.type() == DataType.LIST) {
-        bytes += addItems(elements.element(next), part);
-      } else if (saved.type() != DataType.HASH || HashFields.expireAtMillis(value) >= nowMillis) {
-        part.put(key, value);
-        bytes += key.length + value.length;
-      }
-    }
-    Dot dot = new Dot(1, 1, saved.latestHybridTime());
+    boolean isHash = saved.type() == DataType.HASH;
+splitter.next(PART_BYTES, PART_ELEMENTS, value -> !isHash || HashFields.expireAtMillis(value) >= nowMillis).forEach(element -> part.put(element.getKey(), element.getValue()));
+Dot dot = new Dot(1, 1, saved.latestHybridTime());
     return part.isEmpty()
         ? null
         : new Entry(
@@ -72,14 +59,5 @@ public final class SavedParts {
             MapElements.of(part, dot));
   }
 
-  /** Each sibling is an item, the earliest first. Returns their bytes. */
-  private long addItems(SingleElement element, ElementEdits part) {
-    long bytes = 0;
-    for (int i = element.siblings() - 1; i >= 0; i--) {
-      part.put(listPosition, element.value(i));
-      bytes += listPosition.length + element.value(i).length;
-      listPosition = ListPositions.after(listPosition);
-    }
-    return bytes;
-  }
+  
 }
