@@ -17,6 +17,8 @@ import static com.tngtech.archunit.library.GeneralCodingRules.ACCESS_STANDARD_ST
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.server.tools.cli.RondoCli;
+import dev.rondo.server.redis.bulk.Sleeper;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -194,12 +196,15 @@ final class ArchitectureTest {
           .accessTargetWhere(target(ambientTimeOrRandomness()))
           .because("the same code runs on real nodes and inside the simulator");
 
+  /** Besides the sleeper, two classes park briefly: an event loop for its poll interval, and a contended spin lock. */
   @ArchTest
-  static final ArchRule nobodySleeps =
-      noClasses()
+  static final ArchRule nobodySleeps = noClasses().that().haveNameNotMatching(".*\\.(bulk\\.Sleeper|net\\.CoalescedIo|memory\\.Latch)")
           .should()
           .accessTargetWhere(target(sleep()))
-          .because("a scheduler waits, and a test can drive it");
+          .because("a scheduler or a sleeper waits, and a test can drive it");
+
+  @ArchTest
+  static final ArchRule theSleeperIsInjected = noClasses().that().doNotBelongToAnyOf(Sleeper.class, RondoCli.class).should().accessField(Sleeper.class, "SYSTEM");
 
   /** Error Prone then checks all accesses. ArchUnit sees synchronized methods, but not blocks. */
   @ArchTest
@@ -330,8 +335,9 @@ private static String inServer(String name) {
   }
 
   private static DescribedPredicate<AccessTarget> sleep() {
-    Set<String> members = Set.of("java.lang.Thread.sleep", "java.util.concurrent.TimeUnit.sleep");
-    return describe("is a sleep", member -> members.contains(nameOf(member)));
+    Set<String> members = Set.of("java.lang.Thread.sleep", "java.util.concurrent.TimeUnit.sleep", "java.util.concurrent.locks.LockSupport.parkNanos", "java.util.concurrent.locks.LockSupport.parkUntil");
+String timedLatch = "java.util.concurrent.CountDownLatch.await(long";
+return describe("is a sleep", member -> members.contains(nameOf(member)) || member.getFullName().startsWith(timedLatch));
   }
 
   private static String nameOf(AccessTarget member) {

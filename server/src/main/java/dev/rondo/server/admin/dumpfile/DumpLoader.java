@@ -72,7 +72,7 @@ public final class DumpLoader implements DumpFile.Receiver {
             CommandChecks.withoutLimits(new ClientPause(clock), clock),
             CommandReports.none(clock, System::nanoTime),
             () -> ConsistencyPolicy.of(Consistency.ONE));
-    this.writer = new BatchWriter(new OwnNode(), new RetryPolicy(0, clock));
+    this.writer = new BatchWriter(new OwnNode(), new RetryPolicy(0, clock, duration -> {}));
     this.startedMillis = clock.millis();
     this.reportedMillis = startedMillis;
   }

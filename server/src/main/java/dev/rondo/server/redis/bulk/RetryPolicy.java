@@ -1,10 +1,9 @@
 package dev.rondo.server.redis.bulk;
 
+import java.time.Duration;
 import dev.rondo.server.redis.reply.ServerErrorException;
 import java.io.IOException;
 import java.time.InstantSource;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Retries transient failures with exponential backoff, until they have lasted too long. For one
@@ -16,6 +15,7 @@ public final class RetryPolicy {
 
   private final long limitMillis;
   private final InstantSource clock;
+private final Sleeper sleeper;
   private volatile String stallReason = "";
   private long failingSinceMillis;
   private long backoffMillis;
@@ -23,9 +23,10 @@ public final class RetryPolicy {
   /**
    * @param limitMillis how long to retry without progress; 0 for no retries
    */
-  public RetryPolicy(long limitMillis, InstantSource clock) {
+  public RetryPolicy(long limitMillis, InstantSource clock, Sleeper sleeper) {
     this.limitMillis = limitMillis;
     this.clock = clock;
+this.sleeper = sleeper;
   }
 
   /**
@@ -45,7 +46,7 @@ public final class RetryPolicy {
     }
     stallReason = String.valueOf(failure.getMessage());
     backoffMillis = Math.min(MAX_BACKOFF_MILLIS, Math.max(MIN_BACKOFF_MILLIS, 2 * backoffMillis));
-    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(backoffMillis));
+    sleeper.sleep(Duration.ofMillis(backoffMillis));
   }
 
   /** Records progress: the next failure has the whole time limit again. */

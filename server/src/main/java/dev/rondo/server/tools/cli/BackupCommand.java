@@ -98,8 +98,7 @@ final class BackupCommand implements Callable<Integer> {
             options,
             keep > 0 ? retention() : List.of(),
             Duration.ofSeconds(limitSeconds),
-            region,
-            warning -> spec.commandLine().getErr().println("rondo: warning: " + warning));
+            region, RondoCli.sleeperOf(spec), warning -> spec.commandLine().getErr().println("rondo: warning: " + warning));
     BackupRun.Result result = allNodes || region != null ? run.ofAllNodes() : run.ofNode();
     PrintWriter out = spec.commandLine().getOut();
     if (json) {

@@ -1,5 +1,6 @@
 package dev.rondo.server.tools.cli;
 
+import dev.rondo.server.redis.bulk.Sleeper;
 import dev.rondo.server.admin.backup.BackupName;
 import dev.rondo.server.admin.backup.BackupRing;
 import dev.rondo.server.admin.backup.BackupSummary;
@@ -17,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +52,8 @@ final class BackupRun {
   private final List<String> keep;
   private final Duration limit;
   private final @Nullable String region;
-  private final Consumer<String> warnings;
+  private final Sleeper sleeper;
+private final Consumer<String> warnings;
 
   /**
    * @param options DIRECTORY and FULL, as arguments of BACKUP
@@ -66,13 +67,14 @@ final class BackupRun {
       List<String> keep,
       Duration limit,
       @Nullable String region,
-      Consumer<String> warnings) {
+      Sleeper sleeper, Consumer<String> warnings) {
     this.region = region;
     this.node = node;
     this.queries = new ClusterQueries(node);
     this.options = options;
     this.keep = keep;
     this.limit = limit;
+this.sleeper = sleeper;
     this.warnings = warnings;
   }
 
@@ -128,7 +130,7 @@ final class BackupRun {
                     warnings.accept(
                         "trying again, because " + address + " failed: " + cause.getMessage()));
       }
-      LockSupport.parkNanos(BACKOFF.toNanos());
+      sleeper.sleep(BACKOFF);
     }
   }
 

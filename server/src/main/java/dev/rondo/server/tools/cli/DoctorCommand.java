@@ -1,5 +1,6 @@
 package dev.rondo.server.tools.cli;
 
+import java.time.Duration;
 import dev.rondo.server.admin.doctor.Finding;
 import dev.rondo.server.admin.doctor.Severity;
 import dev.rondo.server.admin.doctor.Verdict;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
 final class DoctorCommand implements Callable<Integer> {
   private static final int WARNING = 3;
   private static final int CRITICAL = 4;
-  private static final long POLL_MILLIS = 500;
+  private static final Duration POLL = Duration.ofMillis(500);
   private static final List<String> COLUMNS =
       List.of("address", "id", "data-centre", "rack", "state", "may-stop");
 
@@ -80,7 +80,6 @@ final class DoctorCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     long began = System.nanoTime();
-    CountDownLatch never = new CountDownLatch(1);
     while (true) {
       boolean isLast =
           !waits || System.nanoTime() - began >= TimeUnit.SECONDS.toNanos(patienceSeconds);
@@ -95,7 +94,7 @@ final class DoctorCommand implements Callable<Integer> {
         }
         waiting(outcome.reason());
       }
-      boolean unused = never.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+      RondoCli.sleeperOf(spec).sleep(POLL);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.rondo.server.tools.cli;
 
+import dev.rondo.server.redis.bulk.Sleeper;
 import dev.rondo.server.tools.client.Pace;
 import dev.rondo.server.tools.migration.Migration;
 import dev.rondo.server.tools.migration.Selection;
@@ -81,12 +82,13 @@ final class MigrationOptions {
    * @param named the database that the URL names, if any
    */
   Migration.Options choices(List<Integer> named) {
-    try {
-      return new Migration.Options(
+    Sleeper sleeper = RondoCli.sleeperOf(command);
+try {
+return new Migration.Options(
           new Selection(mapping(named), patterns),
           replace,
           TimeUnit.SECONDS.toMillis(patienceSeconds),
-          () -> Pace.of(bytesPerSecond, System::nanoTime));
+          () -> Pace.of(bytesPerSecond, System::nanoTime, sleeper), sleeper);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(command.commandLine(), e.getMessage(), e);
     }

@@ -1,5 +1,6 @@
 package dev.rondo.server.tools.cli;
 
+import java.time.Duration;
 import dev.rondo.server.json.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -8,8 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -26,7 +25,7 @@ import picocli.CommandLine.Spec;
     },
     sortOptions = false)
 final class RepairCommand implements Callable<Integer> {
-  private static final long POLL_MILLIS = 500;
+  private static final Duration POLL = Duration.ofMillis(500);
 
   private static final List<String> COLUMNS =
       List.of(
@@ -76,8 +75,8 @@ final class RepairCommand implements Callable<Integer> {
     }
     List<Map<String, Object>> rows = rows(places, questions);
     show(rows);
-    CountDownLatch never = new CountDownLatch(1);
-    while (waits && isUnderWay(rows) && !never.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+    while (waits && isUnderWay(rows) ) {
+RondoCli.sleeperOf(spec).sleep(POLL);
       rows = rows(places, questions);
       show(rows);
     }

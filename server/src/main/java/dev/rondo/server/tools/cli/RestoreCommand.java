@@ -149,7 +149,7 @@ final class RestoreCommand implements Callable<Integer> {
     Duration timeout = Duration.ofMillis(batchTimeoutMillis);
     ProgressLine display = ProgressLine.on(spec.commandLine().getErr());
     try (RestoreConnection target =
-        new RestoreConnection(node.server(timeout).at(address.host(), address.port()), replace)) {
+        new RestoreConnection(node.server(timeout).at(address.host(), address.port()), replace, RondoCli.sleeperOf(spec))) {
       long present = target.keys();
       if (present > 0 && !merge && !replace) {
         throw new IOException(
@@ -161,7 +161,7 @@ final class RestoreCommand implements Callable<Integer> {
           new Restore(
                   target,
                   InstantSource.system(),
-                  Pace.of(bytesPerSecond, System::nanoTime),
+                  Pace.of(bytesPerSecond, System::nanoTime, RondoCli.sleeperOf(spec)),
                   (done, bytes, fraction) ->
                       display.show(
                           "restoring",

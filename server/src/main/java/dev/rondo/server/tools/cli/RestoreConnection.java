@@ -3,6 +3,7 @@ package dev.rondo.server.tools.cli;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.server.redis.bulk.Sleeper;
 import dev.rondo.server.redis.bulk.BatchWriter;
 import dev.rondo.server.redis.bulk.RetryPolicy;
 import dev.rondo.server.redis.reply.RedisValue;
@@ -34,10 +35,10 @@ final class RestoreConnection implements RestoreTarget, AutoCloseable {
    * @param address its timeout also limits the retries
    * @param replace whether keys that the target has in a later version are replaced too
    */
-  RestoreConnection(ServerAddress address, boolean replace) throws IOException {
+  RestoreConnection(ServerAddress address, boolean replace, Sleeper sleeper) throws IOException {
     this.server = Server.open(address);
     this.writer =
-        new BatchWriter(server, new RetryPolicy(address.timeoutMillis(), InstantSource.system()));
+        new BatchWriter(server, new RetryPolicy(address.timeoutMillis(), InstantSource.system(), sleeper));
     this.user = address.user().isEmpty() ? "default" : address.user();
     this.replace = replace;
   }

@@ -1,12 +1,13 @@
 package dev.rondo.server.tools.cli;
 
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+import java.time.Duration;
 import dev.rondo.server.redis.reply.RedisValue;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -15,7 +16,7 @@ import picocli.CommandLine.Option;
  * end.
  */
 final class RingChangeOptions {
-  private static final long POLL_MILLIS = 500;
+  private static final Duration POLL = Duration.ofMillis(500);
   private static final String MYSELF = "myself";
 
   @Mixin private NodeOptions node = new NodeOptions();
@@ -24,6 +25,9 @@ final class RingChangeOptions {
       names = "--wait",
       description = "Shows the progress and waits until the change is complete.")
   private boolean wait;
+
+@Spec(Spec.Target.MIXEE)
+private CommandSpec spec = CommandSpec.create();
 
   /** A node's id; {@value #MYSELF} is the node that is asked. */
   String idOf(String name) throws IOException, InterruptedException {
@@ -57,9 +61,9 @@ final class RingChangeOptions {
   private void waitForEnd(PrintWriter out) throws IOException, InterruptedException {
     ClusterQueries questions = questions();
     String last = "";
-    CountDownLatch never = new CountDownLatch(1);
     Optional<PlanProgress> progress = PlanProgress.ask(questions);
-    while (progress.isPresent() && !never.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+    while (progress.isPresent() ) {
+RondoCli.sleeperOf(spec).sleep(POLL);
       String line = progress.get().line();
       if (!line.equals(last)) {
         out.println(line);

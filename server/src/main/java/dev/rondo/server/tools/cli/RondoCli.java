@@ -1,5 +1,6 @@
 package dev.rondo.server.tools.cli;
 
+import dev.rondo.server.redis.bulk.Sleeper;
 import dev.rondo.server.admin.backup.BackupException;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.storage.StoreException;
@@ -29,7 +30,16 @@ public final class RondoCli implements Runnable {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  private RondoCli() {}
+  private final Sleeper sleeper;
+
+  private RondoCli(Sleeper sleeper) {
+    this.sleeper = sleeper;
+  }
+
+  /** The sleeper of the command line that a subcommand belongs to. */
+  static Sleeper sleeperOf(CommandSpec command) {
+    return ((RondoCli) command.root().userObject()).sleeper;
+  }
 
   /**
    * Makes the command line.
@@ -38,7 +48,11 @@ public final class RondoCli implements Runnable {
    * @param environment the environment variables
    */
   public static CommandLine create(NodeStarter starter, Map<String, String> environment) {
-    CommandLine line = forNode(starter, environment);
+    return create(starter, environment, Sleeper.SYSTEM);
+}
+
+static CommandLine create(NodeStarter starter, Map<String, String> environment, Sleeper sleeper) {
+CommandLine line = forNode(starter, environment, sleeper);
     Stream.of(
             new PingCommand(),
             new DoctorCommand(),
@@ -75,13 +89,13 @@ public final class RondoCli implements Runnable {
    */
   public static int execute(
       NodeStarter starter, Map<String, String> environment, String... arguments) {
-    CommandLine forNode = forNode(starter, environment);
+    CommandLine forNode = forNode(starter, environment, Sleeper.SYSTEM);
     boolean suffices = arguments.length > 0 && forNode.getSubcommands().containsKey(arguments[0]);
     return (suffices ? configured(forNode) : create(starter, environment)).execute(arguments);
   }
 
-  private static CommandLine forNode(NodeStarter starter, Map<String, String> environment) {
-    return withHelp(new CommandLine(new RondoCli()))
+  private static CommandLine forNode(NodeStarter starter, Map<String, String> environment, Sleeper sleeper) {
+    return withHelp(new CommandLine(new RondoCli(sleeper)))
         .addSubcommand(withHelp(settingsCommand(new ServerCommand(starter, environment))))
         .addSubcommand(settingsCommand(new JvmOptionsCommand(environment)));
   }

@@ -1,8 +1,9 @@
 package dev.rondo.server.tools.client;
 
+import java.time.Duration;
+import dev.rondo.server.redis.bulk.Sleeper;
 import java.io.InterruptedIOException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 /** Limits bandwidth. */
@@ -17,7 +18,7 @@ public interface Pace {
    *
    * @param bytesPerSecond 0 for no limit
    */
-  static Pace of(long bytesPerSecond, LongSupplier nanoClock) {
+  static Pace of(long bytesPerSecond, LongSupplier nanoClock, Sleeper sleeper) {
     if (bytesPerSecond == 0) {
       return UNLIMITED;
     }
@@ -27,14 +28,7 @@ public interface Pace {
       sent[0] += bytes;
       double seconds = (double) sent[0] / bytesPerSecond;
       long dueNanos = startedNanos + (long) (seconds * TimeUnit.SECONDS.toNanos(1));
-      for (long left = dueNanos - nanoClock.getAsLong();
-          left > 0;
-          left = dueNanos - nanoClock.getAsLong()) {
-        LockSupport.parkNanos(left);
-        if (Thread.currentThread().isInterrupted()) {
-          throw new InterruptedIOException("interrupted");
-        }
-      }
+      sleeper.sleep(Duration.ofNanos(dueNanos - nanoClock.getAsLong()));
     };
   }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.server.tools.migration;
 
+import dev.rondo.server.redis.bulk.Sleeper;
 import dev.rondo.server.redis.bulk.RetryPolicy;
 import dev.rondo.server.redis.reply.ServerAddress;
 import dev.rondo.server.tools.client.Pace;
@@ -23,8 +24,8 @@ record Job(
     long retryLimitMillis,
     Pace pace,
     Problems problems,
-    InstantSource clock) {
+    InstantSource clock, Sleeper sleeper) {
   RetryPolicy newRetryPolicy() {
-    return new RetryPolicy(retryLimitMillis, clock);
+    return new RetryPolicy(retryLimitMillis, clock, sleeper);
   }
 }

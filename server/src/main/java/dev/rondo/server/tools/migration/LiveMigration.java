@@ -1,5 +1,6 @@
 package dev.rondo.server.tools.migration;
 
+import java.time.Duration;
 import dev.rondo.server.redis.bulk.RetryPolicy;
 import dev.rondo.server.redis.reply.ServerAddress;
 import dev.rondo.server.redis.reply.ServerErrorException;
@@ -14,8 +15,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -422,7 +421,7 @@ final class LiveMigration implements MigrationTask {
         return Optional.of(different);
       }
       changes.addAll(different);
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(rounds * ROUND_PAUSE_MILLIS));
+      job.sleeper().sleep(Duration.ofMillis(rounds * ROUND_PAUSE_MILLIS));
       return Optional.empty();
     }
 
@@ -432,7 +431,7 @@ final class LiveMigration implements MigrationTask {
         if (job.clock().millis() > deadline) {
           throw new IOException("the replication stream of " + address + " is behind");
         }
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
+        job.sleeper().sleep(Duration.ofMillis(2));
       }
     }
   }

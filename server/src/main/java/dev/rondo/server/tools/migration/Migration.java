@@ -1,5 +1,6 @@
 package dev.rondo.server.tools.migration;
 
+import dev.rondo.server.redis.bulk.Sleeper;
 import dev.rondo.server.redis.rdb.DumpFile;
 import dev.rondo.server.redis.reply.ServerAddress;
 import dev.rondo.server.redis.reply.ServerErrorException;
@@ -46,7 +47,7 @@ public final class Migration {
    * @param pace creates a bandwidth limiter, one for each server that is copied
    */
   public record Options(
-      Selection selection, boolean replace, long retryLimitMillis, Supplier<Pace> pace) {}
+      Selection selection, boolean replace, long retryLimitMillis, Supplier<Pace> pace, Sleeper sleeper) {}
 
   private Migration(ServerAddress target, Options options) {
     this.target = target;
@@ -114,7 +115,7 @@ public final class Migration {
   private List<RoleWatch> watch(Endpoint endpoint, Server server) throws IOException {
     List<RoleWatch> masters = new ArrayList<>();
     for (ClusterMaster master : server.clusterMasters()) {
-      masters.add(new RoleWatch(endpoint, master, problems, InstantSource.system()));
+      masters.add(new RoleWatch(endpoint, master, problems, InstantSource.system(), options.sleeper()));
     }
     return masters;
   }
@@ -129,7 +130,7 @@ public final class Migration {
         options.retryLimitMillis(),
         options.pace().get(),
         problems,
-        InstantSource.system());
+        InstantSource.system(), options.sleeper());
   }
 
   private void requireDatabases(Set<Integer> ofSource, Server to) throws IOException {

@@ -1,5 +1,7 @@
 package dev.rondo.server.tools.migration;
 
+import java.time.Duration;
+import dev.rondo.server.redis.bulk.Sleeper;
 import dev.rondo.server.redis.reply.ServerAddress;
 import dev.rondo.server.redis.reply.ServerErrorException;
 import dev.rondo.server.tools.client.ClusterMaster;
@@ -11,8 +13,6 @@ import java.time.InstantSource;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ final class RoleWatch {
   /** Longer than the interval of a master's pings. */
   private static final long CATCH_UP_MILLIS = 15_000;
 
-  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final Duration POLL = Duration.ofMillis(20);
   private static final int MAX_REPLICAS = 256;
   private static final int MAX_CHAIN = 8;
   private static final Pattern REPLICA = Pattern.compile("ip=([^,]+),port=([1-9]\\d{0,4}),.*");
@@ -38,6 +38,7 @@ final class RoleWatch {
   private final ClusterMaster master;
   private final Problems problems;
   private final InstantSource clock;
+private final Sleeper sleeper;
   private final boolean wasReplica;
   private final Set<ServerAddress> replicas = new LinkedHashSet<>();
 
@@ -45,12 +46,13 @@ final class RoleWatch {
    * @param master the endpoint's server, or one of the masters of its cluster
    * @throws IOException if the server is not usable now
    */
-  RoleWatch(Endpoint endpoint, ClusterMaster master, Problems problems, InstantSource clock)
+  RoleWatch(Endpoint endpoint, ClusterMaster master, Problems problems, InstantSource clock, Sleeper sleeper)
       throws IOException {
     this.endpoint = endpoint;
     this.master = master;
     this.problems = problems;
     this.clock = clock;
+this.sleeper = sleeper;
     try (Server server = Server.open(master.address())) {
       this.wasReplica = server.info().isReplica() && !endpoint.hasSentinels();
       var unused = check(server, true);
@@ -189,7 +191,7 @@ final class RoleWatch {
             "%s is stale: it is a replica that does not catch up with its master %s"
                 .formatted(server.address(), address));
       }
-      LockSupport.parkNanos(POLL_NANOS);
+      sleeper.sleep(POLL);
     }
   }
 

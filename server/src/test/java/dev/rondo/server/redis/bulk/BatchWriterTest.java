@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import dev.rondo.server.redis.reply.RedisValue;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
@@ -23,14 +24,15 @@ class BatchWriterTest implements BatchTarget {
   private final Map<Key, Integer> storedSizes = new HashMap<>();
   private final List<String> replies = new ArrayList<>();
   private Predicate<byte[]> breaksConnection = value -> false;
-  private boolean isDown;
+  private final List<Duration> pauses = new ArrayList<>();
+private boolean isDown;
   private int mostCommands;
   private long mostBytes;
   private long seconds;
 
   /** Each look at the clock takes a second, so the fifth failure in a row is the last. */
   private final BatchWriter writer =
-      new BatchWriter(this, new RetryPolicy(4_000, () -> Instant.ofEpochSecond(seconds++)));
+      new BatchWriter(this, new RetryPolicy(4_000, () -> Instant.ofEpochSecond(seconds++), pauses::add));
 
   @Override
   public void connect(Key key) throws IOException {
@@ -130,5 +132,6 @@ class BatchWriterTest implements BatchTarget {
 
     assertThatThrownBy(() -> write("large", BatchWriter.LARGE_BYTES)).hasMessage("refused");
     assertThat(replies).isEmpty();
+assertThat(pauses).map(Duration::toMillis).containsExactly(20L, 40L, 80L, 160L);
   }
 }

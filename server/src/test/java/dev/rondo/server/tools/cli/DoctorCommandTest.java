@@ -1,0 +1,44 @@
+package dev.rondo.server.tools.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+class DoctorCommandTest {
+  @Test
+  void pollsASilentNodeUntilItIsInterrupted() throws IOException {
+    List<Duration> pauses = new ArrayList<>();
+    StringWriter err = new StringWriter();
+    CommandLine line = RondoCli.create(
+        config -> {
+          throw new AssertionError("no node is to be started");
+        },
+        Map.of(),
+        pause -> {
+          pauses.add(pause);
+          if (pauses.size() == 2) {
+            throw new InterruptedIOException("interrupted");
+          }
+        });
+    line.setErr(new PrintWriter(err, true));
+
+    try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+      String port = Integer.toString(silent.getLocalPort());
+      assertThat(line.execute("doctor", "--wait", "--timeout", "10", "--port", port)).isEqualTo(1);
+    }
+
+    assertThat(pauses).map(Duration::toMillis).containsExactly(500L, 500L);
+    assertThat(err.toString()).startsWith("waiting: ").contains("rondo: interrupted");
+  }
+}
