@@ -1,5 +1,6 @@
 package dev.rondo.cluster.coordinator;
 
+import java.util.concurrent.atomic.LongAdder;
 import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
@@ -48,6 +49,7 @@ public final class Replication {
   final SlotLeases leases;
   final boolean isSloppy;
   final Consumer<WeakRewrite> rewrite;
+  final LongAdder fallbackWrites = new LongAdder();
 
   private final Iterations iterations;
   private volatile Exports exports = Exports.NONE;
@@ -91,6 +93,11 @@ public final class Replication {
   /** Sets where writes go besides their replicas. */
   public void exportTo(Exports regions) {
     exports = regions;
+  }
+
+  /** How many writes were sent to a fallback node, once for each replica that one stood in for. */
+  public long fallbackWrites() {
+    return fallbackWrites.sum();
   }
 
   public ReplicaQueues streams() {

@@ -272,6 +272,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
   /** A fallback node has no copy, so it needs whole entries. */
   @Override
   public void sendToFallback(NodeId fallback, NodeId replica) {
+    node.fallbackWrites.increment();
     Destination to =
         new Destination(fallback, replica, first.leaseNumber(node.state), records.deadlineNanos());
     AllOf.each(

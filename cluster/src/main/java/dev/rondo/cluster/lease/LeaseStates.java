@@ -58,6 +58,7 @@ final class LeaseStates {
   private long lastWantedAfter;
 
   private long lastRound;
+  private long acquired;
 
   private final Map<NodeId, Heard> heard = new HashMap<>();
   private volatile Terms terms = Terms.NONE;
@@ -174,6 +175,7 @@ final class LeaseStates {
         .mapToLong(slot -> Objects.requireNonNull(held.round(slot)).lease().number())
         .max()
         .ifPresent(number -> terms = terms.with(Math.max(number, lowestTerm), begun));
+    acquired += begun.cardinality();
   }
 
   /**
@@ -283,6 +285,11 @@ final class LeaseStates {
     open.andNot(terms.missing(wanted));
     open.andNot(upToDate);
     return open;
+  }
+
+  /** How many terms have begun, summed over the slots. */
+  long acquired() {
+    return acquired;
   }
 
   /** How many slots are HELD or UP_TO_DATE. */

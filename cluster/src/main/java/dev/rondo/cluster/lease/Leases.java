@@ -534,6 +534,11 @@ public final class Leases implements SlotLeases {
     return states.count();
   }
 
+  /** How often this node has acquired the lease of a slot. Renewals do not count. */
+  public synchronized long acquired() {
+    return states.acquired();
+  }
+
   /** Registers the messages that this class handles. */
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
     table.on(LeaseMessages.LeaseRequest.class, this::answer);

@@ -357,6 +357,16 @@ public final class Node {
     return core.state.scopeOf(level).region() == 0 ? data.cluster.leases : data.region.leases;
   }
 
+  /** The sum of {@link Leases#acquired} over both scopes. */
+  public long leasesAcquired() {
+    return data.cluster.leases.acquired() + data.region.leases.acquired();
+  }
+
+  /** How many writes this node has sent to fallback nodes. */
+  public long fallbackWrites() {
+    return data.cluster.keyspace.fallbackWrites() + data.region.keyspace.fallbackWrites();
+  }
+
   /** The regions of the ring. */
   public Regions regions() {
     return core.state.regions();

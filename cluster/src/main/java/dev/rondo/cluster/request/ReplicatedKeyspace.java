@@ -399,6 +399,11 @@ public final class ReplicatedKeyspace implements Keyspace {
     return replication.isDeliveredBefore(epoch);
   }
 
+  /** See {@link Replication#fallbackWrites}. */
+  public long fallbackWrites() {
+    return replication.fallbackWrites();
+  }
+
   // The rest.
 
   @Override

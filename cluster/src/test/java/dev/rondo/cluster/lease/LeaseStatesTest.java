@@ -30,6 +30,19 @@ final class LeaseStatesTest {
   }
 
   @Test
+  void countsAcquiredLeasesButNoRenewals() {
+    HeldLeases.Round first = request(1, 3);
+    assertThat(states.acquired()).isZero();
+
+    states.answered(OTHER, first, slotsBelow(3), 0, Objects::nonNull);
+    states.answered(OTHER, request(2, 2), slotsBelow(2), 0, Objects::nonNull);
+    assertThat(states.acquired()).isEqualTo(3);
+
+    states.answered(OTHER, request(3, 3), slotsBelow(3), 0, Objects::nonNull);
+    assertThat(states.acquired()).isEqualTo(4);
+  }
+
+  @Test
   void lateGrantDoesNotCountForASlotThatWasReturnedMeanwhile() {
     HeldLeases.Round first = request(1, 2);
     request(2, 1);

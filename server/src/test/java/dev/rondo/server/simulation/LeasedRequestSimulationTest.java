@@ -132,8 +132,10 @@ final class LeasedRequestSimulationTest {
           s.pass(6000);
           s.level = Level.Named.SERIAL;
           assertThat(s.ended(s.a, Kind.SET, "2").outcome()).isEqualTo(Answer.Outcome.REFUSED);
+          assertThat(s.a.node().fallbackWrites()).isZero();
           s.level = Level.Named.QUORUM;
           assertThat(s.ended(s.a, Kind.SET, "3").isDone()).isTrue();
+          assertThat(s.a.node().fallbackWrites()).isEqualTo(2);
         });
   }
 

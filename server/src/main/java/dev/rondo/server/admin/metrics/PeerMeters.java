@@ -1,5 +1,6 @@
 package dev.rondo.server.admin.metrics;
 
+import io.micrometer.core.instrument.FunctionCounter;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.node.Node;
@@ -12,7 +13,7 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The meters that show a slow or lagging node: this node's share and delay, and its view of each
+ * The meters that show a slow or lagging node: this node's leases and delay, and its view of each
  * peer.
  */
 public final class PeerMeters {
@@ -32,7 +33,9 @@ public final class PeerMeters {
         .baseUnit("seconds")
         .description("How long work waits for this node's CPU, event loops or disk.")
         .register(registry);
-    this.lags =
+    FunctionCounter.builder("rondo.leases.acquired", node, Node::leasesAcquired).description("How often this node has acquired the lease of a slot.").register(registry);
+FunctionCounter.builder("rondo.fallback.writes", node, Node::fallbackWrites).description("The writes that this node has sent to a fallback node instead of a replica.").register(registry);
+this.lags =
         MultiGauge.builder("rondo.region.lag")
             .baseUnit("seconds")
             .description("This region has all writes of another region that are older.")
