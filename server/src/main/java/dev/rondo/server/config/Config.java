@@ -30,7 +30,12 @@ public final class Config {
    * @param name a setting's name, in any case
    * @param value its new value as text
    */
-  public record Change(String name, String value) {}
+  public record Change(String name, String value) {
+    /** Whether it has the name of a setting, in any case. */
+    public boolean isOf(Setting<?> setting) {
+      return name.equalsIgnoreCase(setting.name());
+    }
+  }
 
   private record Listener<T>(Setting<T> setting, Consumer<T> consumer) {
     void notifyOf(SettingValues values) {

@@ -35,7 +35,7 @@ import dev.rondo.server.admin.backup.Manifest;
 import dev.rondo.server.admin.backup.OwnedSlots;
 import dev.rondo.server.admin.clustermetadata.ClusterWideSettings;
 import dev.rondo.server.admin.clustermetadata.EventList;
-import dev.rondo.server.admin.commands.SharedSettings;
+import dev.rondo.server.admin.commands.ConfigSetListener;
 import dev.rondo.server.admin.metrics.ClusterMeters;
 import dev.rondo.server.admin.metrics.ForwardedShare;
 import dev.rondo.server.admin.metrics.PeerMeters;
@@ -414,7 +414,7 @@ final class ClusterMember implements OtherNodes {
   }
 
   @Override
-  public SharedSettings settings() {
+  public ConfigSetListener settings() {
     return settings;
   }
 

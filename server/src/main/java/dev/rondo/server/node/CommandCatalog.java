@@ -17,7 +17,7 @@ import dev.rondo.server.admin.commands.MemoryCommands;
 import dev.rondo.server.admin.commands.MonitorCommand;
 import dev.rondo.server.admin.commands.PersistenceCommands;
 import dev.rondo.server.admin.commands.ServerCommands;
-import dev.rondo.server.admin.commands.SharedSettings;
+import dev.rondo.server.admin.commands.ConfigSetListener;
 import dev.rondo.server.admin.commands.ShutdownCommand;
 import dev.rondo.server.admin.commands.SlowlogCommands;
 import dev.rondo.server.admin.commands.UndoCommands;
@@ -218,7 +218,7 @@ final class CommandCatalog {
     UsersConfig users = clients.users();
     CommandMetrics metrics = parts.metrics();
     Background background = new Background(base.background());
-    SharedSettings shared = parts.dataLimits().confirmedBy(others.settings(), base.background());
+    ConfigSetListener shared = parts.dataLimits().confirmedBy(others.settings(), base.background());
     return Stream.of(
         new AclCommands(users.users(), others.users(), users.file(), users.log(), background, clock)
             .rows(),

@@ -11,7 +11,7 @@ import dev.rondo.cluster.undo.FlushUndo;
 import dev.rondo.cluster.undo.SingleUndo;
 import dev.rondo.server.acl.Sharing;
 import dev.rondo.server.admin.backup.Manifest;
-import dev.rondo.server.admin.commands.SharedSettings;
+import dev.rondo.server.admin.commands.ConfigSetListener;
 import dev.rondo.server.admin.status.ClusterView;
 import dev.rondo.server.admin.status.Service;
 import dev.rondo.server.command.cluster.ClusterControl;
@@ -137,8 +137,8 @@ final class SingleNode implements OtherNodes {
   public void restoreUsers() {}
 
   @Override
-  public SharedSettings settings() {
-    return SharedSettings.NONE;
+  public ConfigSetListener settings() {
+    return ConfigSetListener.NONE;
   }
 
   @Override

@@ -6,7 +6,7 @@ import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ringchange.PlanRefusedException;
 import dev.rondo.server.acl.SharedUsers;
-import dev.rondo.server.admin.commands.SharedSettings;
+import dev.rondo.server.admin.commands.ConfigSetListener;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps {@code requirepass}, {@code cluster-keep-together} and {@code notify-keyspace-events} equal
  * on all members of a cluster.
  */
-public final class ClusterWideSettings implements SharedSettings {
+public final class ClusterWideSettings implements ConfigSetListener {
   /** The maximum time that CONFIG SET waits for all nodes to have the new ring. */
   private static final int RING_CHANGE_MILLIS = 10_000;
 
@@ -107,7 +107,7 @@ public final class ClusterWideSettings implements SharedSettings {
 
   private static Optional<String> valueOf(Setting<?> setting, List<Config.Change> changes) {
     return changes.stream()
-        .filter(change -> change.name().equalsIgnoreCase(setting.name()))
+        .filter(change -> change.isOf(setting))
         .map(Config.Change::value)
         .findFirst();
   }

@@ -4,7 +4,7 @@ import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.server.acl.Users;
 import dev.rondo.server.admin.commands.ConfigSharing;
-import dev.rondo.server.admin.commands.SharedSettings;
+import dev.rondo.server.admin.commands.ConfigSetListener;
 import dev.rondo.server.admin.doctor.Layout;
 import dev.rondo.server.admin.limits.MaxMemoryConfig;
 import dev.rondo.server.audit.AuditLog;
@@ -55,7 +55,7 @@ public final class NodeMetadata implements ConfigSharing.Cluster {
     Exchange exchange();
 
     /** Shares the settings that belong to the whole cluster. */
-    SharedSettings settings();
+    ConfigSetListener settings();
   }
 
   private final Config config;
@@ -63,8 +63,8 @@ public final class NodeMetadata implements ConfigSharing.Cluster {
   private final Metadata metadata;
   private final Users users;
   private final Others others;
-  private final SharedSettings afterSet;
-  private final CommonSettings settings;
+  private final ConfigSetListener afterSet;
+  private final SharedSettings settings;
   private final EventList events;
   private final FlushEvents flushes;
   private final AuditLog audit;
@@ -89,15 +89,15 @@ public final class NodeMetadata implements ConfigSharing.Cluster {
     this.users = users;
     this.others = others;
     this.afterSet = limits.confirmedBy(others.settings(), background);
-    SharedSettings onlyHere = limits.confirmedBy(SharedSettings.NONE, background);
+    ConfigSetListener onlyHere = limits.confirmedBy(ConfigSetListener.NONE, background);
     this.settings =
-        new CommonSettings(metadata, config, changes -> onlyHere.changed(changes, () -> {}));
+        new SharedSettings(metadata, config, changes -> onlyHere.changed(changes, () -> {}));
     this.events = new EventList(metadata);
     this.flushes =
         new FlushEvents(metadata, events, () -> config.get(StorageSettings.FLUSH_UNDO_TIME));
   }
 
-  public CommonSettings settings() {
+  public SharedSettings settings() {
     return settings;
   }
 
@@ -152,7 +152,7 @@ public final class NodeMetadata implements ConfigSharing.Cluster {
   public void share(List<Config.Change> changes, Completion<Done> done) {
     settings.share(changes, setting -> !SHARED_OTHERWISE.contains(setting));
     if (changes.stream()
-        .anyMatch(change -> change.name().equalsIgnoreCase(NetworkSettings.REQUIREPASS.name()))) {
+        .anyMatch(change -> change.isOf(NetworkSettings.REQUIREPASS))) {
       users.passwordRequired(); // also if the setting had this value already
     }
     afterSet.changed(changes, () -> publish(done));

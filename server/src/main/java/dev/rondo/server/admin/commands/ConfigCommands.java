@@ -48,7 +48,7 @@ public final class ConfigCommands {
   private final Config config;
   private final Runnable resetStatistics;
   private final Background background;
-  private final SharedSettings shared;
+  private final ConfigSetListener shared;
 
   /**
    * @param resetStatistics runs for CONFIG RESETSTAT, on an event loop
@@ -56,7 +56,7 @@ public final class ConfigCommands {
    * @param shared notified of changes by CONFIG SET
    */
   public ConfigCommands(
-      Config config, Runnable resetStatistics, Background background, SharedSettings shared) {
+      Config config, Runnable resetStatistics, Background background, ConfigSetListener shared) {
     this.config = config;
     this.shared = shared;
     this.resetStatistics = resetStatistics;

@@ -1,7 +1,7 @@
 package dev.rondo.server.admin.limits;
 
 import dev.rondo.cluster.StateFile;
-import dev.rondo.server.admin.commands.SharedSettings;
+import dev.rondo.server.admin.commands.ConfigSetListener;
 import dev.rondo.server.admin.doctor.Facts;
 import dev.rondo.server.admin.metrics.NodeStats;
 import dev.rondo.server.config.Config;
@@ -128,7 +128,7 @@ public final class MaxMemoryConfig {
    * @param shared notified of the changes afterwards
    * @param background writes the file
    */
-  public SharedSettings confirmedBy(SharedSettings shared, Executor background) {
+  public ConfigSetListener confirmedBy(ConfigSetListener shared, Executor background) {
     return (changes, done) -> {
       boolean confirms =
           !isActive
@@ -136,7 +136,7 @@ public final class MaxMemoryConfig {
                   .anyMatch(
                       change ->
                           LIMITS.stream()
-                              .anyMatch(limit -> limit.name().equalsIgnoreCase(change.name())));
+                              .anyMatch(change::isOf));
       if (confirms) {
         background.execute(
             () -> {

@@ -6,7 +6,7 @@ import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.undo.RetainedFlush;
 import dev.rondo.server.acl.Users;
 import dev.rondo.server.admin.backup.LastBackup;
-import dev.rondo.server.admin.clustermetadata.CommonSettings;
+import dev.rondo.server.admin.clustermetadata.SharedSettings;
 import dev.rondo.server.admin.clustermetadata.FlushEvents;
 import dev.rondo.server.admin.doctor.Facts;
 import dev.rondo.server.admin.doctor.FlushReport;
@@ -79,7 +79,7 @@ public final class NodeFacts implements Supplier<Facts> {
       MaxMemoryConfig dataLimits,
       LastBackup lastBackup,
       Supplier<List<String>> outdatedUsers,
-      CommonSettings settings,
+      SharedSettings settings,
       FlushEvents flushes) {}
 
   private final Sources parts;

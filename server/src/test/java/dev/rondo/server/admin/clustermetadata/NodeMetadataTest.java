@@ -29,8 +29,8 @@ class NodeMetadataTest {
     assertThat(one.items()).isEqualTo(two.items());
   }
 
-  private static CommonSettings settings(Metadata metadata, Config config) {
-    CommonSettings settings = new CommonSettings(metadata, config, changes -> {});
+  private static SharedSettings settings(Metadata metadata, Config config) {
+    SharedSettings settings = new SharedSettings(metadata, config, changes -> {});
     settings.start();
     return settings;
   }
@@ -86,7 +86,7 @@ class NodeMetadataTest {
     Config config = Config.defaults();
     config.set("timeout", "5");
     var unused = settings(two, config);
-    CommonSettings first = settings(one, Config.defaults());
+    SharedSettings first = settings(one, Config.defaults());
     first.share(List.of(new Config.Change("TIMEOUT", "7")), any -> true);
     one.put(Namespace.SETTINGS, "of-a-later-version", "1");
     exchange();
@@ -101,7 +101,7 @@ class NodeMetadataTest {
 
   @Test
   void refusedSettingIsNotShared() {
-    CommonSettings first = settings(one, Config.defaults());
+    SharedSettings first = settings(one, Config.defaults());
     assertThatThrownBy(
             () ->
                 first.share(

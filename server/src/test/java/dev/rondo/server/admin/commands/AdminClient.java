@@ -83,7 +83,7 @@ final class AdminClient implements AutoCloseable {
                     config,
                     () -> events.add("reset"),
                     new Background(this::execute),
-                    SharedSettings.NONE)
+                    ConfigSetListener.NONE)
                 .rows(),
             new InfoCommand(sections -> InfoReport.render(stats(), sections)).rows(),
             new PersistenceCommands(checkpoints).rows(),

@@ -3,14 +3,14 @@ package dev.rondo.server.admin.commands;
 import dev.rondo.server.config.Config;
 import java.util.List;
 
-/** Sends the settings that belong to the whole cluster to the other nodes. */
+/** Completes a CONFIG SET before its reply, for example by sending it to the other nodes. */
 @FunctionalInterface
-public interface SharedSettings {
+public interface ConfigSetListener {
   /** For a single node: does nothing. */
-  SharedSettings NONE = (changes, done) -> done.run();
+  ConfigSetListener NONE = (changes, done) -> done.run();
 
   /**
-   * Sends changes by CONFIG SET to the other nodes.
+   * Receives the changes that this node has applied.
    *
    * @param done runs, on any thread, when all reachable nodes use them
    */

@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * The settings that CONFIG SHARE has given to all nodes. A node applies each change once, and all
  * of them again at its start. So a later CONFIG SET holds until then. Thread-safe.
  */
-public final class CommonSettings {
-  private static final Logger LOG = LoggerFactory.getLogger(CommonSettings.class);
+public final class SharedSettings {
+  private static final Logger LOG = LoggerFactory.getLogger(SharedSettings.class);
 
   private final Metadata metadata;
   private final Config config;
@@ -40,7 +40,7 @@ public final class CommonSettings {
   /**
    * @param listener is notified of the changes that came from the metadata
    */
-  public CommonSettings(Metadata metadata, Config config, Consumer<List<Config.Change>> listener) {
+  public SharedSettings(Metadata metadata, Config config, Consumer<List<Config.Change>> listener) {
     this.metadata = metadata;
     this.config = config;
     this.listener = listener;
