@@ -35,17 +35,20 @@ record LeasePermit(
   }
 
   @Override
-  public boolean allows(long hybridTime) {
-    return (hybridTime <= lease.lastTime() && !mayBeReturned())
+  public boolean allows(Key key, long hybridTime) {
+    return (hybridTime <= lease.lastTime() && !mayBeReturned(key))
         || node.writes.isRenewed(request, lease, hybridTime);
   }
 
   /**
    * While the write waited, this node may have returned the lease. That does not matter in the
    * phase SWITCH, which waits for the write and in which no node gets the lease.
+   *
+   * <p>Each named key is checked, so its own slot is enough. Work on all keys depends on all slots.
    */
-  private boolean mayBeReturned() {
-    return request.max(node.leases::term) > lease.number()
+  private boolean mayBeReturned(Key key) {
+    long term = request.keys().isEmpty() ? request.max(node.leases::term) : node.leases.term(key.slot());
+    return term > lease.number()
         && !request.isForAny(node.state::isSwitching);
   }
 
@@ -59,7 +62,7 @@ record LeasePermit(
     if (!isLeased) {
       return false;
     }
-    if (!allows(Math.max(clock.latest(), node.local.nextHybridTime()))) {
+    if (!allows(key, Math.max(clock.latest(), node.local.nextHybridTime()))) {
       node.local.observe(clock.latest()); // so that the next lease allows it
       throw new LeaseEndedException();
     }

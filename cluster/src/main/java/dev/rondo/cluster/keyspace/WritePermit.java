@@ -9,7 +9,7 @@ public interface WritePermit {
   WritePermit WITHOUT_LEASE =
       new WritePermit() {
         @Override
-        public boolean allows(long hybridTime) {
+        public boolean allows(Key key, long hybridTime) {
           return true;
         }
 
@@ -19,8 +19,8 @@ public interface WritePermit {
         }
       };
 
-  /** Whether a version may have a hybrid time; if not, the write fails and changes nothing. */
-  boolean allows(long hybridTime);
+  /** Whether a key's version may have a hybrid time; if not, the write fails and changes nothing. */
+  boolean allows(Key key, long hybridTime);
 
   /** A hybrid time since which no other node can have written; {@link Long#MAX_VALUE} for never. */
   long since();

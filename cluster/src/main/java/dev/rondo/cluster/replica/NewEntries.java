@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param permit decides which hybrid times the version may have
  */
-record NewEntries(Versioning versioning, WritePermit permit, long nowMillis) {
+record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMillis) {
   /** The new entry after an effect other than {@link Change.Keep}; null for none. */
   @Nullable Entry written(
       @Nullable Entry stored, @Nullable Entry current, Change.Effect effect) {
@@ -230,7 +230,7 @@ record NewEntries(Versioning versioning, WritePermit permit, long nowMillis) {
         permit == WritePermit.WITHOUT_LEASE
             ? versioning.clock().nextAfter(after, nowMillis)
             : versioning.clock().nextAfter(after);
-    if (!permit.allows(time)) {
+    if (!permit.allows(key, time)) {
       throw new LeaseEndedException();
     }
     return time;

@@ -75,7 +75,7 @@ private final Update<T> update;
       @Nullable RetryGuard retryGuard) {
     super(nowMillis, observed);
     this.versioning = versioning;
-    this.entries = new NewEntries(versioning, permit, nowMillis);
+    this.entries = new NewEntries(key, versioning, permit, nowMillis);
 this.key = key;
     this.update = update;
 

@@ -271,6 +271,7 @@ public final class ReplicatedKeyspace implements Keyspace {
     Runnable anywhere =
         () -> transactions.run(this, keys, consistency, KeyLocks.Kind.COMMAND, work, done);
     if (transactions.haveOneCoordinator(keys)) {
+      local.store().prefetch(keys, true);
       transactAsCoordinator(
           keys,
           consistency,

@@ -140,7 +140,7 @@ final class KeyService {
       } else {
         local
             .store()
-            .prefetch(keys.subList(0, Math.min(keys.size(), KeyGroups.KEYS_AT_ONCE)), true);
+            .prefetch(keys, true);
         readEach(keys, this::asReader, done);
       }
     }

@@ -1,5 +1,7 @@
 package dev.rondo.cluster.coordinator;
 
+import java.time.Duration;
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.Completions;
@@ -45,6 +47,7 @@ final class LeaseholderTest {
   private boolean failsAfterChange;
   private boolean isUpToDate = true;
   private long term = 1;
+  private int termLookUps;
   private Consistency consistency = Consistency.QUORUM;
 
   /** Runs as if on another thread, just before the lease is looked up. */
@@ -94,7 +97,7 @@ final class LeaseholderTest {
               }
               case "areUsed" -> true;
               case "isUpToDate" -> isUpToDate;
-              case "term" -> term;
+              case "term" -> { termLookUps++; yield term; }
               case "hasGranted" -> true;
               default -> method.invoke(SlotLeases.NONE, arguments);
             });
@@ -299,5 +302,19 @@ final class LeaseholderTest {
 
     assertThat(answers).isEmpty();
     assertThat(peers.sent).isNotEmpty();
+  }
+
+  @Test
+  void readOfManySlotsLooksUpEachTermAFewTimes() {
+    peers.keepsTogether = true;
+    List<Key> keys = IntStream.range(0, 100).mapToObj(i -> TestPeers.key("k" + i)).toList();
+    CompletableFuture<Long> missing = new CompletableFuture<>();
+    coordinator.transact(keys, consistency,
+        Transaction.of(Transaction.Kind.READS, view -> keys.stream().filter(key -> view.lookUp(key) == null).count()),
+        Completions.of(missing::complete, missing::completeExceptionally));
+    loop.commit();
+
+    assertThat(missing).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(100L);
+    assertThat(termLookUps).isBetween(keys.size(), 10 * keys.size());
   }
 }

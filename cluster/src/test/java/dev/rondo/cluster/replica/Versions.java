@@ -21,7 +21,7 @@ public final class Versions {
   private static final WritePermit NEW_TERM =
       new WritePermit() {
         @Override
-        public boolean allows(long hybridTime) {
+        public boolean allows(Key key, long hybridTime) {
           return true;
         }
 

@@ -55,6 +55,9 @@ import org.jspecify.annotations.Nullable;
  * commits before the operation completes. {@link RowOperations} does the work.
  */
 public final class DiskStore implements Store {
+  /** More rows would push each other out of the CPU cache. */
+  private static final int MAX_PREFETCHED = 128;
+
   private final long actor;
   private final StoreParts parts;
   private final RowOperations rows;
@@ -159,8 +162,9 @@ this.tasks = new StoreTasks(rows, parts.commits, backpressure, threads);
 
   @Override
   public void prefetch(List<Key> keys, boolean withContents) {
-    parts.locks.prefetch(keys);
-    parts.memory.prefetch(keys, parts.databases.current(), withContents);
+    List<Key> first = keys.size() > MAX_PREFETCHED ? keys.subList(0, MAX_PREFETCHED) : keys;
+    parts.locks.prefetch(first);
+    parts.memory.prefetch(first, parts.databases.current(), withContents);
   }
 
   @Override
