@@ -2,6 +2,8 @@ package dev.rondo.server.node;
 
 import dev.rondo.server.routing.PeerServices;
 import dev.rondo.cluster.node.World;
+import dev.rondo.cluster.gossip.LeaseShare;
+import dev.rondo.server.process.WarmUpThreads;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
@@ -466,6 +468,7 @@ final class ClusterMember implements OtherNodes {
     node.start();
     beginExpiry();
     var unused = scheduler.schedule(TICK_MILLIS, this::tick);
+    favourRequestsIfCold();
     exchange.start();
     new ClusterWarnings(
             config,
@@ -544,6 +547,15 @@ final class ClusterMember implements OtherNodes {
       base.store().pauseExpiry(false);
     } else {
       var unused = scheduler.schedule(TICK_MILLIS, this::beginExpiry);
+    }
+  }
+
+  /** While warm peers carry the load, this node can afford to compile in its spare time. */
+  private void favourRequestsIfCold() {
+    if (clusterView.isCold()) {
+      base.background().execute(WarmUpThreads::lowerPriority);
+    } else if (node.members().self().share().phase() == LeaseShare.Phase.WARMING_UP) {
+      var unused = scheduler.schedule(TICK_MILLIS, this::favourRequestsIfCold);
     }
   }
 

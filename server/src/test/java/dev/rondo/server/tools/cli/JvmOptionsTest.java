@@ -16,7 +16,7 @@ class JvmOptionsTest {
   @Test
   void membersInlineLessOnlyOnFewCpus() {
     assertThat(JvmOptions.ofMember(new JvmFeatures(17, 3, false, false)))
-        .contains("-XX:MaxInlineLevel=9");
+        .contains("-XX:MaxInlineLevel=9", "-Drondo.warm-up.nice=12");
     assertThat(JvmOptions.ofMember(new JvmFeatures(17, 4, false, false))).isEmpty();
   }
 
