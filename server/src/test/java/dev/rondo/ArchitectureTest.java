@@ -1,10 +1,5 @@
 package dev.rondo;
 
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
-import com.tngtech.archunit.core.domain.JavaModifier;
-import com.tngtech.archunit.core.domain.JavaFieldAccess;
-import com.tngtech.archunit.core.domain.JavaField;
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
@@ -12,17 +7,20 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.be;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.GeneralCodingRules.ACCESS_STANDARD_STREAMS;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.server.tools.cli.RondoCli;
-import dev.rondo.server.redis.bulk.Sleeper;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaFieldAccess;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
@@ -30,6 +28,8 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.rondo.server.command.dispatch.Dispatcher;
+import dev.rondo.server.redis.bulk.Sleeper;
+import dev.rondo.server.tools.cli.RondoCli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -196,19 +196,39 @@ final class ArchitectureTest {
           .accessTargetWhere(target(ambientTimeOrRandomness()))
           .because("the same code runs on real nodes and inside the simulator");
 
-  /** Besides the sleeper, two classes park briefly: an event loop for its poll interval, and a contended spin lock. */
+  /**
+   * Besides the sleeper, two classes park briefly: an event loop for its poll interval, and a
+   * contended spin lock.
+   */
   @ArchTest
-  static final ArchRule nobodySleeps = noClasses().that().haveNameNotMatching(".*\\.(bulk\\.Sleeper|net\\.CoalescedIo|memory\\.Latch)")
+  static final ArchRule nobodySleeps =
+      noClasses()
+          .that()
+          .haveNameNotMatching(".*\\.(bulk\\.Sleeper|net\\.CoalescedIo|memory\\.Latch)")
           .should()
           .accessTargetWhere(target(sleep()))
           .because("a scheduler or a sleeper waits, and a test can drive it");
 
   @ArchTest
-  static final ArchRule theSleeperIsInjected = noClasses().that().doNotBelongToAnyOf(Sleeper.class, RondoCli.class).should().accessField(Sleeper.class, "SYSTEM");
+  static final ArchRule theSleeperIsInjected =
+      noClasses()
+          .that()
+          .doNotBelongToAnyOf(Sleeper.class, RondoCli.class)
+          .should()
+          .accessField(Sleeper.class, "SYSTEM");
 
   /** Error Prone then checks all accesses. ArchUnit sees synchronized methods, but not blocks. */
   @ArchTest
-  static final ArchRule guardedFieldsNameTheirLock = fields().that(describe("are assigned by a synchronized method of their class", ArchitectureTest::isSetUnderLock)).and().doNotHaveModifier(JavaModifier.VOLATILE).should().beAnnotatedWith(GuardedBy.class);
+  static final ArchRule guardedFieldsNameTheirLock =
+      fields()
+          .that(
+              describe(
+                  "are assigned by a synchronized method of their class",
+                  ArchitectureTest::isSetUnderLock))
+          .and()
+          .doNotHaveModifier(JavaModifier.VOLATILE)
+          .should()
+          .beAnnotatedWith(GuardedBy.class);
 
   @ArchTest
   static final ArchRule loggingGoesThroughSlf4j =
@@ -259,10 +279,15 @@ final class ArchitectureTest {
   }
 
   private static boolean isSetUnderLock(JavaField field) {
-return field.getAccessesToSelf().stream().anyMatch(access -> access.getAccessType() == JavaFieldAccess.AccessType.SET && access.getOriginOwner().equals(field.getOwner()) && access.getOrigin().getModifiers().contains(JavaModifier.SYNCHRONIZED));
-}
+    return field.getAccessesToSelf().stream()
+        .anyMatch(
+            access ->
+                access.getAccessType() == JavaFieldAccess.AccessType.SET
+                    && access.getOriginOwner().equals(field.getOwner())
+                    && access.getOrigin().getModifiers().contains(JavaModifier.SYNCHRONIZED));
+  }
 
-private static String inServer(String name) {
+  private static String inServer(String name) {
     return MAIN + "." + name + "..";
   }
 
@@ -335,9 +360,16 @@ private static String inServer(String name) {
   }
 
   private static DescribedPredicate<AccessTarget> sleep() {
-    Set<String> members = Set.of("java.lang.Thread.sleep", "java.util.concurrent.TimeUnit.sleep", "java.util.concurrent.locks.LockSupport.parkNanos", "java.util.concurrent.locks.LockSupport.parkUntil");
-String timedLatch = "java.util.concurrent.CountDownLatch.await(long";
-return describe("is a sleep", member -> members.contains(nameOf(member)) || member.getFullName().startsWith(timedLatch));
+    Set<String> members =
+        Set.of(
+            "java.lang.Thread.sleep",
+            "java.util.concurrent.TimeUnit.sleep",
+            "java.util.concurrent.locks.LockSupport.parkNanos",
+            "java.util.concurrent.locks.LockSupport.parkUntil");
+    String timedLatch = "java.util.concurrent.CountDownLatch.await(long";
+    return describe(
+        "is a sleep",
+        member -> members.contains(nameOf(member)) || member.getFullName().startsWith(timedLatch));
   }
 
   private static String nameOf(AccessTarget member) {

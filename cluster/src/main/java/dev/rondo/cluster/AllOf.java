@@ -14,8 +14,10 @@ import org.jspecify.annotations.Nullable;
 public final class AllOf<T extends @Nullable Object> implements Completion<Done> {
   private final T result;
   private final Completion<T> done;
+
   @GuardedBy("this")
   private int missing;
+
   @GuardedBy("this")
   private @Nullable Throwable failure;
 

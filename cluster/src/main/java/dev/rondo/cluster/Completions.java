@@ -56,7 +56,7 @@ public final class Completions {
   /** A completion that passes on everything except one kind of failure. */
   public static <A extends @Nullable Object, E extends Throwable> Completion<A> orElseOn(
       Class<E> kind, Completion<A> done, Consumer<E> otherwise) {
-return new DelegatingCompletion<A>(done) {
+    return new DelegatingCompletion<A>(done) {
       @Override
       public void failure(Throwable cause) {
         if (kind.isInstance(cause)) {
@@ -65,9 +65,6 @@ return new DelegatingCompletion<A>(done) {
           done.failure(cause);
         }
       }
-
-
-
     };
   }
 

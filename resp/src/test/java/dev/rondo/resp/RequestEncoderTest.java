@@ -16,6 +16,7 @@ final class RequestEncoderTest {
 
     RequestEncoder.encode(new byte[][] {{'a'}, word.getBytes(US_ASCII)}, out::writeBytes);
 
-    assertThat(out.toString(US_ASCII)).isEqualTo("*2\r\n$1\r\na\r\n$" + length + "\r\n" + word + "\r\n");
+    assertThat(out.toString(US_ASCII))
+        .isEqualTo("*2\r\n$1\r\na\r\n$" + length + "\r\n" + word + "\r\n");
   }
 }

@@ -13,18 +13,14 @@ import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.store.Store;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -138,18 +134,16 @@ public final class AntiEntropy {
    */
   public AntiEntropy(
       ClusterState state,
-      
       Replica local,
       Requests requests,
       Timers timers,
       Scheduler scheduler,
-      
       RepairSettings settings,
       int databases,
       WriteSources sources,
       Consumer<Key> onIntent) {
     Store store = local.store();
-this.state = state;
+    this.state = state;
     this.requests = requests;
     this.scheduler = scheduler;
     this.nanoClock = timers::nowNanos;
@@ -178,8 +172,7 @@ this.state = state;
             settings.settleAgeMillis(),
             onIntent);
     this.promises =
-        new Promises(state, local, requests, timers, client, sources,
-            settings.settleAgeMillis());
+        new Promises(state, local, requests, timers, client, sources, settings.settleAgeMillis());
     this.service = new RepairService(state, store, client, promises, purge);
     this.nextPassNanos = nanoClock.getAsLong() + settings.firstPassMillis() * NANOS_PER_MILLI;
     this.purgeSchedule =

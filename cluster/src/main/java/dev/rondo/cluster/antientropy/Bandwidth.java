@@ -20,10 +20,13 @@ public final class Bandwidth {
   private final double burstSeconds;
   private final LongSupplier nanoClock;
   private final Scheduler scheduler;
+
   @GuardedBy("this")
   private double bytes;
+
   @GuardedBy("this")
   private long lastRefillNanos;
+
   @GuardedBy("this")
   private long spentBytes;
 

@@ -8,12 +8,8 @@ import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.storage.store.HintStore;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
-import java.util.function.LongPredicate;
-import java.util.function.Supplier;
 
 /**
  * Collects the promises of all members of the ring: that none of them will give a write a number up
@@ -41,16 +37,16 @@ final class Promises {
 
   @GuardedBy("this")
   private long promisedUpTo;
+
   @GuardedBy("this")
   private long promisedEpoch;
+
   @GuardedBy("this")
   private long promisedNanos;
 
-  
   Promises(
       ClusterState state,
       Replica local,
-      
       Requests requests,
       Timers timers,
       RepairClient client,
@@ -64,7 +60,6 @@ final class Promises {
     this.sources = sources;
     this.settleAgeMillis = settleAgeMillis;
   }
-
 
   /** Gives this node's promise, if it can. */
   boolean give(long upTo) {

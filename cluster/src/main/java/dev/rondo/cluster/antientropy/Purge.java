@@ -47,9 +47,12 @@ final class Purge {
   private final LongSupplier wallMillis;
   private final long expiryMarginMillis;
   private final Consumer<Key> onIntent;
+
   @GuardedBy("this")
   private final BitSet waiting = new BitSet();
+
   private final LongAdder purged = new LongAdder();
+
   @GuardedBy("this")
   private boolean inProgress;
 

@@ -37,12 +37,16 @@ final class PurgeSchedule {
 
   @GuardedBy("this")
   private List<SlotRange> cycle = List.of();
+
   @GuardedBy("this")
   private long epoch;
+
   @GuardedBy("this")
   private int next;
+
   @GuardedBy("this")
   private long dueNanos;
+
   @GuardedBy("this")
   private double liveRowsPerSlot;
 

@@ -1,7 +1,7 @@
 package dev.rondo.cluster.antientropy;
 
-import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.cluster.transport.FieldReader;
+import dev.rondo.cluster.transport.FieldWriter;
 import java.util.BitSet;
 
 /** Encodes numbers of slots: 2 bytes each, ascending. */
@@ -10,8 +10,8 @@ final class SlotNumbers {
 
   static byte[] encode(BitSet slots) {
     FieldWriter out = new FieldWriter();
-slots.stream().forEach(out::u16);
-return out.done();
+    slots.stream().forEach(out::u16);
+    return out.done();
   }
 
   /** Decodes slots; a last odd byte is ignored. */

@@ -153,9 +153,10 @@ public final class CloneDelivery {
     private final Key key;
     private final CloneOffer offer;
     private final OfferedClone clone;
-    
-/** Guarded by this, until all replicas have answered. */
-private final Quorum quorum;
+
+    /** Guarded by this, until all replicas have answered. */
+    private final Quorum quorum;
+
     private final Completion<Done> done;
 
     Delivery(Request request, Completion<Done> done) {

@@ -47,9 +47,9 @@ record LeasePermit(
    * <p>Each named key is checked, so its own slot is enough. Work on all keys depends on all slots.
    */
   private boolean mayBeReturned(Key key) {
-    long term = request.keys().isEmpty() ? request.max(node.leases::term) : node.leases.term(key.slot());
-    return term > lease.number()
-        && !request.isForAny(node.state::isSwitching);
+    long term =
+        request.keys().isEmpty() ? request.max(node.leases::term) : node.leases.term(key.slot());
+    return term > lease.number() && !request.isForAny(node.state::isSwitching);
   }
 
   @Override

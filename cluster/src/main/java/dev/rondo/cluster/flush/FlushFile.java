@@ -1,10 +1,10 @@
 package dev.rondo.cluster.flush;
 
-import dev.rondo.cluster.transport.FieldWriter;
-import dev.rondo.cluster.transport.FieldReader;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.StateFile;
+import dev.rondo.cluster.transport.FieldReader;
+import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.store.Store;
 import java.util.ArrayList;
@@ -53,7 +53,7 @@ final class FlushFile {
 
   static long decode(byte[] bytes) {
     FieldReader in = new FieldReader(bytes);
-if (bytes.length != BYTES || in.u8() != VERSION) {
+    if (bytes.length != BYTES || in.u8() != VERSION) {
       LOG.warn("the file FLUSH is corrupt, so this node cannot finish an interrupted flush");
       return 0;
     }

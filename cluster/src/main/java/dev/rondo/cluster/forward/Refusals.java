@@ -1,9 +1,9 @@
 package dev.rondo.cluster.forward;
 
-import dev.rondo.cluster.transport.FieldWriter;
-import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.transport.FieldReader;
+import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.cluster.transport.ForwardMessages.ForwardReply;
 import dev.rondo.cluster.transport.Message.Status;
 
@@ -15,9 +15,7 @@ final class Refusals {
   static ForwardReply encode(long id, Throwable cause) {
     if (cause instanceof MovedException moved) {
       return new ForwardReply(
-          id,
-          Status.NOT_MINE,
-          new FieldWriter().i64(moved.coordinator().actor()).done());
+          id, Status.NOT_MINE, new FieldWriter().i64(moved.coordinator().actor()).done());
     }
     if (!(cause instanceof ClusterException known)) {
       return ForwardReply.refusal(id, Status.FAILED, "");

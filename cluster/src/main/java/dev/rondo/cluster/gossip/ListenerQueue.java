@@ -20,8 +20,10 @@ final class ListenerQueue {
   private record Change(MembershipView before, MembershipView after) {}
 
   private final List<MembershipListener> listeners = new CopyOnWriteArrayList<>();
+
   @GuardedBy("this")
   private final ArrayDeque<Change> waiting = new ArrayDeque<>();
+
   private final Loop delivery = new Loop(loop -> deliverAll());
 
   void add(MembershipListener listener) {

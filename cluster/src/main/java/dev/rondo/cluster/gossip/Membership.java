@@ -42,15 +42,19 @@ public final class Membership {
   private final LongAdder malformedPackets = new LongAdder();
 
   private final Object lock = new Object();
-  
-/** Guarded by {@link #lock}. Its events are lambdas, which Error Prone cannot check. */
-private final Gossiper gossiper;
+
+  /** Guarded by {@link #lock}. Its events are lambdas, which Error Prone cannot check. */
+  private final Gossiper gossiper;
+
   @GuardedBy("lock")
   private boolean started;
+
   @GuardedBy("lock")
   private boolean stopped;
+
   @GuardedBy("lock")
   private Scheduler.@Nullable Timer timer;
+
   private volatile MembershipView view;
 
   /**

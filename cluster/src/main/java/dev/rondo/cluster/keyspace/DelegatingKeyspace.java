@@ -1,22 +1,12 @@
 package dev.rondo.cluster.keyspace;
 
-import dev.rondo.cluster.Answers;
-import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.version.VectorClock;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 public abstract class DelegatingKeyspace implements Keyspace {
   private final Keyspace delegate;
 
-  protected DelegatingKeyspace(Keyspace delegate) { this.delegate = delegate; }
+  protected DelegatingKeyspace(Keyspace delegate) {
+    this.delegate = delegate;
+  }
 
   @Override
   public void read(
@@ -119,5 +111,4 @@ public abstract class DelegatingKeyspace implements Keyspace {
   public long sizeWithExpiry(int database) {
     return delegate.sizeWithExpiry(database);
   }
-
 }

@@ -175,8 +175,10 @@ public final class KeyLocks {
   public final class KeyLock implements AutoCloseable {
     private final Kind kind;
     private final Age age;
+
     @GuardedBy("KeyLocks.this")
     private final Set<Key> keys = new LinkedHashSet<>();
+
     private volatile boolean isClosed;
 
     private KeyLock(Kind kind, Age age) {
@@ -207,7 +209,7 @@ public final class KeyLocks {
       join(key, new Waiter(this, hasOtherKeys, patience, done)).run();
     }
 
-    @GuardedBy("KeyLocks.this")
+    @SuppressWarnings("GuardedBy") // its callers hold the lock of the enclosing object
     private void take(Line line) {
       line.owner = this;
       line.hasAdvanced = true;

@@ -15,6 +15,7 @@ public final class OpenCommits {
 
   @GuardedBy("this")
   private int open;
+
   @GuardedBy("this")
   private boolean isPaused;
 

@@ -44,9 +44,9 @@ public final class WriteOrder {
     private volatile boolean hasBecomeDue;
 
     /** Changed under the order's lock. */
-    
-// Both change only under the lock of the order.
-private boolean isEnded;
+
+    // Both change only under the lock of the order.
+    private boolean isEnded;
 
     private @Nullable Runnable waiting;
 

@@ -19,7 +19,9 @@ public interface WritePermit {
         }
       };
 
-  /** Whether a key's version may have a hybrid time; if not, the write fails and changes nothing. */
+  /**
+   * Whether a key's version may have a hybrid time; if not, the write fails and changes nothing.
+   */
   boolean allows(Key key, long hybridTime);
 
   /** A hybrid time since which no other node can have written; {@link Long#MAX_VALUE} for never. */

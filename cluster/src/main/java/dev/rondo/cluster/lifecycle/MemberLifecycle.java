@@ -49,10 +49,13 @@ public final class MemberLifecycle {
 
   @GuardedBy("this")
   private final Set<NodeId> delivered = new HashSet<>();
+
   @GuardedBy("this")
   private final DataLimitState dataLimit = new DataLimitState();
+
   @GuardedBy("this")
   private long beganNanos;
+
   @GuardedBy("this")
   private long becameUpNanos;
 

@@ -15,6 +15,7 @@ import java.util.List;
  */
 final class EarlyWrites {
   private final NodeId self;
+
   @GuardedBy("this")
   private final BitSet slots = new BitSet();
 

@@ -1,8 +1,8 @@
 package dev.rondo.cluster.movement;
 
-import dev.rondo.cluster.transport.FieldWriter;
-import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.cluster.ring.SlotRun;
+import dev.rondo.cluster.transport.FieldReader;
+import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.storage.key.Slots;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
@@ -38,9 +38,7 @@ record FetchedSlots(long epoch, BitSet slots, BodyFetch.Place bodies) {
       return none(epoch);
     }
     BodyFetch.Place place =
-        hasPlace
-            ? new BodyFetch.Place(in.i64(), in.i64(), in.i64())
-            : BodyFetch.Place.START;
+        hasPlace ? new BodyFetch.Place(in.i64(), in.i64(), in.i64()) : BodyFetch.Place.START;
     BitSet slots = BitSet.valueOf(in.rest());
     return slots.length() > Slots.COUNT ? none(epoch) : new FetchedSlots(epoch, slots, place);
   }

@@ -42,16 +42,21 @@ final class SlotFetch {
   private final List<NodeId> gone;
   private final RowIntake intake;
   private final BodyFetch bodies;
+
   @GuardedBy("this")
   private final List<Movement> missing = new ArrayList<>();
+
   private final int slotsInAll;
 
   @GuardedBy("this")
   private int slotsDone;
+
   @GuardedBy("this")
   private FetchedSlots taken;
+
   @GuardedBy("this")
   private boolean complete;
+
   @GuardedBy("this")
   private boolean stopped;
 

@@ -3,10 +3,10 @@ package dev.rondo.cluster.netty;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 
-import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.cluster.netty.PeerAdmission.Demand;
 import dev.rondo.cluster.netty.Refusal.Reason;
 import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.FieldWriter;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -289,8 +289,7 @@ final class Handshake {
   static Packet encode(Refusal refusal) {
     byte[] text = refusal.text().getBytes(US_ASCII);
     return new Packet(
-        Packet.REFUSED,
-        new FieldWriter().u8(refusal.reason().code()).raw(text).done());
+        Packet.REFUSED, new FieldWriter().u8(refusal.reason().code()).raw(text).done());
   }
 
   private static Refusal readRefusal(byte[] body) {

@@ -2,10 +2,10 @@ package dev.rondo.cluster.netty;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.rondo.cluster.transport.FieldWriter;
-import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.FieldReader;
+import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.cluster.transport.NodeAddress;
 import java.util.List;
 
@@ -33,8 +33,8 @@ record Hello(
     byte[] name = clusterName.getBytes(UTF_8);
     byte[] host = address.host().getBytes(UTF_8);
     FieldWriter out = new FieldWriter().u8(minVersion).u8(maxVersion).i64(node.actor());
-out.u8(CLASSES.indexOf(connectionClass)).raw(nonce).u8(name.length).raw(name);
-return out.u8(host.length).raw(host).u16(address.port()).done();
+    out.u8(CLASSES.indexOf(connectionClass)).raw(nonce).u8(name.length).raw(name);
+    return out.u8(host.length).raw(host).u16(address.port()).done();
   }
 
   /**
@@ -44,10 +44,17 @@ return out.u8(host.length).raw(host).u16(address.port()).done();
    */
   static Hello decode(byte[] bytes) {
     FieldReader in = new FieldReader(bytes);
-return new Hello(in.u8(), in.u8(), new NodeId(in.i64()), in.oneOf(CLASSES), in.raw(NONCE_BYTES), text(in), new NodeAddress(text(in), in.u16()));
-}
+    return new Hello(
+        in.u8(),
+        in.u8(),
+        new NodeId(in.i64()),
+        in.oneOf(CLASSES),
+        in.raw(NONCE_BYTES),
+        text(in),
+        new NodeAddress(text(in), in.u16()));
+  }
 
-private static String text(FieldReader in) {
-return new String(in.raw(in.u8()), UTF_8);
+  private static String text(FieldReader in) {
+    return new String(in.raw(in.u8()), UTF_8);
   }
 }

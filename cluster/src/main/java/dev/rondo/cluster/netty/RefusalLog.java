@@ -24,6 +24,7 @@ final class RefusalLog {
   private record Noted(Refusal refusal, long loggedAtNanos) {}
 
   private final LongSupplier nanoClock;
+
   @GuardedBy("this")
   private final Map<String, Noted> byPeer = new LinkedHashMap<>();
 

@@ -2,71 +2,30 @@ package dev.rondo.cluster.node;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.QuickTimer;
-import dev.rondo.cluster.Scheduler;
-import dev.rondo.cluster.StateFile;
 import dev.rondo.cluster.Timers;
-import dev.rondo.cluster.antientropy.AntiEntropy;
-import dev.rondo.cluster.antientropy.Bandwidth;
 import dev.rondo.cluster.antientropy.SlotSync;
-import dev.rondo.cluster.flush.FlushMember;
-import dev.rondo.cluster.forward.ForwardHandler;
-import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.gossip.Membership;
-import dev.rondo.cluster.gossip.MembershipView;
-import dev.rondo.cluster.gossip.StatusLog;
 import dev.rondo.cluster.gossip.UnreachableNodes;
-import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.lease.Leases;
-import dev.rondo.cluster.lifecycle.PlannedStop;
-import dev.rondo.cluster.movement.MoveProgress;
 import dev.rondo.cluster.movement.SlotReceiver;
-import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Requests;
-import dev.rondo.cluster.recovery.Gate;
-import dev.rondo.cluster.recovery.Recovery;
-import dev.rondo.cluster.recovery.TwinCheck;
-import dev.rondo.cluster.region.Region;
-import dev.rondo.cluster.region.RegionProgress;
-import dev.rondo.cluster.region.Regions;
-import dev.rondo.cluster.region.ScopedKeyspace;
 import dev.rondo.cluster.relay.RelayRoutes;
-import dev.rondo.cluster.relay.RelayService;
 import dev.rondo.cluster.relay.RelayingTransport;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
-import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ringchange.ClusterAdmission;
 import dev.rondo.cluster.ringchange.NewSlots;
-import dev.rondo.cluster.ringchange.RingAdmin;
 import dev.rondo.cluster.ringchange.RingHolder;
 import dev.rondo.cluster.share.DelayProbe;
 import dev.rondo.cluster.share.ShareKeeper;
 import dev.rondo.cluster.time.ClockComparison;
-import dev.rondo.cluster.time.ClusterClock;
 import dev.rondo.cluster.time.HybridTime;
-import dev.rondo.cluster.transport.Handlers;
-import dev.rondo.cluster.transport.Inbox;
-import dev.rondo.cluster.transport.Inbox.ReplyTo;
-import dev.rondo.cluster.transport.Iterations;
-import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
-import dev.rondo.cluster.transport.Transport;
-import dev.rondo.cluster.transport.WriteMessages;
-import dev.rondo.cluster.undo.FlushUndo;
-import dev.rondo.storage.store.HintStore;
-import dev.rondo.storage.store.Store;
-import dev.rondo.storage.version.HybridInstant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,7 +41,7 @@ final class Core {
   /** After this time, requests no longer wait for a node that is not live. */
   private static final int SHORT_ABSENCE_MILLIS = 5000;
 
-final NodeSettings settings;
+  final NodeSettings settings;
   final World world;
   final QuickTimer quickTimer;
   final Replica local;
@@ -103,8 +62,14 @@ final NodeSettings settings;
   /**
    * @param tickRequests runs at short intervals while a request or a timer waits
    */
-  Core(NodeSettings settings, Member member, List<NodeAddress> seeds, Replica local, World world, Runnable tickRequests) {
-this.settings = settings;
+  Core(
+      NodeSettings settings,
+      Member member,
+      List<NodeAddress> seeds,
+      Replica local,
+      World world,
+      Runnable tickRequests) {
+    this.settings = settings;
     NodeId self = member.id();
     this.world = world;
     this.local = local;
@@ -170,8 +135,7 @@ this.settings = settings;
     rings.beforeAnotherCluster((before, after) -> clocks.leaveCluster());
     beforeJoining(ring -> hybridTime.join(ring.identity().bootstrapMillis()));
     state.isReady(clocks::isReady);
-    this.sync =
-        new SlotSync(state, local, requests, timers, world.scheduler(), settings.repair());
+    this.sync = new SlotSync(state, local, requests, timers, world.scheduler(), settings.repair());
     this.receiver =
         new SlotReceiver(
             new SlotReceiver.Dependencies(
@@ -190,13 +154,13 @@ this.settings = settings;
 
   /** See {@link Node#beforeJoining}. */
   void beforeJoining(Consumer<Ring> listener) {
-rings.beforeAnotherCluster(
+    rings.beforeAnotherCluster(
         (before, after) -> {
           if (before != null || !after.ring().contains(state.self())) {
             listener.accept(after.ring());
           }
         });
-}
+  }
 
   /** Replicas follow from the ring's data centres, so gossip must not name another. */
   private static Member placedAsIn(@Nullable Ring ring, Member member) {
@@ -218,5 +182,4 @@ rings.beforeAnotherCluster(
     Ring ring = rings.ring();
     return ring != null && ring.contains(state.self());
   }
-
 }

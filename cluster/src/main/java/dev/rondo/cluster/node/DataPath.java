@@ -109,10 +109,9 @@ final class DataPath {
                 timers),
             node.settings.databases());
     FlushRings flushRings = new FlushRings(world.store(), world.flushRingsFile());
-    node.rings
-        .addListener(
-            (before, after) ->
-                Optional.ofNullable(before).map(Topology::ring).ifPresent(flushRings::replaced));
+    node.rings.addListener(
+        (before, after) ->
+            Optional.ofNullable(before).map(Topology::ring).ifPresent(flushRings::replaced));
     this.undo =
         new ClusterUndo(
             state,

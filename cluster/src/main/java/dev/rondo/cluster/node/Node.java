@@ -1,30 +1,19 @@
 package dev.rondo.cluster.node;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.QuickTimer;
-import dev.rondo.cluster.Scheduler;
-import dev.rondo.cluster.StateFile;
-import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.antientropy.AntiEntropy;
-import dev.rondo.cluster.antientropy.Bandwidth;
-import dev.rondo.cluster.antientropy.SlotSync;
 import dev.rondo.cluster.flush.FlushMember;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.gossip.Member;
-import dev.rondo.cluster.gossip.MemberState;
-import dev.rondo.cluster.gossip.Membership;
 import dev.rondo.cluster.gossip.MembershipView;
 import dev.rondo.cluster.gossip.StatusLog;
-import dev.rondo.cluster.gossip.UnreachableNodes;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.lease.Leases;
 import dev.rondo.cluster.lifecycle.PlannedStop;
 import dev.rondo.cluster.movement.MoveProgress;
-import dev.rondo.cluster.movement.SlotReceiver;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Requests;
-import dev.rondo.cluster.recovery.Gate;
 import dev.rondo.cluster.recovery.Recovery;
 import dev.rondo.cluster.recovery.TwinCheck;
 import dev.rondo.cluster.region.Region;
@@ -32,44 +21,22 @@ import dev.rondo.cluster.region.RegionProgress;
 import dev.rondo.cluster.region.Regions;
 import dev.rondo.cluster.region.ScopedKeyspace;
 import dev.rondo.cluster.relay.RelayRoutes;
-import dev.rondo.cluster.relay.RelayService;
-import dev.rondo.cluster.relay.RelayingTransport;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.ring.Ring;
-import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.Topology;
-import dev.rondo.cluster.ringchange.ClusterAdmission;
-import dev.rondo.cluster.ringchange.NewSlots;
 import dev.rondo.cluster.ringchange.RingAdmin;
-import dev.rondo.cluster.ringchange.RingHolder;
 import dev.rondo.cluster.share.DelayProbe;
 import dev.rondo.cluster.share.ShareKeeper;
 import dev.rondo.cluster.time.ClockComparison;
-import dev.rondo.cluster.time.ClusterClock;
-import dev.rondo.cluster.time.HybridTime;
-import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox;
-import dev.rondo.cluster.transport.Inbox.ReplyTo;
-import dev.rondo.cluster.transport.Iterations;
-import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
-import dev.rondo.cluster.transport.Transport;
-import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.cluster.undo.FlushUndo;
-import dev.rondo.storage.store.HintStore;
-import dev.rondo.storage.store.Store;
 import dev.rondo.storage.version.HybridInstant;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One member of a cluster. The same code runs in service and in the simulator: everything outside
@@ -80,8 +47,6 @@ public final class Node {
   static final int TICK_MILLIS = 250;
   private static final int SHORT_TICK_MILLIS = 50;
 
-
-
   private final Core core;
   private final DataPath data;
   private final RingPart ringPart;
@@ -89,9 +54,6 @@ public final class Node {
   private final NodeInbox inbox;
   private final CompletableFuture<NodeAddress> twin = new CompletableFuture<>();
   private volatile boolean stopped;
-
-
-
 
   /**
    * @param member this node with a new incarnation; its state is ignored, because it follows from
@@ -128,8 +90,6 @@ public final class Node {
     core.rings.addListener((before, after) -> task.run());
   }
 
-
-
   private boolean isMoving() {
     return ringPart.member.isMoving();
   }
@@ -141,7 +101,12 @@ public final class Node {
       begin();
       return;
     }
-    new TwinCheck(core.state.self(), core.world.transport(), core.requests, core.timers, core.world.scheduler())
+    new TwinCheck(
+            core.state.self(),
+            core.world.transport(),
+            core.requests,
+            core.timers,
+            core.world.scheduler())
         .run(
             former,
             isThere -> {
@@ -235,7 +200,9 @@ public final class Node {
             data.forwarded,
             () -> data.keyspace.isDeliveredBefore(Long.MAX_VALUE),
             done)
-        .begin(isAlone ? 0 : core.settings.spreadMillis(), core.settings.requests().requestTimeoutMillis());
+        .begin(
+            isAlone ? 0 : core.settings.spreadMillis(),
+            core.settings.requests().requestTimeoutMillis());
   }
 
   /** Returns leases, and stops timers and gossip. Open requests end at their deadline or never. */
@@ -320,7 +287,9 @@ public final class Node {
   // Used by the server module.
 
   /** Receives what the transport delivers. */
-  public Inbox inbox() { return inbox; }
+  public Inbox inbox() {
+    return inbox;
+  }
 
   /** Changes the ring at an operator's command. */
   public RingAdmin admin() {

@@ -1,7 +1,6 @@
 package dev.rondo.cluster.node;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.antientropy.AntiEntropy;
 import dev.rondo.cluster.gossip.Membership;
 import dev.rondo.cluster.lifecycle.MemberLifecycle;
 import dev.rondo.cluster.lifecycle.RingMember;
@@ -21,7 +20,6 @@ import dev.rondo.cluster.ringchange.RingHolder;
 import dev.rondo.cluster.ringchange.RingKeeper;
 import dev.rondo.cluster.ringchange.RowHandover;
 import dev.rondo.cluster.ringchange.Seeds;
-import dev.rondo.cluster.time.ClockComparison;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
@@ -40,12 +38,8 @@ final class RingPart {
   private final SlotSender sender;
   private final HandoverBarrier handover;
 
-  RingPart(
-      Core node,
-      DataPath data,
-      Recovery recovery,
-      
-      List<NodeAddress> seeds) {
+  RingPart(Core node, DataPath data, Recovery recovery, List<NodeAddress> seeds) {
+
     NodeId self = node.state.self();
     RingHolder rings = node.rings;
     Membership membership = node.membership;
@@ -74,8 +68,7 @@ final class RingPart {
                 settings.databases(),
                 node.clocks::isAgreedHere,
                 recovery::wentBack));
-    this.handover =
-        new HandoverBarrier(node.state, node.local, node.requests, node.timers, merge);
+    this.handover = new HandoverBarrier(node.state, node.local, node.requests, node.timers, merge);
     node.local.barrier(handover::current);
     this.driver =
         new PlanDriver(

@@ -37,8 +37,10 @@ public final class CopyCount {
   private final int wanted;
   private final Predicate<Entry> isExpired;
   private final Completion<Copies> done;
+
   @GuardedBy("this")
   private final Map<NodeId, Optional<Entry>> answers = new HashMap<>();
+
   @GuardedBy("this")
   private @Nullable VectorClock version;
 
@@ -132,6 +134,7 @@ public final class CopyCount {
   }
 
   @GuardedBy("this")
+  @SuppressWarnings("GuardedBy") // the predicate runs inside the lock
   private boolean knowsNewest() {
     if (replicasOfLevel.isEmpty()) {
       return false;

@@ -1,8 +1,8 @@
 package dev.rondo.cluster.read;
 
-import dev.rondo.cluster.DelegatingCompletion;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.DelegatingCompletion;
 import dev.rondo.cluster.keyspace.LeaseEndedException;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.WriteIntentException;
@@ -100,7 +100,7 @@ public final class LeaseholderReads {
 
     Read(Reads.Request request, Completion<@Nullable Entry> done) {
       super(done);
-this.request = request;
+      this.request = request;
       this.done = done;
     }
 
@@ -114,9 +114,6 @@ this.request = request;
       term = present;
       local.stored(request.key(), request.needsElements(), this);
     }
-
-
-
 
     @Override
     public void success(@Nullable Entry stored) {
@@ -135,7 +132,6 @@ this.request = request;
         succeed(stored);
       }
     }
-
 
     @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
     private void atIntent(Entry stored) {

@@ -1,8 +1,8 @@
 package dev.rondo.cluster.read;
 
-import dev.rondo.cluster.DelegatingCompletion;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.DelegatingCompletion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.keyspace.Level;
@@ -186,15 +186,16 @@ public final class Reads {
   public void readLive(Request request, Completion<@Nullable Entry> done) {
 
     read(
-        request, new DelegatingCompletion<@Nullable Entry>(done) {
-@Override public void success(@Nullable Entry stored) { boolean isLive =
+        request,
+        new DelegatingCompletion<@Nullable Entry>(done) {
+          @Override
+          public void success(@Nullable Entry stored) {
+            boolean isLive =
                 stored != null
                     && (stored.isLive(local.nowMillis())
                         || stored.isLive(timeAt(waitPolicy.startMillis(request.deadlineNanos()))));
-            done.success(isLive ? stored : null); }
-
-
-
+            done.success(isLive ? stored : null);
+          }
         });
   }
 

@@ -1,8 +1,8 @@
 package dev.rondo.cluster.recovery;
 
-import dev.rondo.cluster.transport.FieldWriter;
-import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.transport.FieldReader;
+import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.cluster.transport.NodeAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ContactHistory {
   private static final int VERSION = 1;
-  
 
   /** Twice the largest cluster; beyond it, the rows of former members are removed. */
   private static final int MAX_ROWS = 2000;
@@ -57,10 +56,9 @@ final class ContactHistory {
         address == null ? new byte[0] : address.toString().getBytes(StandardCharsets.UTF_8);
     FieldWriter out = new FieldWriter().u8(VERSION).flag(wentBack).u16(where.length).raw(where);
     rows.forEach(
-        (id, row) ->
-            out.i64(id.actor()).i64(row.told).i64(row.heard).flag(row.isUnmerged));
+        (id, row) -> out.i64(id.actor()).i64(row.told).i64(row.heard).flag(row.isUnmerged));
     byte[] fields = out.done();
-return new FieldWriter().raw(fields).i32(checksum(fields)).done();
+    return new FieldWriter().raw(fields).i32(checksum(fields)).done();
   }
 
   private static int checksum(byte[] fields) {
@@ -74,23 +72,23 @@ return new FieldWriter().raw(fields).i32(checksum(fields)).done();
    */
   static ContactHistory decode(byte[] file) {
     FieldReader whole = new FieldReader(file);
-byte[] fields = whole.raw(file.length - Integer.BYTES);
-if (whole.i32() != checksum(fields)) {
-throw new IllegalArgumentException("a wrong checksum");
-}
-FieldReader in = new FieldReader(fields);
-in.expectVersion(VERSION);
+    byte[] fields = whole.raw(file.length - Integer.BYTES);
+    if (whole.i32() != checksum(fields)) {
+      throw new IllegalArgumentException("a wrong checksum");
+    }
+    FieldReader in = new FieldReader(fields);
+    in.expectVersion(VERSION);
     ContactHistory history = new ContactHistory();
     history.wentBack = in.flag();
-      byte[] where = in.raw(in.u16());
-      history.address =
-          where.length == 0 ? null : NodeAddress.parse(new String(where, StandardCharsets.UTF_8));
-      while (in.remaining() > 0) {
-        Row row = history.of(new NodeId(in.i64()));
-        row.told = in.i64();
-        row.heard = in.i64();
-        row.isUnmerged = in.flag();
-      }
+    byte[] where = in.raw(in.u16());
+    history.address =
+        where.length == 0 ? null : NodeAddress.parse(new String(where, StandardCharsets.UTF_8));
+    while (in.remaining() > 0) {
+      Row row = history.of(new NodeId(in.i64()));
+      row.told = in.i64();
+      row.heard = in.i64();
+      row.isUnmerged = in.flag();
+    }
     return history;
   }
 }

@@ -23,9 +23,8 @@ final class RollbackCounterExchange {
 
   private static final long TIMEOUT_MILLIS = 2000;
 
-  
-/** Guarded by the lock of the exchange. */
-private static final class Peer {
+  /** Guarded by the lock of the exchange. */
+  private static final class Peer {
     /** Null until the member has answered, since it was last unreachable. */
     RecoveryMessages.@Nullable RollbackCounterReply answer;
 

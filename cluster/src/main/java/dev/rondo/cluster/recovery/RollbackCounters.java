@@ -23,6 +23,7 @@ final class RollbackCounters {
 
   private final StateFile file;
   private final Store store;
+
   @GuardedBy("this")
   private final ContactHistory history;
 
@@ -32,8 +33,10 @@ final class RollbackCounters {
 
   @GuardedBy("this")
   private boolean isChanged;
+
   @GuardedBy("this")
   private boolean isSaving;
+
   @GuardedBy("this")
   private boolean hasFailed;
 

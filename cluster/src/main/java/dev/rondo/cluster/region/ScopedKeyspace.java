@@ -1,15 +1,11 @@
 package dev.rondo.cluster.region;
 
-import dev.rondo.cluster.keyspace.DelegatingKeyspace;
 import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.Copies;
-import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.DelegatingKeyspace;
 import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.keyspace.LargeValues;
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.keyspace.NewCollection;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.peer.ClusterState;
@@ -20,11 +16,8 @@ import dev.rondo.cluster.transaction.TransactionCounts;
 import dev.rondo.cluster.transaction.Transactions;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
-import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanChunk;
-import dev.rondo.storage.version.VectorClock;
 import java.util.List;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +33,7 @@ public final class ScopedKeyspace extends DelegatingKeyspace implements OpenTran
 
   public ScopedKeyspace(ClusterState state, ReplicatedKeyspace cluster, ReplicatedKeyspace region) {
     super(cluster);
-this.state = state;
+    this.state = state;
     this.cluster = cluster;
     this.region = region;
   }
@@ -163,16 +156,4 @@ this.state = state;
   public boolean isDeliveredBefore(long epoch) {
     return cluster.isDeliveredBefore(epoch) && region.isDeliveredBefore(epoch);
   }
-
-  
-
-
-
-
-
-
-
-
-
-
 }

@@ -55,7 +55,10 @@ public final class RelayRoutes {
   @GuardedBy("this")
   private final Map<NodeId, Watch> watches = new HashMap<>();
 
-  /** What is known of the paths to one node. A path is named by its first hop. Guarded by the lock of the routes. */
+  /**
+   * What is known of the paths to one node. A path is named by its first hop. Guarded by the lock
+   * of the routes.
+   */
   private static final class Watch {
     NodeId path;
     int silentTicks;

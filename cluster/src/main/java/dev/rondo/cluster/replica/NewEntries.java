@@ -1,33 +1,21 @@
 package dev.rondo.cluster.replica;
 
-import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.Invariants;
 import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.LeaseEndedException;
-import dev.rondo.cluster.keyspace.RefusedException;
-import dev.rondo.cluster.keyspace.RetryGuard;
-import dev.rondo.cluster.keyspace.Update;
-import dev.rondo.cluster.keyspace.WriteIntentException;
 import dev.rondo.cluster.keyspace.WritePermit;
-import dev.rondo.cluster.vectorclock.ConcurrentEffect;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.cluster.vectorclock.Versioning;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.entry.HeadFields;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
-import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.entry.UnloadedElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.HybridInstant;
-import dev.rondo.storage.version.ReservedActors;
 import dev.rondo.storage.version.VectorClock;
-import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -38,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMillis) {
   /** The new entry after an effect other than {@link Change.Keep}; null for none. */
-  @Nullable Entry written(
-      @Nullable Entry stored, @Nullable Entry current, Change.Effect effect) {
+  @Nullable Entry written(@Nullable Entry stored, @Nullable Entry current, Change.Effect effect) {
     if (effect instanceof Change.PutString put) {
       return newString(stored, current, put);
     }
@@ -235,5 +222,4 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
     }
     return time;
   }
-
 }

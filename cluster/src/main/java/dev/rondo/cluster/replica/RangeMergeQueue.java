@@ -33,6 +33,7 @@ final class RangeMergeQueue {
 
   @GuardedBy("this")
   private final Set<Line> running = new HashSet<>();
+
   @GuardedBy("this")
   private final Deque<Task> waiting = new ArrayDeque<>();
 

@@ -1,7 +1,7 @@
 package dev.rondo.cluster.replica;
 
-import dev.rondo.cluster.DelegatingCompletion;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.DelegatingCompletion;
 import dev.rondo.cluster.replica.OtherCopies.Found;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
@@ -70,10 +70,8 @@ final class RowRecovery {
   void read(Key key, boolean needsElements, Completion<@Nullable Entry> done) {
     store.read(
         key,
-        needsElements, new DelegatingCompletion<@Nullable Entry>(done) {
-
-
-
+        needsElements,
+        new DelegatingCompletion<@Nullable Entry>(done) {
 
           @Override
           public void failure(Throwable cause) {

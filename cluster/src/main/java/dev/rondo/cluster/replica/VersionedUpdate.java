@@ -4,7 +4,6 @@ import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Invariants;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.KeyEvent;
-import dev.rondo.cluster.keyspace.LeaseEndedException;
 import dev.rondo.cluster.keyspace.RefusedException;
 import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.cluster.keyspace.Update;
@@ -17,27 +16,21 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HeadFields;
-import dev.rondo.storage.entry.MapElements;
-import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.entry.StoredRow;
-import dev.rondo.storage.entry.TreeElements;
-import dev.rondo.storage.entry.UnloadedElements;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.HybridInstant;
 import dev.rondo.storage.version.ReservedActors;
 import dev.rondo.storage.version.VectorClock;
 import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies an update to a row of the store: hides deleted and expired entries from it, and decides whether the row is kept, written back, deleted, or replaced by one of {@link NewEntries}.
+ * Applies an update to a row of the store: hides deleted and expired entries from it, and decides
+ * whether the row is kept, written back, deleted, or replaced by one of {@link NewEntries}.
  */
 final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   private final Versioning versioning;
   private final NewEntries entries;
-private final Update<T> update;
+  private final Update<T> update;
 
   private boolean effective;
   private boolean writesBack;
@@ -76,7 +69,7 @@ private final Update<T> update;
     super(nowMillis, observed);
     this.versioning = versioning;
     this.entries = new NewEntries(key, versioning, permit, nowMillis);
-this.key = key;
+    this.key = key;
     this.update = update;
 
     this.isOnlyCopy = isOnlyCopy;
@@ -368,7 +361,6 @@ this.key = key;
     return events;
   }
 
-
   /**
    * The reply is based on the stored entry, so no failed write must replace that later. An expired
    * entry becomes a tombstone.
@@ -416,7 +408,10 @@ this.key = key;
     VectorClock next =
         seen.version()
             .withIntent(
-                versioning.actor(), entries.timeAfter(row.with(seen)), set.intent(), permit::decides);
+                versioning.actor(),
+                entries.timeAfter(row.with(seen)),
+                set.intent(),
+                permit::decides);
     Entry written = (row.isExpired(nowMillis) ? row.asTombstone() : row).with(next);
     return stored == null ? absence(written) : written;
   }
@@ -438,16 +433,4 @@ this.key = key;
         ? keep(stored, result)
         : Outcome.put(result, entries.tombstone(stored));
   }
-
-
-
-
-
-
-
-
-
-
-
-
 }

@@ -1,10 +1,10 @@
 package dev.rondo.cluster.replication;
 
-import dev.rondo.cluster.transport.FieldWriter;
-import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.cluster.replica.Merges;
 import dev.rondo.cluster.replica.RangeSource;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.transport.FieldReader;
+import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.ElementRange;
 import dev.rondo.storage.entry.Entry;
@@ -39,8 +39,8 @@ public record CloneOffer(long number, Entry version) {
       return null;
     }
     FieldReader in = new FieldReader(row);
-var unusedTag = in.u8();
-return new CloneOffer(in.i64(), OfferCodec.decodeRowOrOffer(in.rest()));
+    var unusedTag = in.u8();
+    return new CloneOffer(in.i64(), OfferCodec.decodeRowOrOffer(in.rest()));
   }
 
   /**

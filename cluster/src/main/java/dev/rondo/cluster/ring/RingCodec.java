@@ -1,10 +1,10 @@
 package dev.rondo.cluster.ring;
 
-import dev.rondo.cluster.transport.MalformedMessageException;
-import dev.rondo.cluster.transport.FieldWriter;
-import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.transport.FieldReader;
+import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.storage.key.Slots;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -43,42 +43,41 @@ public final class RingCodec {
   /** Encodes a ring; equal rings have equal bytes. */
   public static byte[] encode(Ring ring) {
     FieldWriter out = new FieldWriter();
-      byte format = format(ring);
-      ClusterIdentity identity = ring.identity();
-      out.u8(format);
-      out.i64(ring.epoch());
-      out.i64(ring.proposer().actor());
-      out.i64(identity.founder().actor());
-      if (format == WITH_IDENTITY) {
-        out.u8(identity.version());
-        out.i64(identity.bootstrapMillis());
-        out.u8(
-            (ring.keepsTogether() ? TOGETHER : 0)
-                | (identity.isProvisional() ? PROVISIONAL : 0)
-                | (identity.substitutions().isEmpty() ? 0 : SUBSTITUTED));
-        write(identity.substitutions(), out);
-      } else if (format >= NAMED) {
-        out.i32(identity.leaseName());
-      }
-      out.u8(ring.replicas());
-      Map<String, Integer> names = names(ring);
-      out.u16(names.size());
-      for (String name : names.keySet()) {
-        byte[] utf8 = name.getBytes(StandardCharsets.UTF_8);
-        out.u8(utf8.length).raw(utf8);
-      }
-      out.u16(ring.nodes().size());
-      for (RingNode node : ring.nodes()) {
-        out.i64(node.id().actor());
-        out.u16(node.weight());
-        out.u16(names.getOrDefault(node.rack(), 0));
-        out.u16(names.getOrDefault(node.dataCentre(), 0));
-      }
-      return out.raw(runs(ring)).done();
+    byte format = format(ring);
+    ClusterIdentity identity = ring.identity();
+    out.u8(format);
+    out.i64(ring.epoch());
+    out.i64(ring.proposer().actor());
+    out.i64(identity.founder().actor());
+    if (format == WITH_IDENTITY) {
+      out.u8(identity.version());
+      out.i64(identity.bootstrapMillis());
+      out.u8(
+          (ring.keepsTogether() ? TOGETHER : 0)
+              | (identity.isProvisional() ? PROVISIONAL : 0)
+              | (identity.substitutions().isEmpty() ? 0 : SUBSTITUTED));
+      write(identity.substitutions(), out);
+    } else if (format >= NAMED) {
+      out.i32(identity.leaseName());
+    }
+    out.u8(ring.replicas());
+    Map<String, Integer> names = names(ring);
+    out.u16(names.size());
+    for (String name : names.keySet()) {
+      byte[] utf8 = name.getBytes(StandardCharsets.UTF_8);
+      out.u8(utf8.length).raw(utf8);
+    }
+    out.u16(ring.nodes().size());
+    for (RingNode node : ring.nodes()) {
+      out.i64(node.id().actor());
+      out.u16(node.weight());
+      out.u16(names.getOrDefault(node.rack(), 0));
+      out.u16(names.getOrDefault(node.dataCentre(), 0));
+    }
+    return out.raw(runs(ring)).done();
   }
 
-  private static void write(List<Substitution> substitutions, FieldWriter out)
-       {
+  private static void write(List<Substitution> substitutions, FieldWriter out) {
     if (!substitutions.isEmpty()) {
       out.u8(substitutions.size());
     }
@@ -198,8 +197,6 @@ public final class RingCodec {
     int[] owners = owners(in, nodeCount);
     return new Ring(epoch, proposer, identity, replicas, keepsTogether, nodes, owners);
   }
-
-  
 
   private static String name(FieldReader in, List<String> names) {
     int place = in.u16();

@@ -1,9 +1,9 @@
 package dev.rondo.cluster.ring;
 
-import dev.rondo.cluster.transport.MalformedMessageException;
-import dev.rondo.cluster.transport.FieldWriter;
-import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.transport.FieldReader;
+import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.transport.MalformedMessageException;
 import java.util.List;
 
 /**
@@ -23,9 +23,9 @@ public final class TopologyCodec {
       return ring;
     }
     FieldWriter out = new FieldWriter().u8(WITH_PLAN);
-out.u8(number(plan.kind())).u8(number(plan.phase())).u16(plan.gone().size());
-plan.gone().forEach(node -> out.i64(node.actor()));
-return out.i32(ring.length).raw(ring).raw(RingCodec.encode(plan.other())).done();
+    out.u8(number(plan.kind())).u8(number(plan.phase())).u16(plan.gone().size());
+    plan.gone().forEach(node -> out.i64(node.actor()));
+    return out.i32(ring.length).raw(ring).raw(RingCodec.encode(plan.other())).done();
   }
 
   /**
@@ -47,7 +47,7 @@ return out.i32(ring.length).raw(ring).raw(RingCodec.encode(plan.other())).done()
 
   private static Topology decodePlanned(FieldReader in) {
     in.expectVersion(WITH_PLAN);
-Plan.Kind kind = kind(in.u8());
+    Plan.Kind kind = kind(in.u8());
     Plan.Phase phase = phase(in.u8());
     List<NodeId> gone = in.shortList(Long.BYTES, () -> new NodeId(in.i64()));
     Ring ring = RingCodec.decode(in.raw(in.i32()));
@@ -59,8 +59,6 @@ Plan.Kind kind = kind(in.u8());
         ring.identity().equals(other.identity()), "rings of a topology differ in their identity");
     return new Topology(ring, new Plan(kind, phase, other, gone));
   }
-
-  
 
   private static int number(Plan.Kind kind) {
     return switch (kind) {

@@ -1,13 +1,13 @@
 package dev.rondo.cluster.ringchange;
 
-import java.util.Arrays;
-import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.VectorClock;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;

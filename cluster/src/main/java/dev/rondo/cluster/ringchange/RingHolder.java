@@ -43,8 +43,10 @@ public final class RingHolder implements SharedState {
   private final List<BiConsumer<@Nullable Topology, Topology>> listeners =
       new CopyOnWriteArrayList<>();
   private volatile Runnable beforeSubstituting = () -> {};
+
   @GuardedBy("this")
   private Runnable upgradeFormat = () -> {};
+
   private final List<BiConsumer<@Nullable Topology, Topology>> entering =
       new CopyOnWriteArrayList<>();
   private volatile BiPredicate<@Nullable Ring, Ring> mayEnter = (own, other) -> true;

@@ -79,12 +79,16 @@ public final class ClockComparison {
   private final IntSupplier replicas;
 
   private final long startedNanos;
+
   @GuardedBy("this")
   private final Map<NodeId, Reading> readings = new TreeMap<>();
+
   @GuardedBy("this")
   private final Set<NodeId> named = new HashSet<>();
+
   @GuardedBy("this")
   private boolean isDivided;
+
   private int ticks;
   private int next;
 
@@ -106,6 +110,7 @@ public final class ClockComparison {
   private volatile boolean ready;
 
   private volatile boolean isAgreedHere;
+
   @GuardedBy("this")
   private boolean isBetweenClusters;
 

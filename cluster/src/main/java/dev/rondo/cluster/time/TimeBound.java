@@ -1,7 +1,7 @@
 package dev.rondo.cluster.time;
 
-import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.cluster.transport.FieldReader;
+import dev.rondo.cluster.transport.FieldWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,11 +28,11 @@ record TimeBound(long millis, boolean isAhead) {
   /** Returns null if the bytes are no bound. */
   static @Nullable TimeBound decode(byte[] bytes) {
     FieldReader in = new FieldReader(bytes);
-if (bytes.length != BYTES || in.u8() != VERSION) {
+    if (bytes.length != BYTES || in.u8() != VERSION) {
       return null;
     }
     boolean isAhead = in.u8() != 0;
-long millis = in.i64();
+    long millis = in.i64();
     // the range of the times in messages
     return millis >>> 43 == 0 ? new TimeBound(millis, isAhead) : null;
   }

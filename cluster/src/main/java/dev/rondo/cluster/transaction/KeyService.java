@@ -138,9 +138,7 @@ final class KeyService {
       if (read.asWriter()) {
         readEach(KeyGroups.byCoordinator(state, keys, key -> key), this::asWriter, done);
       } else {
-        local
-            .store()
-            .prefetch(keys, true);
+        local.store().prefetch(keys, true);
         readEach(keys, this::asReader, done);
       }
     }

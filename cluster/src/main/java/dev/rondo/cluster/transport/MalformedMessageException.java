@@ -1,6 +1,8 @@
 package dev.rondo.cluster.transport;
 
-/** A message from another node, or a file with its fields, violates its format or exceeds a limit. */
+/**
+ * A message from another node, or a file with its fields, violates its format or exceeds a limit.
+ */
 public final class MalformedMessageException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
 

@@ -73,7 +73,7 @@ public final class FlushRings {
       FieldReader in = new FieldReader(saved);
       in.expectVersion(VERSION);
       return in.list(1, MAX_RINGS, () -> RingCodec.decode(in.bytes(saved.length)));
-    } catch ( IllegalArgumentException e) {
+    } catch (IllegalArgumentException e) {
       LOG.warn("the file FLUSH_RINGS is corrupt, so an undo may need --force: {}", e.getMessage());
       return List.of();
     }

@@ -1,6 +1,5 @@
 package dev.rondo.cluster.undo;
 
-import dev.rondo.storage.entry.ElementSplitter;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
@@ -9,6 +8,7 @@ import dev.rondo.cluster.undo.FlushedCopy.FlushedKey;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.entry.ElementSplitter;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
@@ -170,9 +170,9 @@ final class KeyUndo {
 
   private void write(Entry saved, Completion<Done> done) {
     ElementSplitter parts = new ElementSplitter(saved, /* alwaysRenumbers= */ false);
-boolean isWhole = saved.shownElements().weightBytes() <= WHOLE_BYTES;
-long maxBytes = isWhole ? Long.MAX_VALUE : PART_BYTES;
-int maxElements = isWhole ? Integer.MAX_VALUE : PART_ELEMENTS;
+    boolean isWhole = saved.shownElements().weightBytes() <= WHOLE_BYTES;
+    long maxBytes = isWhole ? Long.MAX_VALUE : PART_BYTES;
+    int maxElements = isWhole ? Integer.MAX_VALUE : PART_ELEMENTS;
     KeyRestore.Saved origin =
         new KeyRestore.Saved(
             saved, List.copyOf(later), isForced, guard, target.local().hybridClock());

@@ -42,11 +42,14 @@ final class PromisesTest {
       new Promises(
           peers,
           peers.replica,
-          
           peers.requests,
           peers.timers,
           null,
-          new WriteSources(List::of, TestPeers.proxy(HintStore.class, (store, targets, none) -> Set.of()), () -> false, clones::offersUpTo),
+          new WriteSources(
+              List::of,
+              TestPeers.proxy(HintStore.class, (store, targets, none) -> Set.of()),
+              () -> false,
+              clones::offersUpTo),
           SETTLE_AGE_MILLIS);
 
   @AfterEach

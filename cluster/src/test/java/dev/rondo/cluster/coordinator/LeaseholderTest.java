@@ -1,7 +1,5 @@
 package dev.rondo.cluster.coordinator;
 
-import java.time.Duration;
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.Completions;
@@ -23,10 +21,12 @@ import dev.rondo.storage.StoreException;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Store;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -97,7 +97,10 @@ final class LeaseholderTest {
               }
               case "areUsed" -> true;
               case "isUpToDate" -> isUpToDate;
-              case "term" -> { termLookUps++; yield term; }
+              case "term" -> {
+                termLookUps++;
+                yield term;
+              }
               case "hasGranted" -> true;
               default -> method.invoke(SlotLeases.NONE, arguments);
             });
@@ -309,8 +312,12 @@ final class LeaseholderTest {
     peers.keepsTogether = true;
     List<Key> keys = IntStream.range(0, 100).mapToObj(i -> TestPeers.key("k" + i)).toList();
     CompletableFuture<Long> missing = new CompletableFuture<>();
-    coordinator.transact(keys, consistency,
-        Transaction.of(Transaction.Kind.READS, view -> keys.stream().filter(key -> view.lookUp(key) == null).count()),
+    coordinator.transact(
+        keys,
+        consistency,
+        Transaction.of(
+            Transaction.Kind.READS,
+            view -> keys.stream().filter(key -> view.lookUp(key) == null).count()),
         Completions.of(missing::complete, missing::completeExceptionally));
     loop.commit();
 

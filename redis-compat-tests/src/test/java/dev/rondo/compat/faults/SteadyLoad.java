@@ -1,6 +1,5 @@
 package dev.rondo.compat.faults;
 
-import java.util.function.ObjIntConsumer;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.ThinkTime;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ObjIntConsumer;
 import org.awaitility.Awaitility;
 
 /**
@@ -19,7 +19,8 @@ import org.awaitility.Awaitility;
  * acknowledged. Any answer that is not the right one is a failure; but patient clients repeat what
  * was refused, and count it.
  *
- * <p>Unlike those of a {@link Workload}, the clients never reconnect: their nodes must keep serving.
+ * <p>Unlike those of a {@link Workload}, the clients never reconnect: their nodes must keep
+ * serving.
  */
 final class SteadyLoad {
   private static final int CLIENTS_A_NODE = 2;
@@ -75,35 +76,39 @@ final class SteadyLoad {
     return load;
   }
 
-
   /** Repeats a numbered step on a connection and a thread of its own, until the load stops. */
-private void addClient(String name, InetSocketAddress node, ObjIntConsumer<RawClient> step) {
-Thread thread = new Thread(() -> repeat(node, step), name + " " + node);
-threads.add(thread);
-thread.start();
-}
+  private void addClient(String name, InetSocketAddress node, ObjIntConsumer<RawClient> step) {
+    Thread thread = new Thread(() -> repeat(node, step), name + " " + node);
+    threads.add(thread);
+    thread.start();
+  }
 
-private void repeat(InetSocketAddress node, ObjIntConsumer<RawClient> step) {
-try (RawClient client = RawClient.connect(node, PROGRESS_LIMIT)) { for (int i = 0; !stopped; i++) { step.accept(client, i); } }
-catch (RuntimeException e) { failures.add(when() + node + ": " + e); }
-}
-
-private void writeAndRead(RawClient client, String prefix, int step) {
-        String key = prefix + step % KEYS_A_CLIENT;
-        String value = "v" + step;
-        Reply written = timed(client, "SET", key, value);
-        if (written.equals(Reply.line("+OK"))) {
-          acknowledged.put(key, value);
-        } else {
-          failures.add(when() + "SET: " + written);
-        }
-        Reply read = timed(client, "GET", key);
-        if (!read.equals(Reply.bulk(value))) {
-          failures.add(when() + "GET instead of " + value + ": " + read);
-        }
+  private void repeat(InetSocketAddress node, ObjIntConsumer<RawClient> step) {
+    try (RawClient client = RawClient.connect(node, PROGRESS_LIMIT)) {
+      for (int i = 0; !stopped; i++) {
+        step.accept(client, i);
       }
+    } catch (RuntimeException e) {
+      failures.add(when() + node + ": " + e);
+    }
+  }
 
-/** When something goes wrong, for the report: the time since the load began. */
+  private void writeAndRead(RawClient client, String prefix, int step) {
+    String key = prefix + step % KEYS_A_CLIENT;
+    String value = "v" + step;
+    Reply written = timed(client, "SET", key, value);
+    if (written.equals(Reply.line("+OK"))) {
+      acknowledged.put(key, value);
+    } else {
+      failures.add(when() + "SET: " + written);
+    }
+    Reply read = timed(client, "GET", key);
+    if (!read.equals(Reply.bulk(value))) {
+      failures.add(when() + "GET instead of " + value + ": " + read);
+    }
+  }
+
+  /** When something goes wrong, for the report: the time since the load began. */
   private String when() {
     return (System.nanoTime() - beganNanos) / 1_000_000 + " ms ";
   }
@@ -170,15 +175,14 @@ private void writeAndRead(RawClient client, String prefix, int step) {
     addClient("reader", node, this::read);
   }
 
-
   private void read(RawClient client, int step) {
-        Reply reply = timed(client, "GET", "load:0:" + step % KEYS_A_CLIENT);
-        if (reply.isError()) {
-          failures.add(when() + "GET: " + reply);
-        }
-      }
+    Reply reply = timed(client, "GET", "load:0:" + step % KEYS_A_CLIENT);
+    if (reply.isError()) {
+      failures.add(when() + "GET: " + reply);
+    }
+  }
 
-/** Adds a client whose commands have keys of several slots. */
+  /** Adds a client whose commands have keys of several slots. */
   void addMover(InetSocketAddress node) {
     String prefix = moverKeys(node) + threads.size() + ":";
     addClient("mover", node, (client, step) -> move(client, prefix, step));
@@ -189,32 +193,31 @@ private void writeAndRead(RawClient client, String prefix, int step) {
     return "move:" + beganNanos + ":" + node.getPort() + ":";
   }
 
-
   private void move(RawClient client, String prefix, int step) {
-        String one = prefix + "one:" + step;
-        String two = prefix + "two:" + step;
-        String kept = prefix + "kept:" + step;
-        String value = "v" + step;
-        if (answers(client, "OK", "MSET", one, value, two, "other")
-            && moves(client, "OK", "RENAME", one, two)
-            && answers(client, "1", "COPY", two, kept)) {
-          acknowledged.put(kept, value);
-        } else {
-          return;
-        }
-        var unused =
-            answers(client, "2", "EXISTS", one, two, kept)
-                && answers(client, "1", "DEL", one, two)
-                && answers(client, "1", "RPUSH", one, value)
-                && moves(client, value, "LMOVE", one, two, "LEFT", "RIGHT")
-                && answers(client, value, "LPOP", two)
-                && answers(client, "2", "SADD", one, "a", "b")
-                && moves(client, "1", "SMOVE", one, two, "a")
-                && answers(client, "2", "SUNIONSTORE", two, one, two)
-                && answers(client, "2", "UNLINK", one, two);
-      }
+    String one = prefix + "one:" + step;
+    String two = prefix + "two:" + step;
+    String kept = prefix + "kept:" + step;
+    String value = "v" + step;
+    if (answers(client, "OK", "MSET", one, value, two, "other")
+        && moves(client, "OK", "RENAME", one, two)
+        && answers(client, "1", "COPY", two, kept)) {
+      acknowledged.put(kept, value);
+    } else {
+      return;
+    }
+    var unused =
+        answers(client, "2", "EXISTS", one, two, kept)
+            && answers(client, "1", "DEL", one, two)
+            && answers(client, "1", "RPUSH", one, value)
+            && moves(client, value, "LMOVE", one, two, "LEFT", "RIGHT")
+            && answers(client, value, "LPOP", two)
+            && answers(client, "2", "SADD", one, "a", "b")
+            && moves(client, "1", "SMOVE", one, two, "a")
+            && answers(client, "2", "SUNIONSTORE", two, one, two)
+            && answers(client, "2", "UNLINK", one, two);
+  }
 
-/** Returns whether the reply was the right one. A TIMEOUT is noted, but is no failure. */
+  /** Returns whether the reply was the right one. A TIMEOUT is noted, but is no failure. */
   private boolean answers(RawClient client, String text, String... command) {
     Reply reply = timed(client, command);
     if (text.equals(reply.text())) {

@@ -84,10 +84,13 @@ public final class AccessLog {
 
   private final InstantSource clock;
   private final IntSupplier maxLength;
+
   @GuardedBy("this")
   private final List<Entry> entries = new ArrayList<>();
+
   @GuardedBy("this")
   private final Map<Reason, Long> counts = new EnumMap<>(Reason.class);
+
   @GuardedBy("this")
   private long nextId;
 

@@ -48,8 +48,10 @@ public final class SharedUsers implements Users.Journal, Sharing {
   private final Users users;
   private final Metadata metadata;
   private final CredentialHistory history;
+
   @GuardedBy("users")
   private final UserVersions versions;
+
   private final Executor background;
   private final Exchange exchange;
   private final String self;
@@ -60,10 +62,13 @@ public final class SharedUsers implements Users.Journal, Sharing {
 
   @GuardedBy("users")
   private Map<String, Item> decoded = Map.of();
+
   @GuardedBy("users")
   private final Set<String> ignored = new HashSet<>();
+
   @GuardedBy("users")
   private ConfiguredUsers configured = new ConfiguredUsers(List.of(), "", false);
+
   private volatile @Nullable Start unconfirmed;
 
   /**

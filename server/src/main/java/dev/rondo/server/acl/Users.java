@@ -53,8 +53,10 @@ public final class Users {
   private final Supplier<String> requiredPassword;
   private final BooleanSupplier allChannels;
   private volatile Listener listener = Listener.NONE;
+
   @GuardedBy("this")
   private @Nullable Journal journal;
+
   private volatile List<User> configured = List.of();
 
   /**

@@ -36,7 +36,7 @@ public enum LegacyFormat {
   }
 
   private static Items decodeUsers(byte[] bytes) {
-FieldReader in = new FieldReader(bytes);
+    FieldReader in = new FieldReader(bytes);
     in.expectVersion(VERSION);
     Map<String, Item> users = new HashMap<>();
     for (int left = in.i32(); left > 0; left--) {
@@ -45,11 +45,11 @@ FieldReader in = new FieldReader(bytes);
           Item.of(new Stamp(in.i64(), in.i64()), TextField.readOptional(in, ISO_8859_1)));
     }
     in.end();
-return Items.EMPTY.merge(Namespace.USERS, users);
+    return Items.EMPTY.merge(Namespace.USERS, users);
   }
 
   private static Items decodeFunctions(byte[] bytes) {
-FieldReader in = new FieldReader(bytes);
+    FieldReader in = new FieldReader(bytes);
     in.expectVersion(VERSION);
     Map<String, Item> libraries = new HashMap<>();
     Stamp flushed = new Stamp(in.i64(), in.i64());
@@ -62,26 +62,26 @@ FieldReader in = new FieldReader(bytes);
           Item.of(new Stamp(in.i64(), in.i64()), in.u8() == 0 ? null : readLibrary(in, bytes)));
     }
     in.end();
-return Items.EMPTY.merge(Namespace.FUNCTIONS, libraries);
+    return Items.EMPTY.merge(Namespace.FUNCTIONS, libraries);
   }
 
   /** A library has no length, so its fields are skipped to find its end. */
   private static String readLibrary(FieldReader in, byte[] bytes) {
-int before = in.remaining();
-TextField.read(in, ISO_8859_1);
-for (int functions = in.i32(); functions > 0; functions--) {
-TextField.read(in, ISO_8859_1);
-TextField.readOptional(in, ISO_8859_1);
-in.u8();
-}
-return new String(bytes, bytes.length - before, before - in.remaining(), ISO_8859_1);
+    int before = in.remaining();
+    TextField.read(in, ISO_8859_1);
+    for (int functions = in.i32(); functions > 0; functions--) {
+      TextField.read(in, ISO_8859_1);
+      TextField.readOptional(in, ISO_8859_1);
+      in.u8();
+    }
+    return new String(bytes, bytes.length - before, before - in.remaining(), ISO_8859_1);
   }
 
   private static Items decodeLogbook(byte[] bytes) {
     Sections read = JsonReader.read(new String(bytes, UTF_8), Sections.class);
     if (read.version() != VERSION) {
-throw new IllegalArgumentException("unknown version " + read.version());
-}
+      throw new IllegalArgumentException("unknown version " + read.version());
+    }
     Items items = Items.EMPTY;
     for (Namespace section : SECTIONS) {
       items = items.merge(section, read.sections().getOrDefault(Json.name(section), Map.of()));

@@ -35,8 +35,10 @@ public final class Metadata {
   private volatile Items items;
   private volatile Items saved;
   private final Map<String, Item> usersAtStart;
+
   @GuardedBy("this")
   private long joins;
+
   @GuardedBy("this")
   private boolean isJoining;
 

@@ -2,8 +2,8 @@ package dev.rondo.server.metadata;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.cluster.transport.FieldReader;
+import dev.rondo.cluster.transport.FieldWriter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,17 +18,17 @@ public final class MetadataCodec {
   public static byte[] encode(Items items) {
     List<Namespace> used = NAMESPACES.stream().filter(each -> !items.in(each).isEmpty()).toList();
     FieldWriter out = new FieldWriter().u8(VERSION).u8(used.size());
-          for (Namespace namespace : used) {
-            out.u8(NAMESPACES.indexOf(namespace));
-            out.i32(items.in(namespace).size());
-            for (Map.Entry<String, Item> each : items.in(namespace).entrySet()) {
-              TextField.write(out, each.getKey(), UTF_8);
-              out.i64(each.getValue().time()).i64(each.getValue().node());
-              TextField.write(out, each.getValue().text(), UTF_8);
-              TextField.write(out, each.getValue().user(), UTF_8);
-            }
-          }
-        return out.done();
+    for (Namespace namespace : used) {
+      out.u8(NAMESPACES.indexOf(namespace));
+      out.i32(items.in(namespace).size());
+      for (Map.Entry<String, Item> each : items.in(namespace).entrySet()) {
+        TextField.write(out, each.getKey(), UTF_8);
+        out.i64(each.getValue().time()).i64(each.getValue().node());
+        TextField.write(out, each.getValue().text(), UTF_8);
+        TextField.write(out, each.getValue().user(), UTF_8);
+      }
+    }
+    return out.done();
   }
 
   /** Throws an {@link IllegalArgumentException} if the bytes are malformed. */
@@ -51,6 +51,6 @@ public final class MetadataCodec {
       all = all.merge(namespace, items);
     }
     in.end();
-return all;
+    return all;
   }
 }

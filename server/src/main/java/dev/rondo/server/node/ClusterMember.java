@@ -1,14 +1,11 @@
 package dev.rondo.server.node;
 
-import dev.rondo.server.routing.PeerServices;
-import dev.rondo.cluster.node.World;
-import dev.rondo.cluster.gossip.LeaseShare;
-import dev.rondo.server.process.WarmUpThreads;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.forward.Forwarder;
+import dev.rondo.cluster.gossip.LeaseShare;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.Keyspace;
@@ -18,6 +15,7 @@ import dev.rondo.cluster.netty.Encryption;
 import dev.rondo.cluster.netty.Identity;
 import dev.rondo.cluster.netty.PeerAdmission;
 import dev.rondo.cluster.node.Node;
+import dev.rondo.cluster.node.World;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.quorum.Availability;
 import dev.rondo.cluster.replica.PutListener;
@@ -71,10 +69,12 @@ import dev.rondo.server.keyspace.events.KeyspaceNotifications;
 import dev.rondo.server.metadata.Exchange;
 import dev.rondo.server.metadata.Metadata;
 import dev.rondo.server.process.ThreadScheduler;
+import dev.rondo.server.process.WarmUpThreads;
 import dev.rondo.server.process.WholeFile;
 import dev.rondo.server.routing.ClusterRouting;
 import dev.rondo.server.routing.DirectRouting;
 import dev.rondo.server.routing.ForwardService;
+import dev.rondo.server.routing.PeerServices;
 import dev.rondo.server.routing.RemoteKeys;
 import dev.rondo.server.routing.SlotMasters;
 import dev.rondo.server.routing.StaleSlotMaps;
@@ -83,7 +83,6 @@ import dev.rondo.server.routing.peer.Peers;
 import dev.rondo.server.routing.peer.RoutingSettings;
 import dev.rondo.server.routing.pubsub.SubscriberService;
 import dev.rondo.server.routing.scan.FanOutKeyspace;
-import dev.rondo.server.routing.scan.KeyspaceService;
 import dev.rondo.server.routing.tracking.RemoteTracking;
 import dev.rondo.server.session.tracking.TrackedKeys;
 import dev.rondo.storage.Completion;
@@ -462,7 +461,14 @@ final class ClusterMember implements OtherNodes {
   @Override
   public void start(Dispatcher dispatcher) {
     forwards =
-        new ForwardService(peers, dispatcher, base.replica(), new PeerServices(remoteTracking, awaited, subscribers, exchange), clock, config.get(StorageSettings.DATABASES), new NetworkConfig(config).requestLimits());
+        new ForwardService(
+            peers,
+            dispatcher,
+            base.replica(),
+            new PeerServices(remoteTracking, awaited, subscribers, exchange),
+            clock,
+            config.get(StorageSettings.DATABASES),
+            new NetworkConfig(config).requestLimits());
     settings.start();
     bus.start(node.inbox());
     node.start();

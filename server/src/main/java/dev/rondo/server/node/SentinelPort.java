@@ -28,11 +28,14 @@ final class SentinelPort implements SentinelAvailability.Ports {
   private final ClientPorts clients;
   private final BooleanSupplier isFull;
   private final SentinelListener listener;
+
   @GuardedBy("this")
   private final SentinelAvailability availability;
+
   private final ThreadScheduler timer = new ThreadScheduler("rondo-sentinel");
   private boolean isOpen;
   private boolean hasWarned;
+
   @GuardedBy("this")
   private boolean isStopped;
 

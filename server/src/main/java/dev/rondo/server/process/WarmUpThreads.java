@@ -1,15 +1,15 @@
 package dev.rondo.server.process;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.stream.Stream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.nio.file.Files;
 import java.io.IOException;
-import java.util.Set;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The threads that warm a process up: the optimizing compiler and the cache warmer. On few CPUs, a
@@ -44,7 +44,9 @@ public final class WarmUpThreads {
   static void renice(Set<String> names, int nice) throws IOException {
     List<String> command = new ArrayList<>(List.of("renice", Integer.toString(nice), "-p"));
     try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
-      threads.filter(thread -> names.contains(nameOf(thread))).forEach(thread -> command.add(thread.toFile().getName()));
+      threads
+          .filter(thread -> names.contains(nameOf(thread)))
+          .forEach(thread -> command.add(thread.toFile().getName()));
     }
     Process renice = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(renice.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -97,7 +97,7 @@ public final class ClusterRouting implements CommandRouting, Batching {
   @Override
   public void queued(CheckedCommand command) {
     // the call is not kept: its levels and permissions may change before it starts
-noteWrite(callOf(command));
+    noteWrite(callOf(command));
   }
 
   @Override

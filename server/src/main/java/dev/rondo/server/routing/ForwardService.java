@@ -1,7 +1,5 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.server.routing.scan.KeyspaceService;
-import dev.rondo.server.routing.peer.Peers;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
@@ -41,11 +39,12 @@ import dev.rondo.server.routing.peer.ForwardRequest.LongRead;
 import dev.rondo.server.routing.peer.ForwardRequest.NextPart;
 import dev.rondo.server.routing.peer.ForwardRequest.NoLoop;
 import dev.rondo.server.routing.peer.ForwardRequest.Transaction;
+import dev.rondo.server.routing.peer.Peers;
 import dev.rondo.server.routing.peer.RequestChecks;
 import dev.rondo.server.routing.peer.RequestHandlers;
 import dev.rondo.server.routing.peer.RoutingSettings;
+import dev.rondo.server.routing.scan.KeyspaceService;
 import dev.rondo.server.routing.tracking.RemoteTracking;
-import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.Completion;
@@ -77,12 +76,13 @@ public final class ForwardService implements ForwardHandler {
       ThreadLocal.withInitial(() -> new ReplyWriter(ReplyBuffer.onHeap(), RespVersion.RESP2));
 
   private final ClusterState state;
-  
-/** Runs commands on the cluster's keyspace. */
-private final Dispatcher coordinating;
 
-/** Runs commands on this node's own copies. */
+  /** Runs commands on the cluster's keyspace. */
+  private final Dispatcher coordinating;
+
+  /** Runs commands on this node's own copies. */
   private final Dispatcher local;
+
   private final Replica replica;
   private final RemoteTracking remoteTracking;
   private final ForeignAccounts accounts = new ForeignAccounts();
@@ -102,7 +102,14 @@ private final Dispatcher coordinating;
    * @param databases how many there are
    * @param limits the size limits of a command, as if it came from a client
    */
-  public ForwardService(Peers peers, Dispatcher dispatcher, Replica replica, PeerServices services, InstantSource clock, int databases, Supplier<RequestLimits> limits) {
+  public ForwardService(
+      Peers peers,
+      Dispatcher dispatcher,
+      Replica replica,
+      PeerServices services,
+      InstantSource clock,
+      int databases,
+      Supplier<RequestLimits> limits) {
     this.state = peers.state();
     this.coordinating = dispatcher.forOtherNodes(dispatcher.keyspace());
     this.local = dispatcher.forOtherNodes(replica.keyspace());
@@ -151,8 +158,7 @@ private final Dispatcher coordinating;
     coordinating.keyspace().prefetch(keys, true);
   }
 
-  private Handlers<ForwardRequest, Arrival, Completion<byte[]>> handlers(
-      PeerServices services) {
+  private Handlers<ForwardRequest, Arrival, Completion<byte[]>> handlers(PeerServices services) {
     RequestHandlers table = new RequestHandlers();
     remoteTracking.addHandlers(table);
     new UseService(replica.store(), coordinating.checks().dataLimit(), checks).addHandlers(table);

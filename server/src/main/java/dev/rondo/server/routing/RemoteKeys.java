@@ -37,6 +37,7 @@ public final class RemoteKeys {
   private final int awaitMillis;
   private final Predicate<WaitTarget> isAwaited;
   private final Consumer<WaitTarget> wake;
+
   @GuardedBy("this")
   private final Map<WaitTarget, Long> answers = new HashMap<>();
 

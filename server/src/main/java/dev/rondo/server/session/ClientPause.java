@@ -24,6 +24,7 @@ public final class ClientPause {
   private volatile boolean awaitsEviction;
   private volatile boolean awaitsStart;
   private volatile boolean awaitsUsers;
+
   @GuardedBy("this")
   private final List<Runnable> waiting = new ArrayList<>();
 

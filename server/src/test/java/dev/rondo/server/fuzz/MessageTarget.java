@@ -30,9 +30,7 @@ final class MessageTarget implements FuzzTarget {
           Decoder.of("cluster.ring.TopologyCodec.decode", ILLEGAL),
           Decoder.of("cluster.transaction.LeaseholderCodec.decode", MALFORMED),
           Decoder.of("cluster.transaction.LeaseholderCodec.decodeReply", MALFORMED + "|" + CORRUPT),
-          Decoder.of(
-              "cluster.transaction.TransactionRecord.decode",
-              CORRUPT + "|" + ILLEGAL),
+          Decoder.of("cluster.transaction.TransactionRecord.decode", CORRUPT + "|" + ILLEGAL),
           Decoder.of("cluster.antientropy.RowList.decode", CORRUPT),
           Decoder.of("cluster.replication.CloneOffer.decode", CORRUPT),
           Decoder.of("storage.entry.OfferCodec.decodeRowOrOffer", CORRUPT),

@@ -19,10 +19,12 @@ class WarmUpThreadsTest {
   @Test
   void lowersOnlyTheNamedThreads() throws Exception {
     int before = ownNice();
-    FutureTask<Integer> named = new FutureTask<>(() -> {
-      WarmUpThreads.renice(Set.of("lowered"), 19);
-      return ownNice();
-    });
+    FutureTask<Integer> named =
+        new FutureTask<>(
+            () -> {
+              WarmUpThreads.renice(Set.of("lowered"), 19);
+              return ownNice();
+            });
     new Thread(named, "lowered").start();
 
     assertThat(named.get()).isEqualTo(19);

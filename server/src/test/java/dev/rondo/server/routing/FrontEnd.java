@@ -3,7 +3,6 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
-import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.peer.Requests;
@@ -42,7 +41,6 @@ import dev.rondo.server.routing.peer.Peers;
 import dev.rondo.server.routing.peer.RoutingSettings;
 import dev.rondo.server.routing.pubsub.SubscriberService;
 import dev.rondo.server.routing.scan.FanOutKeyspace;
-import dev.rondo.server.routing.scan.KeyspaceService;
 import dev.rondo.server.routing.tracking.RemoteTracking;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Monitors;
@@ -181,7 +179,8 @@ public final class FrontEnd implements AutoCloseable {
 
   private Dispatcher limitedDispatcher() {
     return Dispatcher.local(
-        table(), keyspace,
+        table(),
+        keyspace,
         new CommandChecks(AccessControl.withoutLog(), pause, limit, MinReplicas.NONE, clock),
         new CommandReports(observer, monitors, Audit.NONE, cluster.nanos::get),
         () -> cluster.policy);
@@ -189,7 +188,18 @@ public final class FrontEnd implements AutoCloseable {
 
   private ForwardService newForwardService(int number) {
     Metadata metadata = new Metadata(new MemoryDisk(), replica::nextHybridTime, number);
-    return new ForwardService(peers, limitedDispatcher(), replica, new PeerServices(new RemoteTracking(peers, 3, PutListener.NONE, () -> {}), new AwaitedKeys(cluster, replica), subscribers, new MetadataExchange(peers, Runnable::run, metadata)), clock, FrontEnds.DATABASES, () -> RequestLimits.DEFAULT);
+    return new ForwardService(
+        peers,
+        limitedDispatcher(),
+        replica,
+        new PeerServices(
+            new RemoteTracking(peers, 3, PutListener.NONE, () -> {}),
+            new AwaitedKeys(cluster, replica),
+            subscribers,
+            new MetadataExchange(peers, Runnable::run, metadata)),
+        clock,
+        FrontEnds.DATABASES,
+        () -> RequestLimits.DEFAULT);
   }
 
   public Session newSession() {

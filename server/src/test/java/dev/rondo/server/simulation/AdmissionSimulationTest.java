@@ -97,7 +97,8 @@ final class AdmissionSimulationTest {
     Seeds.run(
         Seeds.count(1, 3),
         simulation -> {
-          SimCluster cluster = SimCluster.of(simulation, 4).seeds(3).sloppy(false).fixedShares().build();
+          SimCluster cluster =
+              SimCluster.of(simulation, 4).seeds(3).sloppy(false).fixedShares().build();
           SimMember old = cluster.member(3);
           FormedRings.leaveOver(old, false, true);
           cluster.left.add(old);

@@ -23,7 +23,13 @@ final class CentresSimulationTest {
       new LinkQuality(ONE_WAY, ONE_WAY.plus(Duration.ofMillis(1)), 0, 0);
 
   private SimCluster centres(Simulation simulation) {
-    SimCluster cluster = SimCluster.of(simulation, 6).seeds(2).centres(List.of(EAST, WEST)).sloppy(false).fixedShares().build();
+    SimCluster cluster =
+        SimCluster.of(simulation, 6)
+            .seeds(2)
+            .centres(List.of(EAST, WEST))
+            .sloppy(false)
+            .fixedShares()
+            .build();
     for (SimMember east : cluster.in(EAST)) {
       for (SimMember west : cluster.in(WEST)) {
         cluster.network.setQuality(east.machine, west.machine, FAR);

@@ -26,7 +26,8 @@ final class ClockSimulationTest {
     Seeds.run(
         Seeds.count(2, 10),
         simulation -> {
-          SimCluster cluster = SimCluster.of(simulation, size).slowPercent(10).sloppy(false).fixedShares().build();
+          SimCluster cluster =
+              SimCluster.of(simulation, size).slowPercent(10).sloppy(false).fixedShares().build();
           Duration by = Duration.ofHours(simulation.seed() % 2 == 0 ? 2 : -2);
           SimMember member = cluster.member((int) simulation.seed() % size);
           scenario.accept(cluster, new Wrong(member, by));
@@ -145,7 +146,8 @@ final class ClockSimulationTest {
     Seeds.run(
         Seeds.count(3),
         simulation -> {
-          SimCluster cluster = SimCluster.of(simulation, 3).slowPercent(10).sloppy(false).fixedShares().build();
+          SimCluster cluster =
+              SimCluster.of(simulation, 3).slowPercent(10).sloppy(false).fixedShares().build();
           FormedRings.formed(cluster);
           long flushedAt = cluster.member(0).machine.wallClock().millis();
           cluster.members.forEach(member -> member.flush(flushedAt << 16));

@@ -1,22 +1,19 @@
 package dev.rondo.server.simulation;
 
-import static dev.rondo.server.simulation.CommitScene.scenes;
 import static dev.rondo.server.simulation.CommitScene.HOP_MILLIS;
+import static dev.rondo.server.simulation.CommitScene.scenes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.storage.entry.Entry;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** A step of a commit fails, and what it has left on some replica comes back later. */
 final class CommitRemainsSimulationTest {
   /** Longer than any request waits. */
   private static final int NEVER_MILLIS = 5000;
-
 
   @Test
   void failedIntentReturnsBeforeOrAfterTheNextWrite() {

@@ -1,12 +1,11 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.ringchange.Seeds;
-import java.util.function.Consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.linearizability.Model;
 import dev.rondo.cluster.simulation.LinkQuality;
+import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -59,7 +59,8 @@ final class CommitScene {
         SimCluster.of(simulation, nodes)
             .seeds(nodes)
             .repair(FaultInjector.REPAIR)
-            .replicas(replicas).fixedShares()
+            .replicas(replicas)
+            .fixedShares()
             .formed();
     List<SimMember> ofLastSlot = replicas(Slots.COUNT - 1);
     this.a = ofLastSlot.get(0);
@@ -88,7 +89,7 @@ final class CommitScene {
     Seeds.run(Seeds.count(1), simulation -> test.accept(new CommitScene(simulation, nodes, 3)));
   }
 
-static Key key(String name) {
+  static Key key(String name) {
     return new Key(0, SimCommand.bytes(name));
   }
 

@@ -1,30 +1,21 @@
 package dev.rondo.server.simulation;
 
-import static dev.rondo.server.simulation.CommitScene.scenes;
 import static dev.rondo.server.simulation.CommitScene.HOP_MILLIS;
+import static dev.rondo.server.simulation.CommitScene.scenes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.simulation.Seeds;
-import dev.rondo.cluster.transport.ConnectionClass;
-import dev.rondo.cluster.transport.MessageCodec;
 import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.Entry;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
-import java.util.function.IntFunction;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Each known way in which the commit of {@code cluster/TRANSACTIONS.md} could go wrong. */
 final class CommitSimulationTest {
-
-
 
   // One order.
 
@@ -527,5 +518,4 @@ final class CommitSimulationTest {
               .isEqualTo("2, 1");
         });
   }
-
 }

@@ -51,7 +51,8 @@ final class CopySimulationTest {
     long sentBytes;
 
     Scene(Simulation simulation, int nodes) {
-      cluster = SimCluster.of(simulation, nodes).slowPercent(20).sloppy(false).fixedShares().formed();
+      cluster =
+          SimCluster.of(simulation, nodes).slowPercent(20).sloppy(false).fixedShares().formed();
       await(push(SOURCE, items));
       simulation.runFor(Duration.ofMillis(500));
       cluster.network.addTap(

@@ -59,7 +59,8 @@ final class DamageSimulationTest {
         SimCluster.of(simulation, size)
             .sloppy(random.nextBoolean())
             .slowPercent(random.nextInt(30))
-            .repair(NEVER).fixedShares()
+            .repair(NEVER)
+            .fixedShares()
             .formed();
     Workload.start(cluster, workloads, WORK);
     Map<Key, Long> damagedAtNanos = new HashMap<>();

@@ -16,7 +16,12 @@ final class DegradedRegionSimulationTest {
 
   private static SimCluster twoRegions(Simulation simulation) {
     SimCluster cluster =
-        SimCluster.of(simulation, 6).seeds(6).centres(List.of("east", "west")).sloppy(false).fixedShares().build();
+        SimCluster.of(simulation, 6)
+            .seeds(6)
+            .centres(List.of("east", "west"))
+            .sloppy(false)
+            .fixedShares()
+            .build();
     FormedRings.formed(cluster);
     simulation.runFor(Duration.ofSeconds(3));
     return cluster;

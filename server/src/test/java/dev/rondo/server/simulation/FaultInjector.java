@@ -69,7 +69,8 @@ final class FaultInjector {
             .slowPercent(slowPercent)
             .repair(REPAIR)
             .centres(shape.centres())
-            .replicas(shape.replicas()).fixedShares()
+            .replicas(shape.replicas())
+            .fixedShares()
             .formed();
     this.network = cluster.network;
     this.preferenceList = ring().preferenceList(Slots.of(SimCommand.bytes("" + simulation.seed())));

@@ -36,7 +36,13 @@ final class FlushSimulationTest {
     Scene(Simulation simulation) {
       int nodes = simulation.seed() % 3 == 0 ? 5 : 3;
       this.simulation = simulation;
-      this.cluster = SimCluster.of(simulation, nodes).seeds(nodes).slowPercent(10).sloppy(false).fixedShares().formed();
+      this.cluster =
+          SimCluster.of(simulation, nodes)
+              .seeds(nodes)
+              .slowPercent(10)
+              .sloppy(false)
+              .fixedShares()
+              .formed();
       this.a = cluster.member(0);
       this.b = cluster.member(1);
       this.c = cluster.member(2);

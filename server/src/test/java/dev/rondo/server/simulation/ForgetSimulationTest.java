@@ -33,7 +33,9 @@ final class ForgetSimulationTest {
 
   private static void withNodes(int size, Consumer<SimCluster> test) {
     Seeds.run(
-        Seeds.count(1, 4), simulation -> test.accept(SimCluster.of(simulation, size).sloppy(false).fixedShares().formed()));
+        Seeds.count(1, 4),
+        simulation ->
+            test.accept(SimCluster.of(simulation, size).sloppy(false).fixedShares().formed()));
   }
 
   /** Stores sessions of which all these nodes are replicas. */
@@ -262,7 +264,7 @@ final class ForgetSimulationTest {
   private static void assertGetsNoLease(SimMember lost, SimMember replica) {
     List<Message.Reply> replies = new ArrayList<>();
     Message request = new LeaseMessages.LeaseRequest(7, 1, 1, 0, new byte[] {0, 1}, new byte[0]);
-    replica.node().receive(lost.id(), request, replies::add);
+    replica.node().inbox().receive(lost.id(), request, replies::add);
     assertThat(replies).containsExactly(new WriteMessages.WriteReply(7, Message.Status.NOT_READY));
   }
 

@@ -4,12 +4,10 @@ import static dev.rondo.server.simulation.CommitScene.scenes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.storage.Effort;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -19,7 +17,6 @@ import org.junit.jupiter.api.Test;
 /** Transactions with many keys or elements end, although keys expire and other clients write. */
 final class LargeTransactionSimulationTest {
   private static final int KEYS = 128;
-
 
   private static String forKeys(String format, String separator) {
     return IntStream.range(0, KEYS)

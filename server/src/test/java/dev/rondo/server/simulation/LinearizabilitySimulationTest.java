@@ -67,7 +67,8 @@ final class LinearizabilitySimulationTest {
     RandomGenerator random = simulation.newRandom();
     return SimCluster.of(simulation, 3 + random.nextInt(3))
         .sloppy(random.nextBoolean())
-        .slowPercent(random.nextInt(20)).fixedShares()
+        .slowPercent(random.nextInt(20))
+        .fixedShares()
         .formed();
   }
 

@@ -67,7 +67,8 @@ final class MovementSimulationTest {
               formed(
                   SimCluster.of(simulation, 3 + random.nextInt(2))
                       .sloppy(random.nextBoolean())
-                      .slowPercent(random.nextInt(20)).fixedShares()
+                      .slowPercent(random.nextInt(20))
+                      .fixedShares()
                       .build());
           Workload.start(cluster, counting(), Duration.ofSeconds(Effort.of(10, 16)));
           simulation.runFor(Duration.ofMillis(random.nextInt(2000)));
@@ -93,7 +94,8 @@ final class MovementSimulationTest {
     Seeds.run(
         Seeds.count(3),
         simulation -> {
-          SimCluster cluster = formed(SimCluster.of(simulation, 3).sloppy(false).fixedShares().build());
+          SimCluster cluster =
+              formed(SimCluster.of(simulation, 3).sloppy(false).fixedShares().build());
           SimMember joining = cluster.add();
           joining.start();
           simulation.runUntil(
@@ -120,7 +122,8 @@ final class MovementSimulationTest {
     Seeds.run(
         Seeds.count(3),
         simulation -> {
-          SimCluster cluster = formed(SimCluster.of(simulation, 4).sloppy(false).fixedShares().build());
+          SimCluster cluster =
+              formed(SimCluster.of(simulation, 4).sloppy(false).fixedShares().build());
           SimMember holder = cluster.member(0);
           SimMember staying = cluster.member(1);
           SimMember leaving = cluster.member(2);
@@ -233,7 +236,8 @@ final class MovementSimulationTest {
               formed(
                   SimCluster.of(simulation, 3 + random.nextInt(2))
                       .sloppy(random.nextBoolean())
-                      .slowPercent(random.nextInt(30)).fixedShares()
+                      .slowPercent(random.nextInt(30))
+                      .fixedShares()
                       .build());
           Duration storm = Duration.ofSeconds(20);
           Workload.start(cluster, mixed(), storm);
@@ -289,7 +293,9 @@ final class MovementSimulationTest {
           SimCluster cluster =
               formed(
                   SimCluster.of(simulation, 4 + random.nextInt(2))
-                      .slowPercent(random.nextInt(20)).sloppy(false).fixedShares()
+                      .slowPercent(random.nextInt(20))
+                      .sloppy(false)
+                      .fixedShares()
                       .build());
           Workload.start(cluster, List.of(INCREMENTS, READS), Duration.ofSeconds(20));
           cluster.add().start();
@@ -337,7 +343,8 @@ final class MovementSimulationTest {
     Seeds.run(
         Seeds.count(3),
         simulation -> {
-          SimCluster cluster = formed(SimCluster.of(simulation, 3).seeds(2).sloppy(false).fixedShares().build());
+          SimCluster cluster =
+              formed(SimCluster.of(simulation, 3).seeds(2).sloppy(false).fixedShares().build());
           cluster.add().start();
           int switchingMillis = 0;
           for (int step = 0; step < 1000; step++) {
@@ -359,7 +366,8 @@ final class MovementSimulationTest {
         Seeds.count(3),
         simulation -> {
           RandomGenerator random = simulation.newRandom();
-          SimCluster cluster = formed(SimCluster.of(simulation, 3).seeds(2).sloppy(false).fixedShares().build());
+          SimCluster cluster =
+              formed(SimCluster.of(simulation, 3).seeds(2).sloppy(false).fixedShares().build());
           List<String> names = IntStream.range(0, 60).mapToObj(i -> "session" + i).toList();
           for (String name : names) {
             cluster.ask(
@@ -401,7 +409,8 @@ final class MovementSimulationTest {
     Seeds.run(
         Seeds.count(1),
         simulation -> {
-          SimCluster cluster = formed(SimCluster.of(simulation, 1).sloppy(false).fixedShares().build());
+          SimCluster cluster =
+              formed(SimCluster.of(simulation, 1).sloppy(false).fixedShares().build());
           for (int i = 0; i < 60; i++) {
             cluster.ask(cluster.member(0), "SET s" + i + " " + "v".repeat(i % 4 == 0 ? 5 : 2000));
           }
@@ -460,7 +469,9 @@ final class MovementSimulationTest {
               formed(
                   SimCluster.of(simulation, 3 + random.nextInt(3))
                       .seeds(2)
-                      .slowPercent(random.nextInt(30)).sloppy(false).fixedShares()
+                      .slowPercent(random.nextInt(30))
+                      .sloppy(false)
+                      .fixedShares()
                       .build());
           Workload.start(cluster, mixed(), Duration.ofSeconds(12));
           simulation.runFor(Duration.ofSeconds(2));
@@ -498,7 +509,8 @@ final class MovementSimulationTest {
     Seeds.run(
         Seeds.count(1),
         simulation -> {
-          SimCluster cluster = formed(SimCluster.of(simulation, 4).seeds(2).sloppy(false).fixedShares().build());
+          SimCluster cluster =
+              formed(SimCluster.of(simulation, 4).seeds(2).sloppy(false).fixedShares().build());
           Workload.start(cluster, mixed(), Duration.ofSeconds(3));
           simulation.runFor(Duration.ofSeconds(1));
           SimMember keeper = cluster.member(0);

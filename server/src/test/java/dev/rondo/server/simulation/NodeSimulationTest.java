@@ -34,7 +34,8 @@ final class NodeSimulationTest {
     RandomGenerator random = simulation.newRandom();
     return SimCluster.of(simulation, 3 + random.nextInt(3))
         .sloppy(random.nextBoolean())
-        .slowPercent(random.nextInt(40)).fixedShares()
+        .slowPercent(random.nextInt(40))
+        .fixedShares()
         .build();
   }
 
@@ -124,7 +125,13 @@ final class NodeSimulationTest {
         Seeds.count(15),
         simulation -> {
           int size = 3 + (int) (simulation.seed() % 3);
-          SimCluster cluster = formed(SimCluster.of(simulation, size).slowPercent(20).sloppy(false).fixedShares().build());
+          SimCluster cluster =
+              formed(
+                  SimCluster.of(simulation, size)
+                      .slowPercent(20)
+                      .sloppy(false)
+                      .fixedShares()
+                      .build());
           storm(cluster, collecting());
           cluster.history.checkNoReaderGoesBack();
         });
@@ -143,7 +150,13 @@ final class NodeSimulationTest {
         Seeds.count(1, 40),
         simulation -> {
           int size = 3 + (int) (simulation.seed() % 3);
-          SimCluster cluster = formed(SimCluster.of(simulation, size).slowPercent(20).sloppy(false).fixedShares().build());
+          SimCluster cluster =
+              formed(
+                  SimCluster.of(simulation, size)
+                      .slowPercent(20)
+                      .sloppy(false)
+                      .fixedShares()
+                      .build());
           storm(cluster, hot());
           cluster.history.checkNoReaderGoesBack();
         });
@@ -213,7 +226,9 @@ final class NodeSimulationTest {
           SimCluster cluster =
               formed(
                   SimCluster.of(simulation, SimCluster.REPLICAS)
-                      .slowPercent(random.nextInt(20)).sloppy(false).fixedShares()
+                      .slowPercent(random.nextInt(20))
+                      .sloppy(false)
+                      .fixedShares()
                       .build());
           Workload counting =
               new Workload(List.of(Kind.INCR), SimClient.keys("n", 20), Duration.ofMillis(20));
@@ -420,7 +435,8 @@ final class NodeSimulationTest {
               formed(
                   SimCluster.of(simulation, 3)
                       .sloppy(random.nextBoolean())
-                      .slowPercent(random.nextInt(20)).fixedShares()
+                      .slowPercent(random.nextInt(20))
+                      .fixedShares()
                       .build());
           Workload workload =
               new Workload(
@@ -469,7 +485,9 @@ final class NodeSimulationTest {
           SimCluster cluster =
               formed(
                   SimCluster.of(simulation, 4 + random.nextInt(2))
-                      .slowPercent(random.nextInt(20)).sloppy(false).fixedShares()
+                      .slowPercent(random.nextInt(20))
+                      .sloppy(false)
+                      .fixedShares()
                       .build());
           Workload workload =
               new Workload(

@@ -34,7 +34,9 @@ final class PipelineOrderSimulationTest {
           SimCluster cluster =
               SimCluster.of(simulation, 3 + simulation.newRandom().nextInt(3))
                   .slowPercent(30)
-                  .pipelineOrder(Deployment.pipelineOrder(simulation)).sloppy(false).fixedShares()
+                  .pipelineOrder(Deployment.pipelineOrder(simulation))
+                  .sloppy(false)
+                  .fixedShares()
                   .formed();
           simulation.runFor(Duration.ofSeconds(2)); // until the leases are granted
           Pipelines pipelines = new Pipelines(cluster, false);

@@ -99,7 +99,10 @@ final class PubSubSimulationTest {
   private static void onThreeNodes(Consumer<Scene> scenario) {
     Seeds.run(
         Seeds.count(1, 20),
-        simulation -> scenario.accept(new Scene(SimCluster.of(simulation, 3).seeds(3).sloppy(false).fixedShares().formed())));
+        simulation ->
+            scenario.accept(
+                new Scene(
+                    SimCluster.of(simulation, 3).seeds(3).sloppy(false).fixedShares().formed())));
   }
 
   private static Scene started(SimCluster cluster) {
@@ -204,7 +207,12 @@ final class PubSubSimulationTest {
         simulation -> {
           Scene s =
               started(
-                  SimCluster.of(simulation, 4).seeds(2).centres(List.of("east", "west")).sloppy(false).fixedShares().build());
+                  SimCluster.of(simulation, 4)
+                      .seeds(2)
+                      .centres(List.of("east", "west"))
+                      .sloppy(false)
+                      .fixedShares()
+                      .build());
           assertThat(s.chatter(300))
               .hasSameElementsAs(
                   s.cluster.in("west").stream().map(each -> each.machine.address()).toList());
@@ -216,7 +224,8 @@ final class PubSubSimulationTest {
     Seeds.run(
         1,
         simulation -> {
-          SimCluster mixed = SimCluster.of(simulation, 3).seeds(3).sloppy(false).fixedShares().build();
+          SimCluster mixed =
+              SimCluster.of(simulation, 3).seeds(3).sloppy(false).fixedShares().build();
           mixed.member(2).protocolVersion = ClusterVersion.PREVIOUS;
           Scene s = started(mixed);
           assertThat(s.chatter(300)).hasSize(2);

@@ -57,7 +57,13 @@ final class RangeSimulationTest {
     Scene(Simulation simulation) {
       RepairSettings onlyWhenAsked =
           new RepairSettings(() -> repairBytesPerSecond, 3_600_000, 3_600_000, 200, 4000, 2000);
-      cluster = SimCluster.of(simulation, 3).slowPercent(20).repair(onlyWhenAsked).sloppy(false).fixedShares().formed();
+      cluster =
+          SimCluster.of(simulation, 3)
+              .slowPercent(20)
+              .repair(onlyWhenAsked)
+              .sloppy(false)
+              .fixedShares()
+              .formed();
       List<NodeId> replicas = cluster.member(0).node().state().replicas(KEY.slot());
       coordinator = cluster.member((int) replicas.get(0).actor() - 1);
       stale = cluster.member((int) replicas.get(2).actor() - 1);
@@ -312,7 +318,8 @@ final class RangeSimulationTest {
           SimCluster cluster =
               SimCluster.of(simulation, 3)
                   .sloppy(simulation.seed() % 2 == 0)
-                  .slowPercent(20).fixedShares()
+                  .slowPercent(20)
+                  .fixedShares()
                   .formed();
           Workload growing =
               new Workload(

@@ -24,7 +24,13 @@ final class RecoverySimulationTest {
       new RepairSettings(() -> 100L << 20, 3_600_000, 3_600_000, 200, 4000, 2000);
 
   private SimCluster formed(Simulation simulation, int size) {
-    return SimCluster.of(simulation, size).seeds(size).slowPercent(10).repair(ASKED).sloppy(false).fixedShares().formed();
+    return SimCluster.of(simulation, size)
+        .seeds(size)
+        .slowPercent(10)
+        .repair(ASKED)
+        .sloppy(false)
+        .fixedShares()
+        .formed();
   }
 
   /** Keys that the first node coordinates. */

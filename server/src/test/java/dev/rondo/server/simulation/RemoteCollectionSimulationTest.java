@@ -1,29 +1,22 @@
 package dev.rondo.server.simulation;
 
-import static dev.rondo.server.simulation.CommitScene.scenes;
 import static dev.rondo.server.simulation.CommitScene.HOP_MILLIS;
+import static dev.rondo.server.simulation.CommitScene.scenes;
 import static org.assertj.core.api.Assertions.assertThat;
-import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.simulation.Seeds;
+
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.MessageCodec;
 import dev.rondo.storage.Effort;
-import dev.rondo.storage.entry.Entry;
-import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Transactions that use a large collection of another node. */
 final class RemoteCollectionSimulationTest {
   private static final int BATCH = 500;
-
 
   private static void fill(CommitScene s, String command, int size, IntFunction<String> element) {
     for (int from = 0; from < size; from += BATCH) {
@@ -59,7 +52,11 @@ final class RemoteCollectionSimulationTest {
               });
           String y = s.keyOf(s.b);
           fill(s, "RPUSH " + y + "short", 2000, RemoteCollectionSimulationTest::item);
-          fill(s, "RPUSH " + y + "long", Effort.of(8000, 20_000), RemoteCollectionSimulationTest::item);
+          fill(
+              s,
+              "RPUSH " + y + "long",
+              Effort.of(8000, 20_000),
+              RemoteCollectionSimulationTest::item);
           fill(s, "ZADD " + y + "scores", 10_000, i -> i + " " + item(i));
           long few = bytesFor(s, sent, "LPUSH " + y + "short new");
           assertThat(few).isBetween(1L, 20_000L);

@@ -45,7 +45,8 @@ final class RepairSimulationTest {
     return SimCluster.of(simulation, size)
         .sloppy(sloppy)
         .slowPercent(random.nextInt(30))
-        .repair(repair).fixedShares()
+        .repair(repair)
+        .fixedShares()
         .formed();
   }
 

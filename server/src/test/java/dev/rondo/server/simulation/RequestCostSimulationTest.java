@@ -45,7 +45,8 @@ final class RequestCostSimulationTest {
     Seeds.run(
         1,
         simulation -> {
-          SimCluster cluster = SimCluster.of(simulation, nodes).sloppy(false).fixedShares().formed();
+          SimCluster cluster =
+              SimCluster.of(simulation, nodes).sloppy(false).fixedShares().formed();
           AtomicInteger sent = new AtomicInteger();
           cluster.network.addTap(
               (from, to, connectionClass, message) -> {

@@ -29,7 +29,8 @@ final class SeveralKeysSimulationTest {
           SimCluster.of(simulation, nodes)
               .sloppy(sloppy)
               .slowPercent(random.nextInt(20))
-              .replicas(replicas).fixedShares()
+              .replicas(replicas)
+              .fixedShares()
               .formed();
       simulation.runFor(Duration.ofSeconds(1)); // until the leases are granted
       CommandMix.ALL.forEach(mix -> traffics.put(mix.named(random), new Traffic(cluster)));

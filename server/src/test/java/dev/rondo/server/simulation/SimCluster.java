@@ -78,7 +78,10 @@ final class SimCluster {
   /** Whether the clients of a node share one connection, as the threads of a Lettuce client do. */
   boolean sharesConnections;
 
-  /** By default there is one seed, one data centre and no slow store. The settings are the product's. */
+  /**
+   * By default there is one seed, one data centre and no slow store. The settings are the
+   * product's.
+   */
   static final class Builder {
     private final Simulation simulation;
     private final int nodes;
@@ -89,7 +92,7 @@ final class SimCluster {
     private Duration wanDelay = Duration.ZERO;
     private PipelineOrder.Mode pipelineOrder = PipelineOrder.Mode.CONNECTION;
     private boolean sloppy = RequestSettings.DEFAULT.sloppy();
-private ShareSettings shares = ShareSettings.DEFAULT;
+    private ShareSettings shares = ShareSettings.DEFAULT;
     private int slowPercent;
     private RepairSettings repair = RepairSettings.DEFAULT;
 
@@ -133,9 +136,12 @@ private ShareSettings shares = ShareSettings.DEFAULT;
     }
 
     /** Nodes neither warm up nor shed leases, so that a scenario knows where the leases are. */
-Builder fixedShares() { this.shares = new ShareSettings(0, 0); return this; }
+    Builder fixedShares() {
+      this.shares = new ShareSettings(0, 0);
+      return this;
+    }
 
-/** How many of a hundred operations of a store complete later. */
+    /** How many of a hundred operations of a store complete later. */
     Builder slowPercent(int slowPercent) {
       this.slowPercent = slowPercent;
       return this;
@@ -168,7 +174,7 @@ Builder fixedShares() { this.shares = new ShareSettings(0, 0); return this; }
 
   private SimCluster(Builder options) {
     this.options = options;
-this.shares = options.shares;
+    this.shares = options.shares;
     this.replicas = options.replicas;
     this.simulation = options.simulation;
     this.network = new SimNetwork(simulation, Frames::passed);

@@ -1,6 +1,5 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.server.routing.PeerServices;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.keyspace.Consistency;
@@ -37,13 +36,13 @@ import dev.rondo.server.keyspace.blocking.BlockedClients;
 import dev.rondo.server.metadata.Metadata;
 import dev.rondo.server.routing.ClusterRouting;
 import dev.rondo.server.routing.ForwardService;
+import dev.rondo.server.routing.PeerServices;
 import dev.rondo.server.routing.RemoteKeys;
 import dev.rondo.server.routing.metadata.MetadataExchange;
 import dev.rondo.server.routing.peer.Peers;
 import dev.rondo.server.routing.peer.RoutingSettings;
 import dev.rondo.server.routing.pubsub.SubscriberService;
 import dev.rondo.server.routing.scan.FanOutKeyspace;
-import dev.rondo.server.routing.scan.KeyspaceService;
 import dev.rondo.server.routing.tracking.RemoteTracking;
 import dev.rondo.server.session.ClientConnection;
 import dev.rondo.server.session.ClientPause;
@@ -124,9 +123,12 @@ final class SimFrontEnd implements ForwardHandler {
     this.sharedUsers = new SharedUsers(users, metadata, Runnable::run, exchange, () -> true);
     node.beforeJoining(ring -> metadata.yieldToCluster(ring.epoch(), node.ring() != null));
     node.afterRingChange(metadata::joined);
-    RemoteTracking tracking = new RemoteTracking(peers, SimCluster.REPLICAS, PutListener.NONE, () -> {});
-PeerServices services = new PeerServices(tracking, awaited, subscribers, exchange);
-this.forwards = new ForwardService(peers, dispatcher, replica, services, clock, DATABASES, () -> RequestLimits.DEFAULT);
+    RemoteTracking tracking =
+        new RemoteTracking(peers, SimCluster.REPLICAS, PutListener.NONE, () -> {});
+    PeerServices services = new PeerServices(tracking, awaited, subscribers, exchange);
+    this.forwards =
+        new ForwardService(
+            peers, dispatcher, replica, services, clock, DATABASES, () -> RequestLimits.DEFAULT);
   }
 
   private List<CommandSpec> commands(RandomGenerator random, BooleanSupplier hasMemory) {
@@ -157,7 +159,6 @@ this.forwards = new ForwardService(peers, dispatcher, replica, services, clock, 
         .flatMap(List::stream)
         .toList();
   }
-
 
   void shareMetadata() {
     sharedUsers.start(false, node.ring() != null);

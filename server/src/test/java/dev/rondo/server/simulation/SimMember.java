@@ -1,19 +1,15 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.node.World;
 import dev.rondo.cluster.ClusterVersion;
-import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.gossip.Affiliation;
 import dev.rondo.cluster.gossip.LeaseShare;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
-import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.node.NodeSettings;
+import dev.rondo.cluster.node.World;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.simulation.SimNode;
@@ -25,7 +21,6 @@ import dev.rondo.cluster.transport.Inbox;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
-import dev.rondo.cluster.transport.OpenParts;
 import dev.rondo.cluster.transport.RelayMessages;
 import dev.rondo.cluster.transport.Transport;
 import dev.rondo.cluster.vectorclock.Deletions;
@@ -39,7 +34,6 @@ import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.VectorClock;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -105,8 +99,7 @@ final class SimMember implements Inbox {
   private final RandomGenerator random;
 
   private final SentWrites writes;
-private final LongRequests longRequests;
-
+  private final LongRequests longRequests;
 
   private NodeAddress announced;
   private @Nullable Node node;
@@ -142,7 +135,7 @@ private final LongRequests longRequests;
     this.disk = new SimDisk(machine.id().actor(), simulation.newRandom(), slowPercent);
     this.announced = machine.address();
     this.writes = new SentWrites(simulation, history);
-this.longRequests = new LongRequests(machine, this::breakConnection);
+    this.longRequests = new LongRequests(machine, this::breakConnection);
   }
 
   NodeId id() {
@@ -457,10 +450,11 @@ this.longRequests = new LongRequests(machine, this::breakConnection);
     };
   }
 
-
-private void breakConnection(NodeAddress to) {
-node().members().members().stream().filter(member -> member.busAddress().equals(to)).forEach(member -> disconnected(member.id(), member.busAddress()));
-}
+  private void breakConnection(NodeAddress to) {
+    node().members().members().stream()
+        .filter(member -> member.busAddress().equals(to))
+        .forEach(member -> disconnected(member.id(), member.busAddress()));
+  }
 
   /** The process ends and its peers notice. */
   void crash() {

@@ -26,7 +26,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class TimeoutSimulationTest {
   private static final String FINAL_READ = PayingClients.finalRead() + " %s";
 
-
   private static String lines(PayingClients.Way way, String account, String id) {
     return String.join(Model.THEN, way.lines(account, id));
   }
@@ -125,7 +124,7 @@ final class TimeoutSimulationTest {
           List<CompletableFuture<Answer>> answers = new ArrayList<>();
           List<String> keys = beginPayments(s, s.b, answers);
           s.pass(10);
-          s.b.node().abandoned(s.a.id(), Long.MAX_VALUE);
+          s.b.node().inbox().abandoned(s.a.id(), Long.MAX_VALUE);
           answers.forEach(answer -> assertTimeout(s, answer));
           List<String> seen = keys.stream().map(key -> s.reply(s.c, FINAL_READ, key)).toList();
           s.pass(3000);
@@ -240,7 +239,12 @@ final class TimeoutSimulationTest {
         simulation -> {
           Level local = Level.Named.LOCAL_QUORUM;
           SimCluster cluster =
-              SimCluster.of(simulation, 6).seeds(6).centres(List.of("east", "west")).sloppy(false).fixedShares().formed();
+              SimCluster.of(simulation, 6)
+                  .seeds(6)
+                  .centres(List.of("east", "west"))
+                  .sloppy(false)
+                  .fixedShares()
+                  .formed();
           List<SimMember> east = new ArrayList<>(cluster.in("east"));
           cluster.awaitTime();
           cluster.network.isolate(east.stream().map(node -> node.machine).toList());

@@ -35,7 +35,8 @@ final class TransactionSimulationTest {
     int slowPercent = simulation.newRandom().nextInt(20);
     return FormedRings.together(
         SimCluster.of(simulation, SimCluster.REPLICAS)
-            .slowPercent(slowPercent).fixedShares()
+            .slowPercent(slowPercent)
+            .fixedShares()
             .build());
   }
 
@@ -87,7 +88,8 @@ final class TransactionSimulationTest {
               FormedRings.together(
                   SimCluster.of(simulation, SimCluster.REPLICAS)
                       .seeds(2)
-                      .slowPercent(random.nextInt(20)).fixedShares()
+                      .slowPercent(random.nextInt(20))
+                      .fixedShares()
                       .build());
           Workload.start(cluster, transactions(), STORM);
           simulation.runFor(Duration.ofMillis(random.nextInt(2000)));

@@ -43,7 +43,9 @@ final class UndoSimulationTest {
           SimCluster.of(simulation, nodes)
               .seeds(nodes)
               .slowPercent(10)
-              .repair(FaultInjector.REPAIR).sloppy(false).fixedShares()
+              .repair(FaultInjector.REPAIR)
+              .sloppy(false)
+              .fixedShares()
               .formed();
       this.a = cluster.member(0);
       this.b = cluster.member(1);

@@ -95,7 +95,8 @@ final class UpgradeSimulationTest {
           SimCluster cluster =
               SimCluster.of(simulation, 6)
                   .seeds(6)
-                  .centres(List.of("east", "west")).fixedShares()
+                  .centres(List.of("east", "west"))
+                  .fixedShares()
                   .build();
           SimMember last = cluster.in("west").get(0);
           last.protocolVersion = ClusterVersion.PREVIOUS;

@@ -30,7 +30,14 @@ final class WrongClockSimulationTest {
       RepairSettings repair =
           new RepairSettings(() -> 100L << 20, 3_600_000, 3_600_000, 200, SETTLE_AGE_MILLIS, 2000);
       this.simulation = simulation;
-      this.cluster = SimCluster.of(simulation, 3).seeds(3).slowPercent(10).repair(repair).sloppy(false).fixedShares().formed();
+      this.cluster =
+          SimCluster.of(simulation, 3)
+              .seeds(3)
+              .slowPercent(10)
+              .repair(repair)
+              .sloppy(false)
+              .fixedShares()
+              .formed();
       this.a = cluster.member(0);
       this.b = cluster.member(1);
       this.c = cluster.member(2);

@@ -77,6 +77,7 @@ public final class BodyLog implements AutoCloseable {
 
   @GuardedBy("writing")
   private @Nullable OpenFile current;
+
   @GuardedBy("writing")
   private final List<OpenFile> ended = new ArrayList<>();
 
@@ -277,6 +278,7 @@ public final class BodyLog implements AutoCloseable {
   }
 
   /** Gives all appended bodies to the operating system. After a failure they stay in memory. */
+  @SuppressWarnings("GuardedBy") // the reserve runs the write inside the lock
   public void write() {
     long wanted = tail.end();
     if (tail.start() == wanted) {

@@ -30,6 +30,7 @@ final class Tail {
 
   @GuardedBy("this")
   private final Deque<Chunk> chunks = new ArrayDeque<>();
+
   @GuardedBy("this")
   private final Deque<Chunk> spare = new ArrayDeque<>();
 

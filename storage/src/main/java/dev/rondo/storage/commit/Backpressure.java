@@ -28,8 +28,10 @@ public final class Backpressure {
   private final BooleanSupplier isFull;
   private final StoreThreads threads;
   private final LongAdder parkedEver = new LongAdder();
+
   @GuardedBy("parked")
   private final Queue<Task> parked = new ArrayDeque<>();
+
   private final AtomicInteger fullSeconds = new AtomicInteger();
   private volatile boolean waiting;
   private volatile boolean isPaused;

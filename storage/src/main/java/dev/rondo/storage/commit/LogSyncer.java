@@ -21,12 +21,16 @@ public final class LogSyncer {
   private final BatchSink sink;
   private final InstantSource clock;
   private final Object lock = new Object();
+
   @GuardedBy("lock")
   private final Queue<Waiting> waiting = new ArrayDeque<>();
+
   @GuardedBy("lock")
   private long written;
+
   @GuardedBy("lock")
   private long synced;
+
   private volatile long lastSyncMillis;
 
   /** A task that waits for a batch to be on the disk. */

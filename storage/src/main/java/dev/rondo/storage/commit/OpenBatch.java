@@ -13,7 +13,6 @@ import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.log.LogFrame;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -61,8 +60,10 @@ public final class OpenBatch {
   private final SlotCounts slots;
   private final MerkleLeaves leaves;
   private final Object lock = new Object();
+
   @GuardedBy("lock")
   private List<BatchOperation> operations = new ArrayList<>();
+
   @GuardedBy("lock")
   private Records records = new Records(Records.newBuffer());
 
@@ -71,8 +72,10 @@ public final class OpenBatch {
 
   @GuardedBy("lock")
   private final BitSet counted = new BitSet(DatabaseMap.IDS);
+
   @GuardedBy("lock")
   private Map<Key, RowChange> large = new HashMap<>();
+
   // Written under the lock, whose end publishes them; read without it.
   private final AtomicInteger size = new AtomicInteger();
   private final AtomicLong weightBytes = new AtomicLong();
@@ -164,7 +167,9 @@ public final class OpenBatch {
       BitSet dropped = mapped.map().purgeable();
       dropped.or(mapped.map().unused());
       int[] emptied = dropped.stream().filter(id -> counts.rows(id) != 0).toArray();
-      Arrays.stream(emptied).forEach(this::forget);
+      for (int id : emptied) {
+        forget(id);
+      }
       // retained rows keep their counts, but are in no leaf
       if (emptied.length > 0 || !mapped.map().retention().flushed().isEmpty()) {
         leaves.forgetAll();

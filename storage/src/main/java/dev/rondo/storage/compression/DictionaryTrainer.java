@@ -1,7 +1,7 @@
 package dev.rondo.storage.compression;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.github.luben.zstd.Zstd;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.bytes.ByteCursor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -42,14 +42,17 @@ public final class MerkleLeaves {
 
   @GuardedBy("this")
   private final int[] tombstones = new int[Slots.COUNT];
+
   @GuardedBy("this")
   private final @Nullable Counting[] counting = new Counting[Slots.COUNT];
 
   // What is still to be added to known leaves. Adding many at once waits less for memory.
   @GuardedBy("this")
   private final int[] laterLeaves = new int[MAX_LATER];
+
   @GuardedBy("this")
   private final long[] laterSums = new long[MAX_LATER];
+
   @GuardedBy("this")
   private int laterCount;
 
@@ -75,9 +78,9 @@ public final class MerkleLeaves {
   public final class Counting {
     private final int slot;
     private long[] counted = NO_SUMS;
-    
-// Both are guarded by the lock of the leaves.
-private final Map<Key, Share> changed = new HashMap<>();
+
+    // Both are guarded by the lock of the leaves.
+    private final Map<Key, Share> changed = new HashMap<>();
     private int countedTombstones;
     private byte[] visited = {};
 

@@ -40,7 +40,6 @@ import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -62,7 +61,7 @@ public final class DiskStore implements Store {
   private final StoreParts parts;
   private final RowOperations rows;
   private final StoreThreads threads;
-private final StoreTasks tasks;
+  private final StoreTasks tasks;
   private final Backpressure backpressure;
   private final BackgroundWork background;
   private volatile boolean closed;
@@ -72,8 +71,8 @@ private final StoreTasks tasks;
     this.parts = parts;
     this.rows = parts.rows;
     this.threads = parts.threads;
-this.backpressure = parts.backpressure;
-this.tasks = new StoreTasks(rows, parts.commits, backpressure, threads);
+    this.backpressure = parts.backpressure;
+    this.tasks = new StoreTasks(rows, parts.commits, backpressure, threads);
     this.background = new BackgroundWork(parts);
   }
 
@@ -387,13 +386,13 @@ this.tasks = new StoreTasks(rows, parts.commits, backpressure, threads);
     return parts.unreadable.keys();
   }
 
-
   /** Whether a change need not wait for a lock of everything, or for room. */
   private boolean mayChangeHere() {
     return !rows.isHeldExclusively() && !backpressure.isFull();
   }
 
-  private <T extends @Nullable Object> void changeElsewhere(Completion<T> done, StoreTasks.Work<T> anywhere) {
+  private <T extends @Nullable Object> void changeElsewhere(
+      Completion<T> done, StoreTasks.Work<T> anywhere) {
     StoreThreads.Task task = tasks.change(done, anywhere);
     if (!rows.isHeldExclusively() && backpressure.park(task)) {
       parts.commits.commitSoon();
@@ -401,10 +400,6 @@ this.tasks = new StoreTasks(rows, parts.commits, backpressure, threads);
       threads.execute(task);
     }
   }
-
-
-
-
 
   private boolean failsClosed(Completion<?> done) {
     if (closed) {

@@ -1,65 +1,28 @@
 package dev.rondo.storage.engine;
 
-import dev.rondo.storage.commit.CommitQueue;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Done;
 import dev.rondo.storage.StoreException;
-import dev.rondo.storage.bodies.BodyDirectory;
-import dev.rondo.storage.change.BatchOperation;
 import dev.rondo.storage.commit.Backpressure;
-import dev.rondo.storage.commit.BatchSink;
+import dev.rondo.storage.commit.CommitQueue;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.entry.StoredRow;
-import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.pages.PageMiss;
-import dev.rondo.storage.pages.TreeDraft;
-import dev.rondo.storage.rows.Result;
 import dev.rondo.storage.rows.RowOperations;
-import dev.rondo.storage.rows.RowSample;
-import dev.rondo.storage.rows.SlotDropper;
-import dev.rondo.storage.store.BulkReads;
-import dev.rondo.storage.store.Compression;
-import dev.rondo.storage.store.Draft;
-import dev.rondo.storage.store.FlushedRows;
-import dev.rondo.storage.store.HintStore;
-import dev.rondo.storage.store.Mutation;
-import dev.rondo.storage.store.PurgedChunk;
-import dev.rondo.storage.store.ScanChunk;
-import dev.rondo.storage.store.SlotLeaves;
-import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.Store.Commit;
-import dev.rondo.storage.store.Store.CommitListener;
-import dev.rondo.storage.store.StoreSettings;
-import dev.rondo.storage.store.StoreStatistics;
 import dev.rondo.storage.store.StoreTransaction;
 import dev.rondo.storage.threads.StoreThreads;
-import dev.rondo.storage.writeback.GrowthThrottle;
-import java.nio.file.Path;
-import java.time.InstantSource;
-import java.util.BitSet;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiPredicate;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
-import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Wraps operations as tasks for the store's threads. */
-record StoreTasks(RowOperations rows, CommitQueue commits, Backpressure backpressure, StoreThreads threads) {
+record StoreTasks(
+    RowOperations rows, CommitQueue commits, Backpressure backpressure, StoreThreads threads) {
   /** Work that may wait for the disk. */
   interface Work<T extends @Nullable Object> {
     T run();
   }
 
   @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
-  StoreThreads.Task read(
-      Key key, boolean needsElements, Completion<@Nullable Entry> done) {
+  StoreThreads.Task read(Key key, boolean needsElements, Completion<@Nullable Entry> done) {
     AtomicReference<StoreTransaction.@Nullable Held> opened = new AtomicReference<>();
     Completion<StoreTransaction.Held> closing =
         new Completion<>() {
@@ -93,8 +56,7 @@ record StoreTasks(RowOperations rows, CommitQueue commits, Backpressure backpres
   }
 
   /** A change that may have to be delayed again when its turn comes. */
-  <T extends @Nullable Object> StoreThreads.Task change(
-      Completion<T> done, Work<T> work) {
+  <T extends @Nullable Object> StoreThreads.Task change(Completion<T> done, Work<T> work) {
     StoreThreads.Task task = of(done, work);
     return new StoreThreads.Task() {
       @Override
@@ -114,8 +76,7 @@ record StoreTasks(RowOperations rows, CommitQueue commits, Backpressure backpres
   }
 
   /** Work for a thread of the store: it commits before it completes. */
-  <T extends @Nullable Object> StoreThreads.Task of(
-      Completion<T> done, Work<T> work) {
+  <T extends @Nullable Object> StoreThreads.Task of(Completion<T> done, Work<T> work) {
     return new StoreThreads.Task() {
       @Override
       public void run() {
@@ -164,5 +125,4 @@ record StoreTasks(RowOperations rows, CommitQueue commits, Backpressure backpres
       }
     };
   }
-
 }

@@ -32,7 +32,8 @@ public final class ElementSplitter {
    * Returns the next keys and values, up to the element that reaches a limit; none at the end. May
    * wait for the disk.
    */
-  public List<Map.Entry<byte[], byte[]>> next(long maxBytes, int maxElements, Predicate<byte[]> keepsValue) {
+  public List<Map.Entry<byte[], byte[]>> next(
+      long maxBytes, int maxElements, Predicate<byte[]> keepsValue) {
     List<Map.Entry<byte[], byte[]>> part = new ArrayList<>();
     for (long bytes = 0; hasNext() && bytes < maxBytes && part.size() < maxElements; next++) {
       for (Map.Entry<byte[], byte[]> item : itemsAt(next)) {

@@ -61,8 +61,10 @@ public final class ExpirySweeper {
   private static final Logger LOG = LoggerFactory.getLogger(ExpirySweeper.class);
 
   private final RowMemory memory;
+
   @GuardedBy("this")
   private final Table table;
+
   private final RowLookup lookup;
   private final RowPublisher publisher;
   private final StripedLocks locks;
@@ -74,8 +76,10 @@ public final class ExpirySweeper {
   private final ExpiryRules rules;
 
   private final LongAdder purgedRows = new LongAdder();
+
   @GuardedBy("this")
   private byte[] position = BEGINNING;
+
   @GuardedBy("this")
   private long restartAtMillis;
 
@@ -85,6 +89,7 @@ public final class ExpirySweeper {
 
   @GuardedBy("this")
   private int tickRows = MIN_TICK_ROWS;
+
   private volatile boolean paused;
 
   /** A key with its expired entry; or a row that stays, and needs a write. */

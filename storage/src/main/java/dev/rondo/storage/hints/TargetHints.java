@@ -29,14 +29,19 @@ final class TargetHints {
   private final HintLimits limits;
   private final Admission admission;
   private final OpenBatch open;
+
   @GuardedBy("this")
   private final HintCounts counts = new HintCounts();
+
   @GuardedBy("this")
   private final RecentHints recent = new RecentHints();
+
   @GuardedBy("this")
   private long nextSequence;
+
   @GuardedBy("this")
   private long dropped;
+
   @GuardedBy("this")
   private boolean overflown;
 

@@ -1,6 +1,5 @@
 package dev.rondo.storage.key;
 
-import java.util.function.Function;
 import dev.rondo.storage.bytes.Murmur3;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -9,6 +8,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -51,7 +51,10 @@ public final class CommitLog implements Log {
 
   private volatile @Nullable Thread lastAppender;
 
-  /** Never held while the disk is waited for. The current file and its positions change under this lock and {@link #appending}, so either is enough to read them. */
+  /**
+   * Never held while the disk is waited for. The current file and its positions change under this
+   * lock and {@link #appending}, so either is enough to read them.
+   */
   private final Object lock = new Object();
 
   private @Nullable LogFile current;
@@ -76,7 +79,10 @@ public final class CommitLog implements Log {
   @GuardedBy("forcing")
   private @Nullable IOException forceFailure;
 
-  /** Whether a failed append may have left a part of a frame behind {@link #end}. Guarded by {@link #appending}. */
+  /**
+   * Whether a failed append may have left a part of a frame behind {@link #end}. Guarded by {@link
+   * #appending}.
+   */
   private boolean torn;
 
   private CommitLog(

@@ -12,8 +12,10 @@ import org.jspecify.annotations.Nullable;
 final class ExpiryQueue {
   @GuardedBy("this")
   private long[] millis = new long[16];
+
   @GuardedBy("this")
   private int[] rowHashes = new int[16];
+
   @GuardedBy("this")
   private int size;
 

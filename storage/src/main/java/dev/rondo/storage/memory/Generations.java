@@ -24,6 +24,7 @@ public final class Generations {
   // These change with everything locked, except when a generation was written.
   @GuardedBy("this")
   private int lastGeneration;
+
   private volatile Generation current;
   private volatile @Nullable EndedGeneration beingWritten;
 

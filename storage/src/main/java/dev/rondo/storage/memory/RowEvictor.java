@@ -37,6 +37,7 @@ final class RowEvictor {
   private final ReentrantLock lock = new ReentrantLock(true);
   private final UnusedRows unused;
   private long draws;
+
   @GuardedBy("lock")
   private boolean isClosed;
 

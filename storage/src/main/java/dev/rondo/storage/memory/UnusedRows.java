@@ -47,10 +47,13 @@ final class UnusedRows {
 
   @GuardedBy("this")
   private int part;
+
   @GuardedBy("this")
   private int place;
+
   @GuardedBy("this")
   private int openGeneration;
+
   @GuardedBy("this")
   private int unwritten;
 

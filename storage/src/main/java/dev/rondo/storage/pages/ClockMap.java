@@ -39,6 +39,7 @@ final class ClockMap<K, V extends ClockMap.Value> {
 
   private final Map<K, V> byKey = new ConcurrentHashMap<>();
   private final AtomicLong weightBytes = new AtomicLong();
+
   @GuardedBy("this")
   private Iterator<Map.Entry<K, V>> hand = Collections.emptyIterator();
 

@@ -36,6 +36,7 @@ public final class UnreadableRows {
 
   @GuardedBy("damagedSlots")
   private final BitSet damagedSlots = new BitSet();
+
   private volatile boolean anyDamage;
 
   /**

@@ -65,10 +65,13 @@ public final class DictionaryLearner implements Compression {
 
   @GuardedBy("this")
   private long learnedMillis;
+
   @GuardedBy("this")
   private long writesAtAttempt;
+
   @GuardedBy("this")
   private long ticksSinceAttempt;
+
   @GuardedBy("this")
   private int pauseTicks = 1;
 

@@ -1,8 +1,8 @@
 package dev.rondo.server.admin.backup;
 
-import dev.rondo.storage.entry.ElementSplitter;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.ElementSplitter;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HashFields;
 import dev.rondo.storage.entry.MapElements;
@@ -47,8 +47,13 @@ public final class SavedParts {
   public @Nullable Entry next(long nowMillis) {
     ElementEdits part = new ElementEdits();
     boolean isHash = saved.type() == DataType.HASH;
-splitter.next(PART_BYTES, PART_ELEMENTS, value -> !isHash || HashFields.expireAtMillis(value) >= nowMillis).forEach(element -> part.put(element.getKey(), element.getValue()));
-Dot dot = new Dot(1, 1, saved.latestHybridTime());
+    splitter
+        .next(
+            PART_BYTES,
+            PART_ELEMENTS,
+            value -> !isHash || HashFields.expireAtMillis(value) >= nowMillis)
+        .forEach(element -> part.put(element.getKey(), element.getValue()));
+    Dot dot = new Dot(1, 1, saved.latestHybridTime());
     return part.isEmpty()
         ? null
         : new Entry(
@@ -58,6 +63,4 @@ Dot dot = new Dot(1, 1, saved.latestHybridTime());
             dot.hybridTime(),
             MapElements.of(part, dot));
   }
-
-  
 }

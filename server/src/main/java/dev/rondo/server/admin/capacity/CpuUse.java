@@ -21,6 +21,7 @@ public final class CpuUse {
 
   private final LongSupplier nanoClock;
   private final LongSupplier usedNanos;
+
   @GuardedBy("this")
   private final Deque<Sample> samples = new ArrayDeque<>();
 

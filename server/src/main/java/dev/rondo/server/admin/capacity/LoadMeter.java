@@ -40,11 +40,15 @@ public final class LoadMeter {
   // under the lock of this object
   @GuardedBy("this")
   private final double[] slotOperations = new double[Slots.COUNT];
+
   @GuardedBy("this")
   private final double[] slotBytes = new double[Slots.COUNT];
+
   private final SpaceSaving<Key> keys = new SpaceSaving<>(KEYS_COUNTED);
+
   @GuardedBy("this")
   private long fadedNanos;
+
   @GuardedBy("this")
   private long operationsSinceFading;
 

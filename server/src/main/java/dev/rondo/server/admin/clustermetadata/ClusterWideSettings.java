@@ -43,6 +43,7 @@ public final class ClusterWideSettings implements ConfigSetListener {
   private final Metadata metadata;
   private final Exchange exchange;
   private final SharedUsers users;
+
   @GuardedBy("this")
   private @Nullable Item appliedEvents;
 

@@ -3,8 +3,8 @@ package dev.rondo.server.admin.clustermetadata;
 import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.server.acl.Users;
-import dev.rondo.server.admin.commands.ConfigSharing;
 import dev.rondo.server.admin.commands.ConfigSetListener;
+import dev.rondo.server.admin.commands.ConfigSharing;
 import dev.rondo.server.admin.doctor.Layout;
 import dev.rondo.server.admin.limits.MaxMemoryConfig;
 import dev.rondo.server.audit.AuditLog;
@@ -151,8 +151,7 @@ public final class NodeMetadata implements ConfigSharing.Cluster {
   @Override
   public void share(List<Config.Change> changes, Completion<Done> done) {
     settings.share(changes, setting -> !SHARED_OTHERWISE.contains(setting));
-    if (changes.stream()
-        .anyMatch(change -> change.isOf(NetworkSettings.REQUIREPASS))) {
+    if (changes.stream().anyMatch(change -> change.isOf(NetworkSettings.REQUIREPASS))) {
       users.passwordRequired(); // also if the setting had this value already
     }
     afterSet.changed(changes, () -> publish(done));

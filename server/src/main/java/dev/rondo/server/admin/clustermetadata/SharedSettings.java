@@ -30,6 +30,7 @@ public final class SharedSettings {
   private final Metadata metadata;
   private final Config config;
   private final Consumer<List<Config.Change>> listener;
+
   @GuardedBy("this")
   private final Map<String, Item> applied = new HashMap<>();
 

@@ -71,6 +71,7 @@ public final class Checkpoints {
   private final Executor executor;
   private final AtomicBoolean rewritingLog = new AtomicBoolean();
   private volatile Preparation preparation = () -> {};
+
   @GuardedBy("this")
   private Status status;
 

@@ -25,6 +25,7 @@ final class Logins {
 
   @GuardedBy("this")
   private final Map<String, Login> byToken = new LinkedHashMap<>();
+
   private final InstantSource clock;
   private final RandomGenerator random;
 

@@ -32,8 +32,10 @@ public final class Doctor {
   private final Inquiry inquiry;
   private final InstantSource clock;
   private final LongSupplier nanoClock;
+
   @GuardedBy("this")
   private final Map<NodeId, CompletableFuture<?>> questions = new HashMap<>();
+
   private final Map<NodeId, Answer> answers = new ConcurrentHashMap<>();
 
   /**

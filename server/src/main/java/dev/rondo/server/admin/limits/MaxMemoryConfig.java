@@ -131,12 +131,7 @@ public final class MaxMemoryConfig {
   public ConfigSetListener confirmedBy(ConfigSetListener shared, Executor background) {
     return (changes, done) -> {
       boolean confirms =
-          !isActive
-              && changes.stream()
-                  .anyMatch(
-                      change ->
-                          LIMITS.stream()
-                              .anyMatch(change::isOf));
+          !isActive && changes.stream().anyMatch(change -> LIMITS.stream().anyMatch(change::isOf));
       if (confirms) {
         background.execute(
             () -> {

@@ -63,8 +63,10 @@ public final class LatencyMonitor {
   }
 
   private final InstantSource clock;
+
   @GuardedBy("this")
   private final SortedMap<String, Series> events = new TreeMap<>();
+
   private volatile long thresholdMillis;
 
   /**

@@ -1,10 +1,10 @@
 package dev.rondo.server.admin.metrics;
 
-import io.micrometer.core.instrument.FunctionCounter;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.region.Region;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
@@ -33,9 +33,13 @@ public final class PeerMeters {
         .baseUnit("seconds")
         .description("How long work waits for this node's CPU, event loops or disk.")
         .register(registry);
-    FunctionCounter.builder("rondo.leases.acquired", node, Node::leasesAcquired).description("How often this node has acquired the lease of a slot.").register(registry);
-FunctionCounter.builder("rondo.fallback.writes", node, Node::fallbackWrites).description("The writes that this node has sent to a fallback node instead of a replica.").register(registry);
-this.lags =
+    FunctionCounter.builder("rondo.leases.acquired", node, Node::leasesAcquired)
+        .description("How often this node has acquired the lease of a slot.")
+        .register(registry);
+    FunctionCounter.builder("rondo.fallback.writes", node, Node::fallbackWrites)
+        .description("The writes that this node has sent to a fallback node instead of a replica.")
+        .register(registry);
+    this.lags =
         MultiGauge.builder("rondo.region.lag")
             .baseUnit("seconds")
             .description("This region has all writes of another region that are older.")

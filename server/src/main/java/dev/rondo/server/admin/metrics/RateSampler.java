@@ -13,12 +13,16 @@ final class RateSampler {
 
   @GuardedBy("this")
   private final double[] rates = new double[SAMPLES];
+
   @GuardedBy("this")
   private int next;
+
   @GuardedBy("this")
   private long lastTotal;
+
   @GuardedBy("this")
   private long lastNanos;
+
   private volatile double perSecond;
 
   /**

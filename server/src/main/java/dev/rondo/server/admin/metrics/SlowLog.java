@@ -40,8 +40,10 @@ public final class SlowLog {
 
   @GuardedBy("this")
   private final Deque<Entry> entries = new ArrayDeque<>();
+
   private volatile long thresholdMicros;
   private volatile int maxEntries;
+
   @GuardedBy("this")
   private long nextId;
 

@@ -163,9 +163,13 @@ public final class QueuedTransaction {
     session.multi().watched(WatchedKeys.NONE);
   }
 
-  public List<Queued> queue() { return commands; }
+  public List<Queued> queue() {
+    return commands;
+  }
 
-  public List<Command> commands() { return Lists.map(commands, Queued::command); }
+  public List<Command> commands() {
+    return Lists.map(commands, Queued::command);
+  }
 
   public WatchedKeys watched() {
     return watched;

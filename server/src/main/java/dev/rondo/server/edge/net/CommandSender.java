@@ -105,8 +105,6 @@ public final class CommandSender implements OtherServers {
           .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
     }
 
-    
-
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf line) {
       lines.add(line.toString(StandardCharsets.ISO_8859_1));

@@ -130,7 +130,9 @@ public final class PipelineOrder {
         (overlaps || repeated != null) && !onlyBuildsTransaction(command)
             ? classify(command, executed)
             : BARRIER;
-    boolean startsNow = next == BARRIER || (lanes.mayStart(next) && (repeated == null || !postponeForBatch(next, repeated)));
+    boolean startsNow =
+        next == BARRIER
+            || (lanes.mayStart(next) && (repeated == null || !postponeForBatch(next, repeated)));
     if (startsNow) {
       return dispatcher.dispatch(session, command, asked, target);
     }

@@ -28,9 +28,8 @@ final class ReservedConnections {
 
   private static final byte[] EMPTY_REQUEST = {'*', '0', '\r', '\n'};
 
-  
-// Both are guarded by this: only displace and remove use their contents.
-private final Set<Applicant> undecided = new LinkedHashSet<>();
+  // Both are guarded by this: only displace and remove use their contents.
+  private final Set<Applicant> undecided = new LinkedHashSet<>();
   private final Set<Channel> admitted = new LinkedHashSet<>();
 
   /**

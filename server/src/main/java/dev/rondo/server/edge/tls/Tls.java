@@ -101,6 +101,7 @@ public final class Tls implements AutoCloseable {
 
   @GuardedBy("this")
   private boolean rejectionLogged;
+
   @GuardedBy("this")
   private Instant nextWarning = Instant.MIN;
 
@@ -193,8 +194,7 @@ public final class Tls implements AutoCloseable {
     }
   }
 
-  @GuardedBy("this")
-  private void warnOfExpiry() {
+  private synchronized void warnOfExpiry() {
     Instant now = clock.instant();
     if (now.isBefore(nextWarning)) {
       return;

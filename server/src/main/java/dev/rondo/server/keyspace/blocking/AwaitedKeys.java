@@ -41,10 +41,13 @@ public final class AwaitedKeys implements PutListener {
 
   private final Scheduler scheduler;
   private final Replica replica;
+
   @GuardedBy("this")
   private final Map<WaitTarget, Set<Question>> questions = new HashMap<>();
+
   @GuardedBy("this")
   private int open;
+
   private volatile boolean listening;
 
   /**

@@ -54,13 +54,18 @@ public final class BlockedClients implements Blocking, PutListener {
   private final LongSupplier nanoClock;
   private final long repeatMillis;
   private volatile Consumer<WaitTarget> whenAwaited = waitTarget -> {};
+
   @GuardedBy("this")
   private final Map<WaitTarget, ClientQueues> queues = new HashMap<>();
+
   @GuardedBy("this")
   private final Map<Long, BlockedClient> bySession = new HashMap<>();
+
   @GuardedBy("this")
   private int taken;
+
   private volatile boolean listening;
+
   @GuardedBy("this")
   private int blocked;
 
@@ -222,6 +227,7 @@ public final class BlockedClients implements Blocking, PutListener {
     attemptLater(next);
   }
 
+  @GuardedBy("this")
   private void begin(BlockedClient client) {
     long timeoutMillis = client.call.timeoutMillis();
     client.blocked = true;

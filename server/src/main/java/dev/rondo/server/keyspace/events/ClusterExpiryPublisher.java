@@ -46,16 +46,22 @@ public final class ClusterExpiryPublisher implements ExpiryPublisher {
 
   private final ClusterState state;
   private final InstantSource clock;
+
   @GuardedBy("this")
   private final long[] oursSinceMillis = new long[Slots.COUNT];
+
   @GuardedBy("this")
   private final Deque<Ended> ofOthers = new ArrayDeque<>();
+
   @GuardedBy("this")
   private Set<Published> published = new HashSet<>();
+
   @GuardedBy("this")
   private Set<Published> publishedBefore = new HashSet<>();
+
   @GuardedBy("this")
   private long rotatedAtMillis;
+
   @GuardedBy("this")
   private List<Object> lastView = List.of();
 

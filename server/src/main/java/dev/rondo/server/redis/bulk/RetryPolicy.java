@@ -1,8 +1,8 @@
 package dev.rondo.server.redis.bulk;
 
-import java.time.Duration;
 import dev.rondo.server.redis.reply.ServerErrorException;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.InstantSource;
 
 /**
@@ -15,7 +15,7 @@ public final class RetryPolicy {
 
   private final long limitMillis;
   private final InstantSource clock;
-private final Sleeper sleeper;
+  private final Sleeper sleeper;
   private volatile String stallReason = "";
   private long failingSinceMillis;
   private long backoffMillis;
@@ -26,7 +26,7 @@ private final Sleeper sleeper;
   public RetryPolicy(long limitMillis, InstantSource clock, Sleeper sleeper) {
     this.limitMillis = limitMillis;
     this.clock = clock;
-this.sleeper = sleeper;
+    this.sleeper = sleeper;
   }
 
   /**

@@ -26,10 +26,13 @@ public final class Outbox<T> implements Completion<byte[]> {
   private final Forwarder forwarder;
   private final Format<T> format;
   private final Runnable whenLost;
+
   @GuardedBy("this")
   private final Queue<T> waiting = new ArrayDeque<>();
+
   @GuardedBy("this")
   private long waitingBytes;
+
   @GuardedBy("this")
   private boolean inFlight;
 

@@ -1,19 +1,12 @@
 package dev.rondo.server.routing.scan;
 
-import dev.rondo.cluster.keyspace.DelegatingKeyspace;
 import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.Copies;
-import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.DelegatingKeyspace;
 import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.keyspace.LargeValues;
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.keyspace.NewCollection;
-import dev.rondo.cluster.keyspace.Transaction;
-import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.server.routing.peer.ForwardReplyCodec;
@@ -21,16 +14,11 @@ import dev.rondo.server.routing.peer.ForwardRequest;
 import dev.rondo.server.routing.peer.Peers;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
-import dev.rondo.storage.entry.DataType;
-import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.ScanChunk;
-import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The coordinator's keyspace, in which scans and counts include the keys of all nodes. While every
@@ -53,22 +41,11 @@ public final class FanOutKeyspace extends DelegatingKeyspace {
    */
   public FanOutKeyspace(Peers peers, Keyspace coordinator, Replica local, Flusher flusher) {
     super(coordinator);
-this.flusher = flusher;
+    this.flusher = flusher;
     this.state = peers.state();
     this.peers = peers;
     this.local = local;
   }
-
-
-
-
-
-
-
-
-
-
-
 
   /** Needs every node: fails with UNAVAILABLE, and does nothing, when one is unreachable. */
   @Override
@@ -128,7 +105,6 @@ this.flusher = flusher;
     return last;
   }
 
-
   /**
    * The sum of the counts of all nodes that answer, extrapolated for the others, divided by the
    * number of copies of a key. Exact on a node that has all keys; otherwise an estimate, because
@@ -176,5 +152,4 @@ this.flusher = flusher;
   public <T> void execute(Supplier<T> work, Completion<T> done) {
     local.keyspace().execute(work, done);
   }
-
 }

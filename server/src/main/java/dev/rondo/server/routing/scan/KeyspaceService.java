@@ -14,7 +14,6 @@ import dev.rondo.server.routing.peer.RequestChecks;
 import dev.rondo.server.routing.peer.RequestHandlers;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.storage.Completion;
-import java.time.InstantSource;
 
 /** Lists, counts and awaits this node's keys for other nodes. Thread-safe. */
 public final class KeyspaceService {
@@ -22,8 +21,7 @@ public final class KeyspaceService {
   private final AwaitedKeys awaited;
   private final RequestChecks checks;
 
-  public KeyspaceService(
-      Replica replica, AwaitedKeys awaited, RequestChecks checks) {
+  public KeyspaceService(Replica replica, AwaitedKeys awaited, RequestChecks checks) {
     this.replica = replica;
     this.awaited = awaited;
     this.checks = checks;

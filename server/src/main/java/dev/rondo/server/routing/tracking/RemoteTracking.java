@@ -55,12 +55,16 @@ public final class RemoteTracking implements PutListener {
   // As a watcher; under the lock of this object.
   @GuardedBy("this")
   private final Set<NodeId> notifiers = new HashSet<>();
+
   @GuardedBy("this")
   private List<NodeId> liveBefore = List.of();
+
   @GuardedBy("this")
   private long renewedNanos;
+
   @GuardedBy("this")
   private long epoch = -1;
+
   @GuardedBy("this")
   private boolean wasCatchingUp;
 

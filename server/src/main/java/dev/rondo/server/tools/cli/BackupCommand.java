@@ -98,7 +98,9 @@ final class BackupCommand implements Callable<Integer> {
             options,
             keep > 0 ? retention() : List.of(),
             Duration.ofSeconds(limitSeconds),
-            region, RondoCli.sleeperOf(spec), warning -> spec.commandLine().getErr().println("rondo: warning: " + warning));
+            region,
+            RondoCli.sleeperOf(spec),
+            warning -> spec.commandLine().getErr().println("rondo: warning: " + warning));
     BackupRun.Result result = allNodes || region != null ? run.ofAllNodes() : run.ofNode();
     PrintWriter out = spec.commandLine().getOut();
     if (json) {

@@ -1,10 +1,10 @@
 package dev.rondo.server.tools.cli;
 
-import dev.rondo.server.redis.bulk.Sleeper;
 import dev.rondo.server.admin.backup.BackupName;
 import dev.rondo.server.admin.backup.BackupRing;
 import dev.rondo.server.admin.backup.BackupSummary;
 import dev.rondo.server.admin.backup.NodeBackups;
+import dev.rondo.server.redis.bulk.Sleeper;
 import dev.rondo.server.redis.reply.RedisValue;
 import dev.rondo.server.redis.reply.ServerErrorException;
 import dev.rondo.server.tools.cli.ClusterSnapshot.Outcome;
@@ -53,7 +53,7 @@ final class BackupRun {
   private final Duration limit;
   private final @Nullable String region;
   private final Sleeper sleeper;
-private final Consumer<String> warnings;
+  private final Consumer<String> warnings;
 
   /**
    * @param options DIRECTORY and FULL, as arguments of BACKUP
@@ -67,14 +67,15 @@ private final Consumer<String> warnings;
       List<String> keep,
       Duration limit,
       @Nullable String region,
-      Sleeper sleeper, Consumer<String> warnings) {
+      Sleeper sleeper,
+      Consumer<String> warnings) {
     this.region = region;
     this.node = node;
     this.queries = new ClusterQueries(node);
     this.options = options;
     this.keep = keep;
     this.limit = limit;
-this.sleeper = sleeper;
+    this.sleeper = sleeper;
     this.warnings = warnings;
   }
 

@@ -1,6 +1,5 @@
 package dev.rondo.server.tools.cli;
 
-import java.time.Duration;
 import dev.rondo.server.admin.doctor.Finding;
 import dev.rondo.server.admin.doctor.Severity;
 import dev.rondo.server.admin.doctor.Verdict;
@@ -8,6 +7,7 @@ import dev.rondo.server.json.Json;
 import dev.rondo.server.json.JsonReader;
 import dev.rondo.server.redis.reply.ServerErrorException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.rondo.server.tools.cli;
 
-import dev.rondo.server.process.WarmUpThreads;
 import dev.rondo.server.config.MemoryPlan;
+import dev.rondo.server.process.WarmUpThreads;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -99,7 +99,11 @@ final class JvmOptions {
   static List<String> ofMember(JvmFeatures java) {
     return java.cpus() > FEW_CPUS
         ? List.of()
-        : List.of("-XX:InlineSmallCode=1000", "-XX:MaxInlineLevel=9", "-XX:FreqInlineSize=120", "-D" + WarmUpThreads.NICE_PROPERTY + "=12");
+        : List.of(
+            "-XX:InlineSmallCode=1000",
+            "-XX:MaxInlineLevel=9",
+            "-XX:FreqInlineSize=120",
+            "-D" + WarmUpThreads.NICE_PROPERTY + "=12");
   }
 
   private static List<String> collector(MemoryPlan plan, JvmFeatures java) {

@@ -83,12 +83,13 @@ final class MigrationOptions {
    */
   Migration.Options choices(List<Integer> named) {
     Sleeper sleeper = RondoCli.sleeperOf(command);
-try {
-return new Migration.Options(
+    try {
+      return new Migration.Options(
           new Selection(mapping(named), patterns),
           replace,
           TimeUnit.SECONDS.toMillis(patienceSeconds),
-          () -> Pace.of(bytesPerSecond, System::nanoTime, sleeper), sleeper);
+          () -> Pace.of(bytesPerSecond, System::nanoTime, sleeper),
+          sleeper);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(command.commandLine(), e.getMessage(), e);
     }

@@ -1,9 +1,9 @@
 package dev.rondo.server.tools.cli;
 
-import java.time.Duration;
 import dev.rondo.server.json.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -75,8 +75,8 @@ final class RepairCommand implements Callable<Integer> {
     }
     List<Map<String, Object>> rows = rows(places, questions);
     show(rows);
-    while (waits && isUnderWay(rows) ) {
-RondoCli.sleeperOf(spec).sleep(POLL);
+    while (waits && isUnderWay(rows)) {
+      RondoCli.sleeperOf(spec).sleep(POLL);
       rows = rows(places, questions);
       show(rows);
     }

@@ -149,7 +149,10 @@ final class RestoreCommand implements Callable<Integer> {
     Duration timeout = Duration.ofMillis(batchTimeoutMillis);
     ProgressLine display = ProgressLine.on(spec.commandLine().getErr());
     try (RestoreConnection target =
-        new RestoreConnection(node.server(timeout).at(address.host(), address.port()), replace, RondoCli.sleeperOf(spec))) {
+        new RestoreConnection(
+            node.server(timeout).at(address.host(), address.port()),
+            replace,
+            RondoCli.sleeperOf(spec))) {
       long present = target.keys();
       if (present > 0 && !merge && !replace) {
         throw new IOException(

@@ -3,9 +3,9 @@ package dev.rondo.server.tools.cli;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.rondo.server.redis.bulk.Sleeper;
 import dev.rondo.server.redis.bulk.BatchWriter;
 import dev.rondo.server.redis.bulk.RetryPolicy;
+import dev.rondo.server.redis.bulk.Sleeper;
 import dev.rondo.server.redis.reply.RedisValue;
 import dev.rondo.server.redis.reply.ServerAddress;
 import dev.rondo.server.tools.client.RedisConnection;
@@ -38,7 +38,8 @@ final class RestoreConnection implements RestoreTarget, AutoCloseable {
   RestoreConnection(ServerAddress address, boolean replace, Sleeper sleeper) throws IOException {
     this.server = Server.open(address);
     this.writer =
-        new BatchWriter(server, new RetryPolicy(address.timeoutMillis(), InstantSource.system(), sleeper));
+        new BatchWriter(
+            server, new RetryPolicy(address.timeoutMillis(), InstantSource.system(), sleeper));
     this.user = address.user().isEmpty() ? "default" : address.user();
     this.replace = replace;
   }

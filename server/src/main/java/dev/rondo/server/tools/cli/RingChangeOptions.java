@@ -1,15 +1,15 @@
 package dev.rondo.server.tools.cli;
 
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
-import java.time.Duration;
 import dev.rondo.server.redis.reply.RedisValue;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /**
  * The common part of all commands that change the ring: starting the change, and waiting for its
@@ -26,8 +26,8 @@ final class RingChangeOptions {
       description = "Shows the progress and waits until the change is complete.")
   private boolean wait;
 
-@Spec(Spec.Target.MIXEE)
-private CommandSpec spec = CommandSpec.create();
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec = CommandSpec.create();
 
   /** A node's id; {@value #MYSELF} is the node that is asked. */
   String idOf(String name) throws IOException, InterruptedException {
@@ -62,8 +62,8 @@ private CommandSpec spec = CommandSpec.create();
     ClusterQueries questions = questions();
     String last = "";
     Optional<PlanProgress> progress = PlanProgress.ask(questions);
-    while (progress.isPresent() ) {
-RondoCli.sleeperOf(spec).sleep(POLL);
+    while (progress.isPresent()) {
+      RondoCli.sleeperOf(spec).sleep(POLL);
       String line = progress.get().line();
       if (!line.equals(last)) {
         out.println(line);

@@ -1,8 +1,8 @@
 package dev.rondo.server.tools.cli;
 
-import dev.rondo.server.redis.bulk.Sleeper;
 import dev.rondo.server.admin.backup.BackupException;
 import dev.rondo.server.config.ConfigException;
+import dev.rondo.server.redis.bulk.Sleeper;
 import dev.rondo.storage.StoreException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -49,10 +49,10 @@ public final class RondoCli implements Runnable {
    */
   public static CommandLine create(NodeStarter starter, Map<String, String> environment) {
     return create(starter, environment, Sleeper.SYSTEM);
-}
+  }
 
-static CommandLine create(NodeStarter starter, Map<String, String> environment, Sleeper sleeper) {
-CommandLine line = forNode(starter, environment, sleeper);
+  static CommandLine create(NodeStarter starter, Map<String, String> environment, Sleeper sleeper) {
+    CommandLine line = forNode(starter, environment, sleeper);
     Stream.of(
             new PingCommand(),
             new DoctorCommand(),
@@ -94,7 +94,8 @@ CommandLine line = forNode(starter, environment, sleeper);
     return (suffices ? configured(forNode) : create(starter, environment)).execute(arguments);
   }
 
-  private static CommandLine forNode(NodeStarter starter, Map<String, String> environment, Sleeper sleeper) {
+  private static CommandLine forNode(
+      NodeStarter starter, Map<String, String> environment, Sleeper sleeper) {
     return withHelp(new CommandLine(new RondoCli(sleeper)))
         .addSubcommand(withHelp(settingsCommand(new ServerCommand(starter, environment))))
         .addSubcommand(settingsCommand(new JvmOptionsCommand(environment)));

@@ -100,7 +100,8 @@ final class UndoFlushCommand implements Callable<Integer> {
 
   /** A node that has just failed still counts as live for a moment. */
   private List<FlushReport> list() throws IOException, InterruptedException {
-    RetryPolicy retries = new RetryPolicy(RETRY_MILLIS, InstantSource.system(), RondoCli.sleeperOf(spec));
+    RetryPolicy retries =
+        new RetryPolicy(RETRY_MILLIS, InstantSource.system(), RondoCli.sleeperOf(spec));
     while (true) {
       try {
         String json = node.ask(List.of(List.of("UNDOFLUSH", "LIST"))).get(0).toString();
@@ -133,7 +134,8 @@ final class UndoFlushCommand implements Callable<Integer> {
   private boolean undo(RetainedFlush flush, PrintWriter out)
       throws IOException, InterruptedException {
     ProgressLine progress = ProgressLine.on(spec.commandLine().getErr());
-    RetryPolicy retries = new RetryPolicy(RETRY_MILLIS, InstantSource.system(), RondoCli.sleeperOf(spec));
+    RetryPolicy retries =
+        new RetryPolicy(RETRY_MILLIS, InstantSource.system(), RondoCli.sleeperOf(spec));
     try (UndoRun run =
         new UndoRun(node.server(STEP_TIMEOUT), flush.scope(isForced), retries, progress)) {
       try {

@@ -73,9 +73,10 @@ final class BlockingChannel extends OutputStream {
         new Bootstrap()
             .group(LOOPS)
             .channel(NioSocketChannel.class)
-            .option(ChannelOption.AUTO_READ, false)
-            ;
-ChannelFuture connected = Connector.connect(sockets, address, new LongStringDecoder(), new RedisDecoder(), new Receiver());
+            .option(ChannelOption.AUTO_READ, false);
+    ChannelFuture connected =
+        Connector.connect(
+            sockets, address, new LongStringDecoder(), new RedisDecoder(), new Receiver());
     this.channel = connected.channel();
     if (!connected.awaitUninterruptibly().isSuccess()) {
       throw failure(connected.cause());

@@ -15,21 +15,24 @@ final class Connector {
   private Connector() {}
 
   /** Resolves the host on this thread, and begins to connect. The handlers see plain text. */
-  static ChannelFuture connect(Bootstrap sockets, ServerAddress address, ChannelHandler... handlers) {
+  static ChannelFuture connect(
+      Bootstrap sockets, ServerAddress address, ChannelHandler... handlers) {
     return sockets
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, address.timeoutMillis())
-        .handler(new ChannelInitializer<>() {
-          @Override
-          protected void initChannel(Channel opened) {
-            ServerAddress.Encryption encryption = address.encryption();
-            if (encryption != null) {
-              SslHandler tls = new SslHandler(encryption.engine(address.host(), address.port()));
-              tls.setHandshakeTimeoutMillis(address.timeoutMillis());
-              opened.pipeline().addLast(tls);
-            }
-            opened.pipeline().addLast(handlers);
-          }
-        })
+        .handler(
+            new ChannelInitializer<>() {
+              @Override
+              protected void initChannel(Channel opened) {
+                ServerAddress.Encryption encryption = address.encryption();
+                if (encryption != null) {
+                  SslHandler tls =
+                      new SslHandler(encryption.engine(address.host(), address.port()));
+                  tls.setHandshakeTimeoutMillis(address.timeoutMillis());
+                  opened.pipeline().addLast(tls);
+                }
+                opened.pipeline().addLast(handlers);
+              }
+            })
         .connect(new InetSocketAddress(address.host(), address.port()));
   }
 }

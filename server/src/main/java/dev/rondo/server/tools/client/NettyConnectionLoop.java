@@ -30,7 +30,6 @@ import java.util.function.BooleanSupplier;
  * A {@link ConnectionLoop} on sockets. It prefers epoll, whose timer is finer than a millisecond.
  */
 public final class NettyConnectionLoop implements ConnectionLoop, AutoCloseable {
-  
 
   private final byte[] received = new byte[32 << 10];
   private final long originNanos = System.nanoTime();
@@ -97,9 +96,8 @@ public final class NettyConnectionLoop implements ConnectionLoop, AutoCloseable 
               .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
               .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
               .option(
-                  ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(received.length))
-              ;
-ChannelFuture connected = Connector.connect(sockets, address, this);
+                  ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(received.length));
+      ChannelFuture connected = Connector.connect(sockets, address, this);
       channel = connected.channel();
       var unused = connected.addListener(result -> loop.execute(() -> opened(connected)));
     }
@@ -115,15 +113,15 @@ ChannelFuture connected = Connector.connect(sockets, address, this);
     @Override
     public void send(byte[]... words) {
       RequestEncoder.encode(words, this::append);
-}
+    }
 
-private void append(byte[] part) {
-int end = unsentBytes + part.length;
-if (end > unsent.length) {
-unsent = Arrays.copyOf(unsent, 2 * end);
-}
-System.arraycopy(part, 0, unsent, unsentBytes, part.length);
-unsentBytes = end;
+    private void append(byte[] part) {
+      int end = unsentBytes + part.length;
+      if (end > unsent.length) {
+        unsent = Arrays.copyOf(unsent, 2 * end);
+      }
+      System.arraycopy(part, 0, unsent, unsentBytes, part.length);
+      unsentBytes = end;
     }
 
     @Override

@@ -1,8 +1,8 @@
 package dev.rondo.server.tools.client;
 
-import java.time.Duration;
 import dev.rondo.server.redis.bulk.Sleeper;
 import java.io.InterruptedIOException;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 

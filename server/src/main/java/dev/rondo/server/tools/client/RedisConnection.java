@@ -29,7 +29,6 @@ public final class RedisConnection implements Closeable {
 
   private static final int MAX_DEPTH = 32;
   private static final int UNKNOWN = -1;
-  
 
   private final ServerAddress address;
   private final BlockingChannel link;

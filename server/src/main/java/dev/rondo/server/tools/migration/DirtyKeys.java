@@ -23,12 +23,16 @@ final class DirtyKeys {
   private final long maxBytes;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition added = lock.newCondition();
+
   @GuardedBy("lock")
   private final Set<Key> keys = new LinkedHashSet<>();
+
   @GuardedBy("lock")
   private long bytes;
+
   @GuardedBy("lock")
   private boolean everything;
+
   @GuardedBy("lock")
   private boolean functions;
 

@@ -32,7 +32,8 @@ public final class DumpExport {
     this.address = address;
     this.selection = options.selection();
     this.pace = options.pace().get();
-    this.retries = new RetryPolicy(options.retryLimitMillis(), InstantSource.system(), options.sleeper());
+    this.retries =
+        new RetryPolicy(options.retryLimitMillis(), InstantSource.system(), options.sleeper());
     this.file = file;
   }
 

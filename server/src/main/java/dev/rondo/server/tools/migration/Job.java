@@ -1,7 +1,7 @@
 package dev.rondo.server.tools.migration;
 
-import dev.rondo.server.redis.bulk.Sleeper;
 import dev.rondo.server.redis.bulk.RetryPolicy;
+import dev.rondo.server.redis.bulk.Sleeper;
 import dev.rondo.server.redis.reply.ServerAddress;
 import dev.rondo.server.tools.client.Pace;
 import java.time.InstantSource;
@@ -24,7 +24,8 @@ record Job(
     long retryLimitMillis,
     Pace pace,
     Problems problems,
-    InstantSource clock, Sleeper sleeper) {
+    InstantSource clock,
+    Sleeper sleeper) {
   RetryPolicy newRetryPolicy() {
     return new RetryPolicy(retryLimitMillis, clock, sleeper);
   }

@@ -1,6 +1,5 @@
 package dev.rondo.server.tools.migration;
 
-import java.time.Duration;
 import dev.rondo.server.redis.bulk.RetryPolicy;
 import dev.rondo.server.redis.reply.ServerAddress;
 import dev.rondo.server.redis.reply.ServerErrorException;
@@ -9,6 +8,7 @@ import dev.rondo.server.tools.client.ServerInfo;
 import dev.rondo.server.tools.migration.Progress.Phase;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;

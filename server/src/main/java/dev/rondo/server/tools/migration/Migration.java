@@ -47,7 +47,11 @@ public final class Migration {
    * @param pace creates a bandwidth limiter, one for each server that is copied
    */
   public record Options(
-      Selection selection, boolean replace, long retryLimitMillis, Supplier<Pace> pace, Sleeper sleeper) {}
+      Selection selection,
+      boolean replace,
+      long retryLimitMillis,
+      Supplier<Pace> pace,
+      Sleeper sleeper) {}
 
   private Migration(ServerAddress target, Options options) {
     this.target = target;
@@ -115,7 +119,8 @@ public final class Migration {
   private List<RoleWatch> watch(Endpoint endpoint, Server server) throws IOException {
     List<RoleWatch> masters = new ArrayList<>();
     for (ClusterMaster master : server.clusterMasters()) {
-      masters.add(new RoleWatch(endpoint, master, problems, InstantSource.system(), options.sleeper()));
+      masters.add(
+          new RoleWatch(endpoint, master, problems, InstantSource.system(), options.sleeper()));
     }
     return masters;
   }
@@ -130,7 +135,8 @@ public final class Migration {
         options.retryLimitMillis(),
         options.pace().get(),
         problems,
-        InstantSource.system(), options.sleeper());
+        InstantSource.system(),
+        options.sleeper());
   }
 
   private void requireDatabases(Set<Integer> ofSource, Server to) throws IOException {

@@ -15,10 +15,13 @@ public final class Problems {
 
   @GuardedBy("this")
   private final Map<String, String> refused = new TreeMap<>();
+
   @GuardedBy("this")
   private final Map<String, String> reduced = new TreeMap<>();
+
   @GuardedBy("this")
   private final Set<String> warnings = new TreeSet<>();
+
   @GuardedBy("this")
   private long unnamed;
 

@@ -1,6 +1,5 @@
 package dev.rondo.server.tools.migration;
 
-import java.time.Duration;
 import dev.rondo.server.redis.bulk.Sleeper;
 import dev.rondo.server.redis.reply.ServerAddress;
 import dev.rondo.server.redis.reply.ServerErrorException;
@@ -9,6 +8,7 @@ import dev.rondo.server.tools.client.Server;
 import dev.rondo.server.tools.client.ServerInfo;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.LinkedHashSet;
 import java.util.Optional;
@@ -38,7 +38,7 @@ final class RoleWatch {
   private final ClusterMaster master;
   private final Problems problems;
   private final InstantSource clock;
-private final Sleeper sleeper;
+  private final Sleeper sleeper;
   private final boolean wasReplica;
   private final Set<ServerAddress> replicas = new LinkedHashSet<>();
 
@@ -46,13 +46,18 @@ private final Sleeper sleeper;
    * @param master the endpoint's server, or one of the masters of its cluster
    * @throws IOException if the server is not usable now
    */
-  RoleWatch(Endpoint endpoint, ClusterMaster master, Problems problems, InstantSource clock, Sleeper sleeper)
+  RoleWatch(
+      Endpoint endpoint,
+      ClusterMaster master,
+      Problems problems,
+      InstantSource clock,
+      Sleeper sleeper)
       throws IOException {
     this.endpoint = endpoint;
     this.master = master;
     this.problems = problems;
     this.clock = clock;
-this.sleeper = sleeper;
+    this.sleeper = sleeper;
     try (Server server = Server.open(master.address())) {
       this.wasReplica = server.info().isReplica() && !endpoint.hasSentinels();
       var unused = check(server, true);

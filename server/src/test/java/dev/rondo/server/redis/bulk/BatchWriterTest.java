@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.time.Duration;
 import dev.rondo.server.redis.reply.RedisValue;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,14 +25,15 @@ class BatchWriterTest implements BatchTarget {
   private final List<String> replies = new ArrayList<>();
   private Predicate<byte[]> breaksConnection = value -> false;
   private final List<Duration> pauses = new ArrayList<>();
-private boolean isDown;
+  private boolean isDown;
   private int mostCommands;
   private long mostBytes;
   private long seconds;
 
   /** Each look at the clock takes a second, so the fifth failure in a row is the last. */
   private final BatchWriter writer =
-      new BatchWriter(this, new RetryPolicy(4_000, () -> Instant.ofEpochSecond(seconds++), pauses::add));
+      new BatchWriter(
+          this, new RetryPolicy(4_000, () -> Instant.ofEpochSecond(seconds++), pauses::add));
 
   @Override
   public void connect(Key key) throws IOException {
@@ -132,6 +133,6 @@ private boolean isDown;
 
     assertThatThrownBy(() -> write("large", BatchWriter.LARGE_BYTES)).hasMessage("refused");
     assertThat(replies).isEmpty();
-assertThat(pauses).map(Duration::toMillis).containsExactly(20L, 40L, 80L, 160L);
+    assertThat(pauses).map(Duration::toMillis).containsExactly(20L, 40L, 80L, 160L);
   }
 }

@@ -20,17 +20,18 @@ class DoctorCommandTest {
   void pollsASilentNodeUntilItIsInterrupted() throws IOException {
     List<Duration> pauses = new ArrayList<>();
     StringWriter err = new StringWriter();
-    CommandLine line = RondoCli.create(
-        config -> {
-          throw new AssertionError("no node is to be started");
-        },
-        Map.of(),
-        pause -> {
-          pauses.add(pause);
-          if (pauses.size() == 2) {
-            throw new InterruptedIOException("interrupted");
-          }
-        });
+    CommandLine line =
+        RondoCli.create(
+            config -> {
+              throw new AssertionError("no node is to be started");
+            },
+            Map.of(),
+            pause -> {
+              pauses.add(pause);
+              if (pauses.size() == 2) {
+                throw new InterruptedIOException("interrupted");
+              }
+            });
     line.setErr(new PrintWriter(err, true));
 
     try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {

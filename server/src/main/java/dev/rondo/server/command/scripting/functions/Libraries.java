@@ -15,6 +15,7 @@ import java.util.Set;
 public final class Libraries {
   private final Metadata metadata;
   private volatile LocalCatalog known;
+
   @GuardedBy("this")
   private long lastTime = Long.MIN_VALUE;
 

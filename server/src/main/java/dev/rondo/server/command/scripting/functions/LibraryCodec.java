@@ -2,10 +2,10 @@ package dev.rondo.server.command.scripting.functions;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.rondo.server.metadata.TextField;
-import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.cluster.transport.FieldReader;
+import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.server.command.scripting.runtime.Script;
+import dev.rondo.server.metadata.TextField;
 import dev.rondo.server.redis.lua.LuaState;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -33,8 +33,8 @@ final class LibraryCodec {
       TextField.write(out, function.name(), ISO_8859_1);
       TextField.write(out, function.description(), ISO_8859_1);
       out.u8(bits(function.flags()));
-}
-return new String(out.done(), ISO_8859_1);
+    }
+    return new String(out.done(), ISO_8859_1);
   }
 
   private static int bits(Set<Script.Flag> flags) {
@@ -44,15 +44,17 @@ return new String(out.done(), ISO_8859_1);
   /** Throws an {@link IllegalArgumentException} if the text is malformed. */
   static Library decode(String name, String text) {
     FieldReader in = new FieldReader(text.getBytes(ISO_8859_1));
-byte[] body = in.raw(in.i32());
+    byte[] body = in.raw(in.i32());
     List<Library.Function> functions = new ArrayList<>();
     for (int left = in.i32(); left > 0; left--) {
       functions.add(
           new Library.Function(
-              TextField.read(in, ISO_8859_1), TextField.readOptional(in, ISO_8859_1), flags(in.u8())));
+              TextField.read(in, ISO_8859_1),
+              TextField.readOptional(in, ISO_8859_1),
+              flags(in.u8())));
     }
     in.end();
-return new Library(name, LuaState.sha1(body), body, functions);
+    return new Library(name, LuaState.sha1(body), body, functions);
   }
 
   private static Set<Script.Flag> flags(int bits) {

@@ -79,6 +79,7 @@ public final class Execution {
   private volatile @Nullable Running running;
   private volatile boolean runsFunction;
   private volatile @Nullable Stop requested;
+
   @GuardedBy("this")
   private boolean applying;
 

@@ -22,6 +22,7 @@ public final class ScriptCache {
 
   @GuardedBy("this")
   private final Map<String, Script> evaluated = new LinkedHashMap<>(16, 0.75f, true);
+
   @GuardedBy("this")
   private final Map<String, Script> loaded = new LinkedHashMap<>();
 
@@ -30,8 +31,10 @@ public final class ScriptCache {
 
   @GuardedBy("this")
   private long evaluatedBytes;
+
   @GuardedBy("this")
   private long loadedBytes;
+
   private final Runnable whenEvicted;
 
   /**
