@@ -12,14 +12,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The file is the one the flags name, else the one that {@code RONDO_CONFIG} names, else none.
  *
- * @param environment all environment variables; those that begin with {@value #ENVIRONMENT_PREFIX}
+ * @param environment all environment variables; those that begin with {@value Environment#PREFIX}
  *     count
  * @param flags the command line after the program's name and subcommand, see {@link Flags}
  */
 public record ConfigSources(Map<String, String> environment, List<String> flags) {
-  /** What the names of our environment variables begin with. */
-  static final String ENVIRONMENT_PREFIX = Environment.PREFIX;
-
   public ConfigSources {
     environment = Map.copyOf(environment);
     flags = List.copyOf(flags);

@@ -11,9 +11,6 @@ import java.util.stream.Stream;
  * #sampleRates}, which only one thread may call.
  */
 public final class ServerStatistics {
-  /** How often {@link #sampleRates} is to be called. */
-  public static final long SAMPLE_MILLIS = 100;
-
   private static final class Counter {
     private final LongAdder total = new LongAdder();
     private volatile long base;
@@ -156,7 +153,7 @@ public final class ServerStatistics {
     }
   }
 
-  /** Takes the samples for the rates; one thread calls this every {@value #SAMPLE_MILLIS} ms. */
+  /** Takes the samples for the rates; one thread calls this every 100 ms. */
   public void sampleRates() {
     long now = nanoClock.getAsLong();
     commandRate.sample(commands.total(), now);
