@@ -53,7 +53,8 @@ public final class CommitLog implements Log {
 
   /**
    * Never held while the disk is waited for. The current file and its positions change under this
-   * lock and {@link #appending}, so either is enough to read them.
+   * lock and {@link #appending}, so either is enough to read them. Only {@link #close} takes this
+   * one alone.
    */
   private final Object lock = new Object();
 
