@@ -44,11 +44,14 @@ record LeasePermit(
    * While the write waited, this node may have returned the lease. That does not matter in the
    * phase SWITCH, which waits for the write and in which no node gets the lease.
    *
-   * <p>Each named key is checked, so its own slot is enough. Work on all keys depends on all slots.
+   * <p>A leased request checks each key that it uses, so that key's slot is enough. A weak one
+   * checks only those that it writes, and work on all keys depends on all slots.
    */
   private boolean mayBeReturned(Key key) {
     long term =
-        request.keys().isEmpty() ? request.max(node.leases::term) : node.leases.term(key.slot());
+        isLeased && !request.keys().isEmpty()
+            ? node.leases.term(key.slot())
+            : request.max(node.leases::term);
     return term > lease.number() && !request.isForAny(node.state::isSwitching);
   }
 
