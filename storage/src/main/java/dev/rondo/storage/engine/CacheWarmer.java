@@ -40,29 +40,40 @@ public final class CacheWarmer implements AutoCloseable {
 
   private final StoreParts parts;
   private final Path file;
-  private final StoreThreads.Serial thread;
+  private final StoreThreads.Serial loader;
+
+  /**
+   * Saving locks the index for long, so it must not share the loader's priority, which may be low.
+   */
+  private final StoreThreads.Serial saver;
+
   private volatile BooleanSupplier isPaused = () -> false;
 
-  // Used by that thread, and after its end.
+  // Used by the loader, then by the saver, and after their end.
   private int next;
   private int steps;
   private boolean hasLoaded;
   private long savedActivity = -1;
 
-  CacheWarmer(StoreParts parts, Path directory, StoreThreads.Serial thread) {
+  CacheWarmer(
+      StoreParts parts, Path directory, StoreThreads.Serial loader, StoreThreads.Serial saver) {
     this.parts = parts;
     this.file = directory.resolve(FILE);
-    this.thread = thread;
+    this.loader = loader;
+    this.saver = saver;
   }
 
-  /** Starts on a thread of its own, with the list in a data directory. */
+  /** Starts on threads of its own, with the list in a data directory. */
   public static CacheWarmer start(DiskStore store, Path directory) {
     StoreParts parts = store.parts();
-    return new CacheWarmer(parts, directory, parts.threads.serial("rondo-cache-warmer")).start();
+    StoreThreads.Serial saver = parts.threads.serial("rondo-cache-saver");
+    saver.executeAfter(0, () -> {}); // a thread inherits the priority of the one that starts it
+    return new CacheWarmer(parts, directory, parts.threads.serial("rondo-cache-warmer"), saver)
+        .start();
   }
 
   CacheWarmer start() {
-    thread.executeAfter(0, () -> load(readList()));
+    loader.executeAfter(0, () -> load(readList()));
     return this;
   }
 
@@ -90,7 +101,7 @@ public final class CacheWarmer implements AutoCloseable {
               parts.table.walk(
                   Family.ROWS, rows -> step(list, new RowWalk(rows, parts.unreadable)));
         }
-        thread.executeAfter(STEP_MILLIS, () -> load(list));
+        loader.executeAfter(STEP_MILLIS, () -> load(list));
         return;
       }
     } catch (StoreException e) {
@@ -125,7 +136,7 @@ public final class CacheWarmer implements AutoCloseable {
   }
 
   private void saveLater() {
-    thread.executeAfter(
+    saver.executeAfter(
         SAVE_MILLIS,
         () -> {
           saveLater();
@@ -152,7 +163,8 @@ public final class CacheWarmer implements AutoCloseable {
   /** Saves the list, unless the previous one is still being loaded. */
   @Override
   public void close() {
-    thread.close();
+    loader.close();
+    saver.close();
     if (hasLoaded) {
       save();
     }

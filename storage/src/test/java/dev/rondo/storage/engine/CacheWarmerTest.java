@@ -46,7 +46,7 @@ class CacheWarmerTest {
             tasks.clear();
           }
         };
-    return new CacheWarmer(store.store.parts(), directory, manual).start();
+    return new CacheWarmer(store.store.parts(), directory, manual, manual).start();
   }
 
   private void run(int steps) {
