@@ -2,10 +2,16 @@ package dev.rondo.server.benchmark;
 
 import dev.rondo.server.tools.bench.SessionWorkload;
 import dev.rondo.server.tools.bench.Workload;
-import java.util.ArrayList;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -19,8 +25,14 @@ import picocli.CommandLine.Spec;
     showDefaultValues = true,
     footer = "Options after -- go to Rondo's nodes.")
 abstract class Benchmark implements Callable<Integer> {
-  @Option(names = "--port", description = "The first port of the servers; 0 chooses free ones.")
+  @Option(names = "--port", converter = OrZero.class, description = "The first port of the servers; 0 chooses free ones.")
   int port;
+
+  @Option(names = "--jars", description = "The server/target/rondo/lib of another build.")
+  String jars = System.getenv("RONDO_LIB");
+
+  @Option(names = "--write", description = "Replaces the tables of this name in the manual.")
+  String section;
 
   @Option(
       names = {"-h", "--help"},
@@ -30,39 +42,71 @@ abstract class Benchmark implements Callable<Integer> {
 
   @Spec CommandSpec spec;
   List<String> nodeOptions = List.of();
+  private final StringBuilder printed = new StringBuilder();
 
-  /** Converts an option that must be at least 1. */
-  static final class Positive implements CommandLine.ITypeConverter<Integer> {
+  /** Converts every number, unless its option names {@link OrZero}. */
+  static int positive(String text) {
+    if (!text.matches("[1-9]\\d{0,8}")) {
+      throw new CommandLine.TypeConversionException("it must be a positive number");
+    }
+    return Integer.parseInt(text);
+  }
+
+  static final class OrZero implements CommandLine.ITypeConverter<Integer> {
     @Override
     public Integer convert(String text) {
-      if (!text.matches("[1-9]\\d{0,8}")) {
-        throw new CommandLine.TypeConversionException("it must be a positive number");
-      }
-      return Integer.valueOf(text);
+      return text.equals("0") ? 0 : positive(text);
     }
   }
 
   abstract void run(Testbed testbed) throws Exception;
 
+  /** The page of the manual that has the tables. */
+  String page() {
+    return "docs/reference/PERFORMANCE.md";
+  }
+
   @Override
   public final Integer call() throws Exception {
-    try (Testbed testbed = new Testbed(port, nodeOptions)) {
+    Path page = Testbed.ROOT.resolve(page());
+    require(
+        section == null || tablesIn(Files.readString(page), section).find(),
+        "%s lacks <!-- %s: begin --> and <!-- %s: end -->".formatted(page(), section, section));
+    try (Testbed testbed = new Testbed(port, jars, nodeOptions)) {
       run(testbed);
-      List<String> words =
-          new ArrayList<>(spec.root().commandLine().getParseResult().originalArgs());
-      if (!nodeOptions.isEmpty()) {
-        words.add("--");
-        words.addAll(nodeOptions);
-      }
-      print(
-          "Measured with `scripts/benchmark %s` on %s."
-              .formatted(String.join(" ", words), testbed));
+      List<String> own = spec.root().commandLine().getParseResult().originalArgs();
+      String command =
+          Testbed.words(own, "--", nodeOptions).stream()
+              .map(word -> word.matches("\\S+") ? word : "'" + word + "'")
+              .collect(Collectors.joining(" "))
+              .replaceAll(" --write[ =]\\S+| --$", "");
+      print("Measured with `scripts/benchmark %s` on %s.".formatted(command, testbed));
+    }
+    if (section != null) {
+      String tables = Matcher.quoteReplacement("\n\n" + printed);
+      Files.writeString(page, tablesIn(Files.readString(page), section).replaceFirst(tables));
     }
     return 0;
   }
 
+  static Matcher tablesIn(String page, String name) {
+    String marker = "<!-- " + Pattern.quote(name);
+    return Pattern.compile("(?s)(?<=" + marker + ": begin -->).*?(?=" + marker + ": end -->)").matcher(page);
+  }
+
   final void print(Object paragraph) {
+    printed.append(paragraph).append("\n\n");
     spec.commandLine().getOut().println(paragraph + "\n");
+  }
+
+  static double secondsSince(long nanos) {
+    return (System.nanoTime() - nanos) / 1e9;
+  }
+
+  static <T> Future<T> inBackground(Callable<T> task) {
+    FutureTask<T> future = new FutureTask<>(task);
+    new Thread(future, "benchmark").start();
+    return future;
   }
 
   final void require(boolean condition, String otherwise) {

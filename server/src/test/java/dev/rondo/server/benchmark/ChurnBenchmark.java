@@ -20,22 +20,19 @@ final class ChurnBenchmark extends Benchmark {
 
   @Option(
       names = "--seconds",
-      converter = Positive.class,
       description = "The duration, at least six intervals.")
   int seconds = 1800;
 
-  @Option(names = "--interval", converter = Positive.class, description = "Seconds per row.")
+  @Option(names = "--interval", description = "Seconds per row.")
   int interval = 60;
 
   @Option(
       names = "--rate",
-      converter = Positive.class,
       description = "Requests per second; one in 40 creates a session.")
   int rate = 5000;
 
   @Option(
       names = "--ttl",
-      converter = Positive.class,
       description = "A session's TTL in seconds; it is in use for half as long.")
   int ttl = 60;
 
@@ -49,14 +46,7 @@ final class ChurnBenchmark extends Benchmark {
         new SessionWorkload(
             Workload.Mix.CHURN, Servers.PREFIX, inUse, 2000, false, ttl, new SplittableRandom());
     Table table =
-        new Table(
-            "second",
-            "CPU time per request, µs",
-            "live rows",
-            "tombstones",
-            "disk, MB",
-            "p99, ms",
-            "errors");
+        new Table("second | CPU time per request, µs | live rows | tombstones | disk, MB | p99, ms | errors");
     double[] cpu = new double[rows];
     for (int row = 0; row < rows; row++) {
       Result result = cluster.measure(churn, rate, interval);

@@ -2,8 +2,6 @@ package dev.rondo.server.benchmark;
 
 import dev.rondo.server.tools.bench.Workload;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -31,31 +29,26 @@ final class CompressionBenchmark extends Benchmark {
 
   @Option(
       names = "--rate",
-      converter = Positive.class,
       description = "Requests per second at which the CPU time is compared.")
   int rate = 10_000;
 
   @Option(
       names = "--rounds",
-      converter = Positive.class,
       description = "Measurements of each side.")
   int rounds = 7;
 
   @Option(
       names = "--seconds",
-      converter = Positive.class,
       description = "The duration of a measurement.")
   int seconds = 8;
 
   @Option(
       names = "--warm-up",
-      converter = Positive.class,
       description = "Seconds of load on each side before the first one.")
   int warmUp = 30;
 
   @Option(
       names = "--divisor",
-      converter = Positive.class,
       description = "Divides all numbers of sessions and reads, for a trial run.")
   int divisor = 1;
 
@@ -236,8 +229,7 @@ final class CompressionBenchmark extends Benchmark {
     return Double.parseDouble(csv.get(csv.size() - 1).split("\"", -1)[3]);
   }
 
-  private static double peakMegabytes(Servers side) throws IOException {
-    String status = Files.readString(Path.of("/proc", side.info("process_id"), "status"));
-    return Long.parseLong(status.replaceFirst("(?s).*VmHWM:\\s*(\\d+).*", "$1")) / 1024.0;
+  private static double peakMegabytes(Servers side) {
+    return side.proc("status", "VmHWM") / 1024.0;
   }
 }

@@ -17,25 +17,21 @@ import picocli.CommandLine.Option;
 abstract class LibraryBenchmark extends Benchmark {
   @Option(
       names = "--nodes",
-      converter = Positive.class,
       description = "Rondo's nodes. With several, Redis has two replicas.")
   int nodes = 3;
 
   @Option(
       names = "--rounds",
-      converter = Positive.class,
       description = "Measurements of each side.")
   int rounds = 3;
 
   @Option(
       names = "--seconds",
-      converter = Positive.class,
       description = "The duration of a measurement.")
   int seconds = 4;
 
   @Option(
       names = "--warm-up",
-      converter = Positive.class,
       description = "Seconds of load on Rondo before the first one.")
   int warmUp = 90;
 
@@ -53,13 +49,7 @@ abstract class LibraryBenchmark extends Benchmark {
     Servers redis = testbed.redis(nodes == 1 ? 0 : 2);
     Servers rondo = testbed.rondo(nodes);
     Table table =
-        new Table(
-            "per second",
-            "Redis",
-            "Rondo",
-            "relative to Redis",
-            "CPU time without the JIT compiler, relative to Redis",
-            "errors, Redis / Rondo");
+        new Table("per second | Redis | Rondo | relative to Redis | CPU time without the JIT compiler, relative to Redis | errors, Redis / Rondo");
     for (Variant variant : variants()) {
       progress(
           "warming up: "

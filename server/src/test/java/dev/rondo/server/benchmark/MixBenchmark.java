@@ -17,37 +17,31 @@ final class MixBenchmark extends Benchmark {
 
   @Option(
       names = "--sessions",
-      converter = Positive.class,
       description = "Sessions of 2,000 bytes.")
   int sessions = 600_000;
 
   @Option(
       names = "--rate",
-      converter = Positive.class,
       description = "Requests per second at which the CPU time is compared.")
   int rate = 10_000;
 
   @Option(
       names = "--rounds",
-      converter = Positive.class,
       description = "Measurements of each kind of client.")
   int rounds = 5;
 
   @Option(
       names = "--seconds",
-      converter = Positive.class,
       description = "The duration of a measurement.")
   int seconds = 10;
 
   @Option(
       names = "--warm-up",
-      converter = Positive.class,
       description = "Seconds of load on Rondo before the first one.")
   int warmUp = 120;
 
   @Option(
       names = "--step",
-      converter = Positive.class,
       description = "The rate rises by so much, until the p99 exceeds 10 ms twice in a row.")
   int step = 10_000;
 
@@ -64,14 +58,7 @@ final class MixBenchmark extends Benchmark {
     Rounds<Servers, Result> runs =
         Rounds.inTurns(rounds, sides, side -> measure(side, rate, seconds));
     Table table =
-        new Table(
-            "",
-            "CPU time per request, µs",
-            "relative to Redis",
-            "p50, ms",
-            "p99, ms",
-            "failures",
-            "highest throughput with a p99 of 10 ms");
+        new Table(" | CPU time per request, µs | relative to Redis | p50, ms | p99, ms | failures | highest throughput with a p99 of 10 ms");
     for (Servers side : sides) {
       table.row(
           side,

@@ -24,40 +24,34 @@ final class PlanBenchmark extends Benchmark {
       names = "--sizes",
       split = "[ ,]+",
       splitSynopsisLabel = ",",
-      converter = Positive.class,
       description = "Numbers of nodes; the first cluster gives the costs for the others.")
   List<Integer> sizes = List.of(3, 5);
 
   @Option(
       names = "--rounds",
-      converter = Positive.class,
       description = "Measurements of each cluster.")
   int rounds = 3;
 
   @Option(
       names = "--requests",
-      converter = Positive.class,
       description = "Requests of a measurement.")
   int requests = 50_000;
 
   @Option(
       names = "--clients",
-      converter = Positive.class,
       description = "Connections to each node.")
   int clients = 16;
 
-  @Option(names = "--bytes", converter = Positive.class, description = "The length of a value.")
+  @Option(names = "--bytes", description = "The length of a value.")
   int bytes = 2048;
 
   @Option(
       names = "--rate",
-      converter = Positive.class,
       description = "Requests per second for each node.")
   int rate = 1200;
 
   @Option(
       names = "--warm-up",
-      converter = Positive.class,
       description = "Seconds of load before the measurements, for each node.")
   int warmUp = 21;
 
@@ -79,13 +73,7 @@ final class PlanBenchmark extends Benchmark {
   @Override
   void run(Testbed testbed) throws Exception {
     Table table =
-        new Table(
-            "nodes",
-            "requests per second",
-            "CPU time per request, µs",
-            "JIT compiler",
-            "predicted",
-            "error");
+        new Table("nodes | requests per second | CPU time per request, µs | JIT compiler | predicted | error");
     Output costs = null;
     for (int size : sizes) {
       Servers cluster =

@@ -35,39 +35,34 @@ final class RegionsBenchmark extends Benchmark {
   private static final int MAX_CATCH_UP_SECONDS = 600;
   private static final String HINTS = "rondo_hints_pending";
 
-  @Option(names = "--nodes", converter = Positive.class, description = "Nodes in each region.")
+  @Option(names = "--nodes", description = "Nodes in each region.")
   int nodes = 3;
 
   @Option(
       names = "--wan-delay",
-      converter = Positive.class,
       description = "The round trip between the regions, in milliseconds.")
   int wanDelay = 70;
 
   @Option(
       names = "--writes",
-      converter = Positive.class,
       description = "Writes during the partition.")
   int writes = 100_000;
 
-  @Option(names = "--bytes", converter = Positive.class, description = "The size of each of them.")
+  @Option(names = "--bytes", description = "The size of each of them.")
   int bytes = 200;
 
   @Option(
       names = "--rounds",
-      converter = Positive.class,
       description = "Measurements of each figure.")
   int rounds = 3;
 
   @Option(
       names = "--seconds",
-      converter = Positive.class,
       description = "The duration of a measurement of latency.")
   int seconds = 5;
 
   @Option(
       names = "--warm-up",
-      converter = Positive.class,
       description = "Seconds of load on each cluster before the first one.")
   int warmUp = 20;
 
@@ -184,10 +179,6 @@ final class RegionsBenchmark extends Benchmark {
       }
     }
     throw new IOException("the other region did not catch up in " + MAX_CATCH_UP_SECONDS + " s");
-  }
-
-  private static double secondsSince(long nanos) {
-    return (System.nanoTime() - nanos) / 1e9;
   }
 
   private static int liveMembers(Servers near) throws IOException {

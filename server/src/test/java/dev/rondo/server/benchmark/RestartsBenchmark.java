@@ -10,13 +10,12 @@ import dev.rondo.server.tools.bench.IntervalStats;
 import dev.rondo.server.tools.bench.Plot;
 import dev.rondo.server.tools.bench.Routes;
 import dev.rondo.server.tools.bench.Workload;
-import dev.rondo.server.tools.client.NettyConnectionLoop;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -24,15 +23,21 @@ import picocli.CommandLine.Option;
 @Command(
     name = "restarts",
     description = {
-      "Plots what Sentinel clients see of restarts, in about eight minutes.",
-      "crash: of three nodes, the clients' master gets kill -9, and is restarted.",
+      "Plots what clients see of restarts and other events, in about eight minutes.",
+      "cold: the warm-up of a new cluster of three nodes. steady: no event.",
+      "paused: a node without clients stands still for 150 of each 200 ms.",
+      "crash: a node with clients gets kill -9, and is restarted.",
       "rolling: each node is restarted after rondo doctor --may-stop self --wait.",
       "redis: the same crash of Redis with two replicas and three Sentinels."
     })
 final class RestartsBenchmark extends Benchmark {
   private static final String MASTER = "mymaster";
+  private static final String PAUSES = "for i in $(seq $1); do kill -STOP $2; sleep 0.15; kill -CONT $2; sleep 0.05; done";
 
   enum Part {
+    COLD,
+    STEADY,
+    PAUSED,
     CRASH,
     ROLLING,
     REDIS
@@ -47,31 +52,35 @@ final class RestartsBenchmark extends Benchmark {
       split = "[ ,]+",
       splitSynopsisLabel = ",",
       description = "The parts to run.")
-  List<Part> parts = List.of(Part.values());
+  List<Part> parts = List.of(Part.CRASH, Part.ROLLING, Part.REDIS);
+
+  @Option(names = "--plain", description = "Rondo's clients use a load balancer, not Sentinel.")
+  boolean isPlain;
 
   @Option(
       names = "--sessions",
-      converter = Positive.class,
       description = "Sessions of 2,000 bytes.")
   int sessions = 100_000;
 
-  @Option(names = "--rate", converter = Positive.class, description = "Requests per second.")
+  @Option(names = "--rate", description = "Requests per second.")
   int rate = 2000;
 
-  @Option(names = "--warm-up", description = "Seconds of load on Rondo before its first part.")
+  @Option(names = "--rolling-rate", description = "Another rate for the rolling restart.")
+  Integer rollingRate;
+
+  @Option(names = "--warm-up", converter = OrZero.class, description = "Seconds of load on Rondo before its first part.")
   int warmUp = 60;
 
   @Option(
-      names = "--calm",
+      names = "--calm", converter = OrZero.class,
       description = "Seconds that are measured before an event, and after the recovery.")
   int calm = 10;
 
-  @Option(names = "--down", description = "Seconds until the killed server is restarted.")
+  @Option(names = "--down", converter = OrZero.class, description = "Seconds for which a server is down or paused.")
   int down = 20;
 
   @Option(
       names = "--down-after",
-      converter = Positive.class,
       description = "down-after-milliseconds of Redis's Sentinels; Redis's own default is 30000.")
   int downAfter = 1000;
 
@@ -83,7 +92,7 @@ final class RestartsBenchmark extends Benchmark {
   @Override
   void run(Testbed testbed) throws Exception {
     Files.createDirectories(out);
-    if (parts.contains(Part.CRASH) || parts.contains(Part.ROLLING)) {
+    if (!parts.equals(List.of(Part.REDIS))) {
       measureRondo(testbed);
     }
     if (parts.contains(Part.REDIS)) {
@@ -97,44 +106,44 @@ final class RestartsBenchmark extends Benchmark {
     List<ServerAddress> sentinels = Servers.addresses(testbed.ports(3), 3);
     Servers cluster = testbed.cluster(3, List.of("--sentinel-port", sentinels.get(0).port()));
     Testbed.await("a master", () -> masterOf(cluster, sentinels) >= 0);
-    Servers master =
-        cluster.through("Rondo", List.of(cluster.processes().get(masterOf(cluster, sentinels))));
-    master.fill(workload(Workload.Mix.STRINGS, sessions));
-    master.measure(workload(Workload.Mix.STRINGS, sessions), rate, Math.max(1, warmUp));
+    cluster.fill(workload(Workload.Mix.STRINGS, sessions));
+    Callable<Routes> routes = () -> isPlain ? new LoadBalancer(cluster.entries()) : follow(sentinels);
+    measure(Part.COLD, "Rondo: a new cluster", routes, load -> TimeUnit.SECONDS.sleep(warmUp));
+    measure(Part.STEADY, "Rondo: no event", routes, load -> TimeUnit.SECONDS.sleep(calm));
+    int paused = (masterOf(cluster, sentinels) + 1) % 3;
+    List<ServerAddress> others = new ArrayList<>(cluster.entries());
+    others.remove(paused);
+    measure(
+        Part.PAUSED,
+        "Rondo: a node is paused for 150 of each 200 ms",
+        isPlain ? () -> new LoadBalancer(others) : routes,
+        load -> testbed.run("sh", "-ec", PAUSES, "pauses", 5 * down, cluster.pid(paused)));
     measure(
         Part.CRASH,
         "Rondo, three nodes: a crash",
-        sentinels,
+        routes,
         load -> {
           int node = crash(cluster, sentinels, load);
           testbed.control(cluster, "restart", node + 1);
-          awaitMayStop(testbed, cluster, (node + 1) % 3);
+          testbed.awaitMayStop(cluster, (node + 1) % 3);
         });
     measure(
         Part.ROLLING,
         "Rondo, three nodes: a rolling restart",
-        sentinels,
+        routes,
         load -> {
           for (int node = 0; node < 3; node++) {
-            awaitMayStop(testbed, cluster, node);
+            testbed.awaitMayStop(cluster, node);
             load.beginPhase("restart of node " + (node + 1));
             testbed.control(cluster, "restart", node + 1);
           }
-          awaitMayStop(testbed, cluster, 0);
+          testbed.awaitMayStop(cluster, 0);
         });
     Testbed.discard(cluster);
   }
 
-  private static void awaitMayStop(Testbed testbed, Servers cluster, int node) throws Exception {
-    testbed.run(
-        "timeout",
-        900,
-        "nice",
-        Testbed.RONDO,
-        "doctor",
-        "--port=" + (cluster.port() + node),
-        "--may-stop=self",
-        "--wait");
+  private static Routes follow(List<ServerAddress> sentinels) throws IOException {
+    return DiscoveredRoutes.ofSentinel(sentinels, MASTER, "", Benchmark::progress);
   }
 
   private void measureRedis(Testbed testbed) throws Exception {
@@ -148,9 +157,9 @@ final class RestartsBenchmark extends Benchmark {
     measure(
         Part.REDIS,
         title,
-        sentinels,
+        () -> follow(sentinels),
         load -> {
-          testbed.startRedis(redis, crash(redis, sentinels, load));
+          testbed.restart(redis, crash(redis, sentinels, load));
           awaitReplication(redis, sentinels);
         });
   }
@@ -183,26 +192,25 @@ final class RestartsBenchmark extends Benchmark {
     return Integer.parseInt(address.items().get(1).toString()) - servers.port();
   }
 
-  private void measure(Part part, String title, List<ServerAddress> sentinels, Event event)
-      throws Exception {
-    if (!parts.contains(part)) {
+  /** The cold part always runs, because it is the warm-up. */
+  private void measure(Part part, String title, Callable<Routes> clients, Event event) throws Exception {
+    if (!parts.contains(part) && part != Part.COLD) {
       return;
     }
     progress(title);
-    Bench.Load shape = Bench.Load.of(Servers.CLIENTS, Servers.CLIENTS, rate, Duration.ofDays(1));
-    try (Routes routes = DiscoveredRoutes.ofSentinel(sentinels, MASTER, "", Benchmark::progress);
-        NettyConnectionLoop loop = new NettyConnectionLoop()) {
-      Bench load = new Bench(loop, routes, workload(Workload.Mix.STRINGS, sessions), shape);
-      load.beginPhase("before");
-      FutureTask<BenchReport> running =
-          new FutureTask<>(() -> load.measure(interval -> {}, new Bench.Period() {}));
-      new Thread(running, "load").start();
-      TimeUnit.SECONDS.sleep(calm);
-      event.happen(load);
-      load.beginPhase("recovered");
-      TimeUnit.SECONDS.sleep(calm);
-      load.stop();
-      report(part, title, running.get());
+    int perSecond = part == Part.ROLLING && rollingRate != null ? rollingRate : rate;
+    int margin = part == Part.COLD || part == Part.PAUSED ? 1 : calm;
+    try (Routes routes = clients.call()) {
+      BackgroundLoad load = new BackgroundLoad(routes, workload(Workload.Mix.STRINGS, sessions), perSecond, 1);
+      load.bench.beginPhase("before");
+      TimeUnit.SECONDS.sleep(margin);
+      event.happen(load.bench);
+      load.bench.beginPhase("recovered");
+      TimeUnit.SECONDS.sleep(margin);
+      BenchReport report = load.finish();
+      if (parts.contains(part)) {
+        report(part, title, report);
+      }
     }
   }
 
@@ -214,27 +222,20 @@ final class RestartsBenchmark extends Benchmark {
     Table phases = table();
     report.phases().forEach(each -> add(phases, each.name(), each, each.lost()));
     add(summary, title, report.total(), report.writes());
-    print(title + "\n\n" + phases);
+    progress(summary.lastRow() + "\n" + phases);
     report.errors().forEach((message, count) -> progress(count + " x " + message));
     Files.writeString(out.resolve(Json.name(part) + ".txt"), intervals + "\n\n" + phases + "\n");
     Files.writeString(out.resolve(Json.name(part) + ".svg"), Plot.svg(title, report));
   }
 
   private static Table table() {
-    return new Table(
-        "",
-        "duration",
-        "later than 10 ms",
-        "p99",
-        "longest",
-        "errors",
-        "missing sessions",
-        "lost writes");
+    return new Table(" | requests per second | duration | later than 10 ms | p99 | longest | errors | missing sessions | lost writes");
   }
 
   private static void add(Table table, Object name, IntervalStats stats, Object lost) {
     table.row(
         name,
+        Sample.number(stats.perSecond(), 0),
         "%.0f s".formatted(stats.seconds()),
         "%.1f%%".formatted(stats.latePercent()),
         "%.1f ms".formatted(stats.p99Millis()),

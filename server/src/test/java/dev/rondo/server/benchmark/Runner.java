@@ -20,6 +20,7 @@ import picocli.CommandLine.Command;
       MixBenchmark.class,
       RegionsBenchmark.class,
       RestartsBenchmark.class,
+      SoakBenchmark.class,
       ChurnBenchmark.class,
       CompressionBenchmark.class,
       PlanBenchmark.class,
@@ -35,6 +36,8 @@ final class Runner {
 
   static CommandLine commandLine() {
     return new CommandLine(new Runner())
+        .registerConverter(int.class, Benchmark::positive)
+        .registerConverter(Integer.class, Benchmark::positive)
         .setOut(new PrintWriter(System.out, true, UTF_8))
         .setUsageHelpWidth(100)
         .setCaseInsensitiveEnumValuesAllowed(true)

@@ -38,10 +38,19 @@ class RunnerTest {
         .allMatch(name -> script.contains("\n  " + name + " "));
   }
 
+  @Test
+  void replacesOnlyTheNamedTables() {
+    String page = "<!-- a: begin -->%s<!-- a: end --> <!-- ab: begin -->kept<!-- ab: end -->";
+    assertThat(Benchmark.tablesIn(page.formatted("\nold\n"), "a").replaceAll("new"))
+        .isEqualTo(page.formatted("new"));
+  }
+
   @ParameterizedTest
   @CsvSource({
     "web strings,unknown workload strings",
     "web page/49 -- --io-threads 1,more connections",
+    "mix --write nowhere,lacks <!-- nowhere: begin -->",
+    "soak --minutes 2000,at most 1200",
     "mix --rounds 0,positive number",
     "churn --seconds 100,six intervals",
     "restarts --parts flood,flood"

@@ -19,9 +19,14 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.Proxy;
 import java.net.URI;
+import java.net.URLConnection;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -98,19 +103,59 @@ record Servers(
     Pattern series = Pattern.compile("(?m)^" + metric + "(?:\\{.*})? (\\S+)$");
     double sum = 0;
     for (ServerAddress node : entries) {
-      RedisValue port = call(node, "CONFIG", "GET", "admin-port").items().get(1);
-      URI page = URI.create("http://127.0.0.1:" + port + "/metrics");
-      try (InputStream in = page.toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
-        sum +=
-            series
-                .matcher(new String(in.readAllBytes(), UTF_8))
-                .results()
-                .mapToDouble(match -> Double.parseDouble(match.group(1)))
-                .reduce(Double::sum)
-                .orElseThrow(() -> new IOException(node + " has no metric " + metric));
-      }
+      sum +=
+          series
+              .matcher(adminPage(node, "/metrics"))
+              .results()
+              .mapToDouble(match -> Double.parseDouble(match.group(1)))
+              .reduce(Double::sum)
+              .orElseThrow(() -> new IOException(node + " has no metric " + metric));
     }
     return sum;
+  }
+
+  /** Fails if the page has an error status. */
+  static String adminPage(ServerAddress node, String path) throws IOException {
+    RedisValue port = call(node, "CONFIG", "GET", "admin-port").items().get(1);
+    URLConnection page = URI.create("http://127.0.0.1:" + port + path).toURL().openConnection(Proxy.NO_PROXY);
+    page.setReadTimeout(node.timeoutMillis());
+    try (InputStream in = page.getInputStream()) {
+      return new String(in.readAllBytes(), UTF_8);
+    }
+  }
+
+  /** The process id; 0 for a server that was stopped or has yet to start. */
+  long pid(int index) {
+    return numberIn(directory.resolve((index + 1) + "/pid"), "");
+  }
+
+  /** Adds up a field of a file in /proc over all processes. */
+  long proc(String file, String field) {
+    return IntStream.range(0, processes.size()).mapToLong(i -> proc(pid(i), file, field)).sum();
+  }
+
+  /** Returns 0 for a process that has ended. */
+  static long proc(long pid, String file, String field) {
+    return numberIn(Path.of("/proc/" + pid, file), field + ":");
+  }
+
+  private static long numberIn(Path file, String label) {
+    try {
+      Matcher number = Pattern.compile("(?m)^" + label + "\\s*(\\d+)").matcher(Files.readString(file));
+      return number.find() ? Long.parseLong(number.group(1)) : 0;
+    } catch (IOException processHasEnded) {
+      return 0;
+    }
+  }
+
+  /** The matches of a pattern in the logs of all processes. */
+  List<MatchResult> logged(String pattern) throws IOException {
+    List<MatchResult> matches = new ArrayList<>();
+    for (int i = 1; i <= processes.size(); i++) {
+      String log = new String(Files.readAllBytes(directory.resolve(i + "/log")), UTF_8);
+      Pattern.compile(pattern).matcher(log).results().forEach(matches::add);
+    }
+    return matches;
   }
 
   /** The size of a directory of the average process, without the disk reserve. */
@@ -123,7 +168,7 @@ record Servers(
   }
 
   /** Unlike Files.walk, this tolerates a node that deletes files meanwhile. */
-  private static long bytesOf(File file) {
+  static long bytesOf(File file) {
     File[] children = file.listFiles(child -> !child.getName().equals("RESERVE"));
     return children == null ? file.length() : Stream.of(children).mapToLong(Servers::bytesOf).sum();
   }

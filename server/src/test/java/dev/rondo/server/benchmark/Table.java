@@ -9,9 +9,10 @@ import java.util.stream.Stream;
 final class Table {
   private final List<String> lines = new ArrayList<>();
 
+  /** One argument may have several headings, with bars between them. */
   Table(Object... headings) {
     row(headings);
-    lines.add("|" + " --- |".repeat(headings.length));
+    lines.add(lastRow().replaceAll("[^|]+", " --- "));
   }
 
   void row(Object... cells) {

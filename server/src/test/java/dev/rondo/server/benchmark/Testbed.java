@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -36,7 +38,11 @@ final class Testbed implements AutoCloseable {
   private final List<Process> children = new CopyOnWriteArrayList<>();
   private final Set<String> products = new TreeSet<>();
   private final Thread atExit = new Thread(this::cleanUp);
+  private final Map<ServerAddress, List<Object>> commands = new HashMap<>();
   private int nextPort;
+
+  /** The build of the nodes that start next; null for this working tree. */
+  String jars;
 
   interface Condition {
     boolean holds() throws IOException;
@@ -45,7 +51,8 @@ final class Testbed implements AutoCloseable {
   /**
    * @param firstPort 0 for free ports
    */
-  Testbed(int firstPort, List<String> nodeOptions) throws IOException {
+  Testbed(int firstPort, String jars, List<String> nodeOptions) throws IOException {
+    this.jars = jars;
     this.nextPort = firstPort;
     this.nodeOptions = nodeOptions;
     Runtime.getRuntime().addShutdownHook(atExit);
@@ -81,13 +88,15 @@ final class Testbed implements AutoCloseable {
   }
 
   /**
+   * Starts a cluster, and leaves the next port free for a node that joins.
+   *
    * @param shape options of {@code scripts/cluster start}
    */
   Servers cluster(int nodes, List<?> shape, Object... options) throws Exception {
     train();
     Benchmark.progress("starting " + nodes + " nodes");
     Servers cluster =
-        servers("Rondo", ports(shape.contains("--wan-delay") ? WAN_PORTS : nodes), nodes);
+        servers("Rondo", ports(shape.contains("--wan-delay") ? WAN_PORTS : nodes + 1), nodes);
     run(
         ROOT.resolve("scripts/cluster"),
         "start",
@@ -100,6 +109,7 @@ final class Testbed implements AutoCloseable {
         "--",
         "--node-memory",
         "2gb",
+        List.of("--backup-dir", cluster.directory().resolve("backup")),
         List.of(options),
         nodeOptions);
     products.add(Servers.info(cluster.entries().get(0)).product());
@@ -132,9 +142,14 @@ final class Testbed implements AutoCloseable {
     run(ROOT.resolve("scripts/cluster"), List.of(command), "--dir", cluster.directory());
   }
 
-  /** The jars that RONDO_LIB names are used as they are. */
+  /** Waits until the other nodes have recovered so far that this one may stop. */
+  void awaitMayStop(Servers cluster, int index) throws Exception {
+    run("nice", RONDO, "doctor", "--port", cluster.port() + index, "--may-stop=self", "--wait");
+  }
+
+  /** The jars of another build are used as they are. */
   private void train() throws Exception {
-    if (System.getenv("RONDO_LIB") == null) {
+    if (jars == null) {
       run(RONDO, "prepare", "--if-needed");
     }
   }
@@ -181,13 +196,22 @@ final class Testbed implements AutoCloseable {
     Files.write(homeOf(redis, index).resolve("conf"), words(lines));
   }
 
-  void startRedis(Servers redis, int index, Object... options) throws Exception {
+  /** Starts a single node or a Redis again after it was killed. */
+  void restart(Servers servers, int index) throws Exception {
+    serve(servers, index, commands.get(servers.processes().get(index)));
+  }
+
+  private void startRedis(Servers redis, int index, Object... options) throws Exception {
     serve(redis, index, "redis-server", homeOf(redis, index).resolve("conf"), List.of(options));
   }
 
   private Servers servers(String name, int port, int count) throws IOException {
     List<ServerAddress> addresses = Servers.addresses(port, count);
-    return new Servers(name, addresses, addresses, false, Files.createTempDirectory(directory, ""));
+    return new Servers(name, addresses, addresses, false, newDirectory());
+  }
+
+  Path newDirectory() throws IOException {
+    return Files.createTempDirectory(directory, "");
   }
 
   private static Path homeOf(Servers servers, int index) throws IOException {
@@ -196,19 +220,13 @@ final class Testbed implements AutoCloseable {
 
   private void serve(Servers servers, int index, Object... command) throws Exception {
     ServerAddress address = servers.processes().get(index);
+    commands.put(address, List.of(command));
     Path home = homeOf(servers, index);
     Path data = Files.createDirectories(home.resolve("data"));
+    List<?> place = List.of("--bind", address.host(), "--port", address.port(), "--dir", data);
     Process process =
         launch(
-            new ProcessBuilder(
-                    words(
-                        List.of(command),
-                        "--bind",
-                        address.host(),
-                        "--port",
-                        address.port(),
-                        "--dir",
-                        data))
+            new ProcessBuilder(words(List.of(command), place))
                 .redirectErrorStream(true)
                 .redirectOutput(home.resolve("log").toFile()));
     Files.writeString(home.resolve("pid"), Long.toString(process.pid()));
@@ -232,17 +250,15 @@ final class Testbed implements AutoCloseable {
 
   private Process launch(ProcessBuilder builder) throws IOException {
     // Otherwise scripts/cluster would rebuild the jars of running nodes after an edit.
-    builder
-        .environment()
-        .putIfAbsent("RONDO_LIB", ROOT.resolve("server/target/rondo/lib").toString());
+    builder.environment().put("RONDO_LIB", jars == null ? ROOT + "/server/target/rondo/lib" : jars);
     Process process = builder.start();
     children.add(process);
     return process;
   }
 
-  /** Runs a program to its end, and returns its output. */
+  /** Runs a program to its end or to the time limit, and returns its output. */
   String run(Object... command) throws IOException, InterruptedException {
-    Process process = start(command);
+    Process process = start("timeout", "--foreground", LIMIT.toSeconds(), List.of(command));
     process.getOutputStream().close();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     if (process.waitFor() != 0) {
@@ -251,7 +267,7 @@ final class Testbed implements AutoCloseable {
     return output;
   }
 
-  private static List<String> words(Object... words) {
+  static List<String> words(Object... words) {
     return Stream.of(words)
         .flatMap(
             word ->
@@ -302,12 +318,22 @@ final class Testbed implements AutoCloseable {
     discard(servers.directory());
   }
 
-  private static void discard(Path servers) throws IOException {
+  /** Kills servers, and moves their logs and data to a directory that outlasts the benchmark. */
+  static Path keep(Servers servers) throws IOException {
+    killAll(servers.directory());
+    return Files.move(servers.directory(), Files.createTempDirectory("rondo-kept").resolve("nodes"));
+  }
+
+  private static void killAll(Path servers) throws IOException {
     try (Stream<Path> homes = Files.list(servers)) {
       for (Path home : homes.toList()) {
         kill(home.resolve("pid"));
       }
     }
+  }
+
+  private static void discard(Path servers) throws IOException {
+    killAll(servers);
     try (Stream<Path> files = Files.walk(servers)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);

@@ -30,7 +30,6 @@ final class TransactionsBenchmark extends Benchmark {
 
   @Option(
       names = "--rounds",
-      converter = Positive.class,
       description = "Rounds that count; as many run before them to warm up.")
   int rounds = 21;
 

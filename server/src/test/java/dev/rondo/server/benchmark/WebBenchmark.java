@@ -27,30 +27,26 @@ final class WebBenchmark extends Benchmark {
   private static final Pattern CASE =
       Pattern.compile("([a-z-]+)(?:/([1-9]\\d?))?(?:@([1-9]\\d{0,6}))?");
 
-  @Option(names = "--nodes", converter = Positive.class, description = "Rondo's nodes.")
+  @Option(names = "--nodes", description = "Rondo's nodes.")
   int nodes = 3;
 
   @Option(
       names = "--sessions",
-      converter = Positive.class,
       description = "Sessions; the large sets have ten times as many members.")
   int sessions = 20_000;
 
   @Option(
       names = "--rounds",
-      converter = Positive.class,
       description = "Measurements of each side.")
   int rounds = 3;
 
   @Option(
       names = "--seconds",
-      converter = Positive.class,
       description = "A round at the fixed rate. One at the highest throughput takes half as long.")
   int seconds = 3;
 
   @Option(
       names = "--warm-up",
-      converter = Positive.class,
       description = "Seconds of load on Rondo before the first round.")
   int warmUp = 180;
 
@@ -151,15 +147,7 @@ final class WebBenchmark extends Benchmark {
 
   private void printCosts(List<Pair> pairs, Rounds<Side, Result> runs) {
     Table table =
-        new Table(
-            "workload",
-            "requests per second",
-            "CPU time per request, µs",
-            "relative to Redis",
-            "the same with the JIT compiler",
-            "p50, ms",
-            "p99, ms",
-            "failures");
+        new Table("workload | requests per second | CPU time per request, µs | relative to Redis | the same with the JIT compiler | p50, ms | p99, ms | failures");
     for (Pair pair : pairs) {
       table.row(
           pair.rondo.test.name,
@@ -185,8 +173,7 @@ final class WebBenchmark extends Benchmark {
 
   private void printThroughput(List<Pair> pairs, Rounds<Side, Result> runs) {
     Table table =
-        new Table(
-            "highest throughput per second", "Redis", "Rondo", "relative to Redis", "failures");
+        new Table("highest throughput per second | Redis | Rondo | relative to Redis | failures");
     for (Pair pair : pairs) {
       table.row(
           pair.rondo.test.name,
