@@ -1,5 +1,5 @@
-# shellcheck shell=bash disable=SC2154  # here is the sourcing script's
-# Builds and runs the load tool in the server's test sources, for the other scripts to source.
+# shellcheck shell=bash disable=SC2034,SC2154  # the variables are shared with the sourcing script
+# Builds the load tool in the server's test sources, for the other scripts to source.
 #
 # Expects: here       the working tree
 
@@ -22,14 +22,3 @@ build_load() (
     (cd "$root" && ./mvnw -B -ntp -q -Pfast -pl server -am test-compile) >&2 || die "the build failed, see above."
   fi
 )
-
-# Gives the nodes of a benchmark the class archive that an installation has.
-train_nodes() {
-  [[ -n ${RONDO_LIB:-} ]] || "$here/scripts/rondo" prepare --if-needed
-}
-
-run_load() { # [JVM options] workload arguments...
-  local options=()
-  while [[ $1 == -* ]]; do options+=("$1"); shift; done
-  java "${options[@]}" -cp "$load_classes:$load_jars/*" "$load_main" "$@"
-}

@@ -1,4 +1,4 @@
-// The load of scripts/benchmark bullmq, and of the scenario queues: BullMQ with 20 workers and as many producers.
+// The load of scripts/benchmark bullmq: BullMQ with 20 workers and as many producers.
 //
 // Each line of the input is a round: SECONDS CLIENTS PREFIX PORT NODES. The workers and producers share CLIENTS
 // connections of each kind, which use the ports from PORT on in turn.

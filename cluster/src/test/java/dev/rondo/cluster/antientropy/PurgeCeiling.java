@@ -4,7 +4,6 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.vectorclock.Deletions;
-import dev.rondo.storage.Patience;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.SlotLeaves;
@@ -23,6 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Measures the purge of tombstones by its CPU time, for {@code scripts/bench-ceilings}. The
@@ -61,7 +61,10 @@ public final class PurgeCeiling {
 
       long before = cpuNanosOfStore();
       purge.settled(slots, time.next());
-      Patience.await().atMost(Duration.ofHours(1)).until(() -> purge.purged() >= tombstones);
+      // The benchmark runner limits the time, and has no test libraries on its class path.
+      while (purge.purged() < tombstones) {
+        LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+      }
       double micros = (cpuNanosOfStore() - before) / 1e3 / tombstones;
       // the purge pauses for three times as long as it works
       System.out.printf(

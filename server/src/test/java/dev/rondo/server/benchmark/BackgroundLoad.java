@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 /** A workload of {@code rondo bench} that runs at a fixed rate while something else happens. */
 final class BackgroundLoad {
   private static final Duration LIMIT = Duration.ofDays(1);
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   final Bench bench;
   private final NettyConnectionLoop loop = new NettyConnectionLoop();

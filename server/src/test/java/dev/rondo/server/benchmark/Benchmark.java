@@ -12,6 +12,7 @@ import java.util.concurrent.FutureTask;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -59,6 +60,10 @@ abstract class Benchmark implements Callable<Integer> {
     }
   }
 
+  interface Step {
+    void run() throws Exception;
+  }
+
   abstract void run(Testbed testbed) throws Exception;
 
   /** The page of the manual that has the tables. */
@@ -103,6 +108,17 @@ abstract class Benchmark implements Callable<Integer> {
     return (System.nanoTime() - nanos) / 1e9;
   }
 
+  static double seconds(Step step) throws Exception {
+    long began = System.nanoTime();
+    step.run();
+    return secondsSince(began);
+  }
+
+  /** Splits at spaces and commas. */
+  static List<String> listed(String words) {
+    return Stream.of(words.split("[ ,]", -1)).filter(word -> !word.isEmpty()).toList();
+  }
+
   static <T> Future<T> inBackground(Callable<T> task) {
     FutureTask<T> future = new FutureTask<>(task);
     new Thread(future, "benchmark").start();
@@ -111,8 +127,12 @@ abstract class Benchmark implements Callable<Integer> {
 
   final void require(boolean condition, String otherwise) {
     if (!condition) {
-      throw new ParameterException(spec.commandLine(), otherwise);
+      throw refusal(otherwise);
     }
+  }
+
+  final ParameterException refusal(String reason) {
+    return new ParameterException(spec.commandLine(), reason);
   }
 
   static void progress(String line) {
@@ -124,7 +144,8 @@ abstract class Benchmark implements Callable<Integer> {
   }
 
   static Workload strings(String prefix, int sessions, int bytes, boolean isRealistic) {
+    int size = Math.max(bytes, SessionWorkload.MIN_BYTES);
     return new SessionWorkload(
-        Workload.Mix.STRINGS, prefix, sessions, bytes, isRealistic, 86_400, new SplittableRandom());
+        Workload.Mix.STRINGS, prefix, sessions, size, isRealistic, 86_400, new SplittableRandom());
   }
 }

@@ -69,7 +69,7 @@ final class CompressionBenchmark extends Benchmark {
                 resident(
                     List.of(
                         testbed.node("Rondo", "--node-memory", "2200mb"),
-                        testbed.redis(0, "appendonly no")));
+                        testbed.redis(0, "--appendonly", "no")));
             case CPU -> cpu(withAndWithout("--flush-undo-time", 0));
             case FLUSH ->
                 flush(
@@ -218,15 +218,8 @@ final class CompressionBenchmark extends Benchmark {
 
   /** Returns the throughput of pipelined GETs of random sessions. */
   private double read(Servers node, int sessions, int requests) throws Exception {
-    List<String> csv =
-        testbed
-            .run(
-                "redis-benchmark",
-                List.of("-p", node.port(), "-r", sessions, "-n", requests / divisor, "-P", 16),
-                List.of("--csv", "get", Servers.PREFIX + "__rand_int__"))
-            .lines()
-            .toList();
-    return Double.parseDouble(csv.get(csv.size() - 1).split("\"", -1)[3]);
+    String get = "GET " + Servers.PREFIX + "__rand_int__";
+    return new RedisBenchmark(testbed, node, 50).run(requests / divisor, 16, sessions, get).throughput();
   }
 
   private static double peakMegabytes(Servers side) {

@@ -13,32 +13,31 @@ import java.util.stream.Stream;
 /**
  * The CPU time that server processes have used, including their children.
  *
- * @param compilerMicros the part of each thread of a JIT compiler
+ * @param threadMicros the part of each thread, by its name and id
+ * @param writtenBytes what they have written to disk
  */
-record CpuTime(double micros, Map<Path, Double> compilerMicros) {
-  static CpuTime of(List<ServerAddress> processes) throws IOException {
+record CpuTime(double micros, Map<String, Double> threadMicros, long writtenBytes) {
+  static CpuTime of(Servers servers) throws IOException {
     double micros = 0;
-    Map<Path, Double> compilers = new HashMap<>();
-    for (ServerAddress process : processes) {
+    Map<String, Double> parts = new HashMap<>();
+    for (ServerAddress process : servers.processes()) {
       ServerInfo info = Servers.info(process);
       for (String part : List.of("sys", "user", "sys_children", "user_children")) {
         micros += 1e6 * Double.parseDouble(info.fields().getOrDefault("used_cpu_" + part, "0"));
       }
       try (Stream<Path> threads = Files.list(Path.of("/proc", info.text("process_id"), "task"))) {
         for (Path thread : threads.toList()) {
-          addIfCompiler(thread, compilers);
+          add(thread, parts);
         }
       }
     }
-    return new CpuTime(micros, compilers);
+    return new CpuTime(micros, parts, servers.proc("io", "write_bytes"));
   }
 
-  private static void addIfCompiler(Path thread, Map<Path, Double> compilers) throws IOException {
+  private static void add(Path thread, Map<String, Double> parts) throws IOException {
     try {
-      if (Files.readString(thread.resolve("comm")).contains("CompilerThre")) {
-        String nanos = Files.readString(thread.resolve("schedstat")).split(" ", 2)[0];
-        compilers.put(thread, Long.parseLong(nanos) / 1e3);
-      }
+      String nanos = Files.readString(thread.resolve("schedstat")).split(" ", 2)[0];
+      parts.put(Files.readString(thread.resolve("comm")) + thread, Long.parseLong(nanos) / 1e3);
     } catch (IOException e) {
       if (Files.exists(thread)) {
         throw e;
@@ -48,8 +47,12 @@ record CpuTime(double micros, Map<Path, Double> compilerMicros) {
 
   /** Leaves out threads that have ended meanwhile; the JVM ends only idle ones. */
   double compilerMicrosSince(CpuTime before) {
-    return compilerMicros.entrySet().stream()
-        .mapToDouble(now -> now.getValue() - before.compilerMicros.getOrDefault(now.getKey(), 0.0))
+    return microsSince(before, "CompilerThre");
+  }
+
+  double microsSince(CpuTime before, String threadName) {
+    return threadMicros.entrySet().stream().filter(now -> now.getKey().contains(threadName))
+        .mapToDouble(now -> now.getValue() - before.threadMicros.getOrDefault(now.getKey(), 0.0))
         .sum();
   }
 }

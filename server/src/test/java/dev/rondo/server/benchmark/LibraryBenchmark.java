@@ -49,7 +49,7 @@ abstract class LibraryBenchmark extends Benchmark {
     Servers redis = testbed.redis(nodes == 1 ? 0 : 2);
     Servers rondo = testbed.rondo(nodes);
     Table table =
-        new Table("per second | Redis | Rondo | relative to Redis | CPU time without the JIT compiler, relative to Redis | errors, Redis / Rondo");
+        new Table("per second | Redis | Rondo | relative to Redis | CPU time without the JIT" + " compiler, relative to Redis | errors, Redis / Rondo");
     for (Variant variant : variants()) {
       progress(
           "warming up: "
@@ -98,15 +98,14 @@ abstract class LibraryBenchmark extends Benchmark {
   static final class SpringSession extends LibraryBenchmark {
     @Override
     Process startLibrary(Testbed testbed) throws Exception {
-      Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-      String jars =
+      String libraries =
           testbed.run(Testbed.ROOT.resolve("scripts/lib/fetch-library"), "spring-session").strip();
       return testbed.start(
-          java,
+          Testbed.JAVA,
           "-XX:TieredStopAtLevel=1",
           "-XX:+UseSerialGC",
           "-cp",
-          jars,
+          libraries,
           Testbed.ROOT.resolve("scripts/lib/SpringLoad.java"));
     }
 
@@ -124,6 +123,9 @@ abstract class LibraryBenchmark extends Benchmark {
           "BullMQ with 20 workers and as many producers on one queue with a hash tag. Needs"
               + " node and npm, and takes about three minutes.")
   static final class BullMq extends LibraryBenchmark {
+    @Option(names = "--prefix", description = "Of the keys; without braces, they are in any slot.")
+    String prefix = "{bull}";
+
     @Override
     Process startLibrary(Testbed testbed) throws Exception {
       String directory =
@@ -134,8 +136,8 @@ abstract class LibraryBenchmark extends Benchmark {
     @Override
     List<Variant> variants() {
       return List.of(
-          new Variant("jobs, 20 clients", "20 {bull}"),
-          new Variant("jobs, one client with a concurrency of 20", "1 {bull}"));
+          new Variant("jobs, 20 clients", "20 " + prefix),
+          new Variant("jobs, one client with a concurrency of 20", "1 " + prefix));
     }
   }
 }

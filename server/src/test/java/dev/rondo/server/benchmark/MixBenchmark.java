@@ -58,7 +58,7 @@ final class MixBenchmark extends Benchmark {
     Rounds<Servers, Result> runs =
         Rounds.inTurns(rounds, sides, side -> measure(side, rate, seconds));
     Table table =
-        new Table(" | CPU time per request, µs | relative to Redis | p50, ms | p99, ms | failures | highest throughput with a p99 of 10 ms");
+        new Table(" | CPU time per request, µs | relative to Redis | p50, ms | p99, ms | failures" + " | highest throughput with a p99 of 10 ms");
     for (Servers side : sides) {
       table.row(
           side,

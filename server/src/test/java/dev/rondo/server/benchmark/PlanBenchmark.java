@@ -73,7 +73,7 @@ final class PlanBenchmark extends Benchmark {
   @Override
   void run(Testbed testbed) throws Exception {
     Table table =
-        new Table("nodes | requests per second | CPU time per request, µs | JIT compiler | predicted | error");
+        new Table("nodes | requests per second | CPU time per request, µs | JIT compiler |" + " predicted | error");
     Output costs = null;
     for (int size : sizes) {
       Servers cluster =

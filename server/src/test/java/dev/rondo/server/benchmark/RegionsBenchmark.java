@@ -1,7 +1,6 @@
 package dev.rondo.server.benchmark;
 
 import dev.rondo.server.redis.reply.RedisValue;
-import dev.rondo.server.tools.bench.SessionWorkload;
 import dev.rondo.server.tools.bench.Workload;
 import dev.rondo.server.tools.client.RedisConnection;
 import java.io.IOException;
@@ -156,7 +155,7 @@ final class RegionsBenchmark extends Benchmark {
   /** Writes new keys, and returns their prefix. */
   private String write(Servers near, int keys, int size) throws IOException {
     String prefix = "fill" + ++fills + ":";
-    near.fill(strings(prefix, keys, Math.max(size, SessionWorkload.MIN_BYTES), false));
+    near.fill(strings(prefix, keys, size, false));
     return prefix;
   }
 

@@ -229,7 +229,7 @@ final class RestartsBenchmark extends Benchmark {
   }
 
   private static Table table() {
-    return new Table(" | requests per second | duration | later than 10 ms | p99 | longest | errors | missing sessions | lost writes");
+    return new Table(" | requests per second | duration | later than 10 ms | p99 | longest | errors" + " | missing sessions | lost writes");
   }
 
   private static void add(Table table, Object name, IntervalStats stats, Object lost) {

@@ -2,7 +2,7 @@ package dev.rondo.server.benchmark;
 
 import dev.rondo.server.tools.bench.BenchReport;
 
-/** One run of a workload of {@code rondo bench}, and the servers' CPU time around it. */
+/** One run of a load, and the servers' CPU time around it. */
 record Result(BenchReport report, long nanosToLastReply, CpuTime before, CpuTime after) {
   double throughput() {
     return (report.total().requests() - report.total().errors()) * 1e9 / nanosToLastReply;
@@ -28,6 +28,15 @@ record Result(BenchReport report, long nanosToLastReply, CpuTime before, CpuTime
 
   double cpuWithoutCompiler() {
     return cpu() - after.compilerMicrosSince(before) / report.total().requests();
+  }
+
+  double writtenBytes() {
+    return (double) (after.writtenBytes() - before.writtenBytes()) / report.total().requests();
+  }
+
+  /** Includes the background work up to a later time. */
+  Result until(CpuTime later) {
+    return new Result(report, nanosToLastReply, before, later);
   }
 
   @Override

@@ -23,6 +23,11 @@ import picocli.CommandLine.Command;
       SoakBenchmark.class,
       ChurnBenchmark.class,
       CompressionBenchmark.class,
+      CommandsBenchmark.class,
+      CollectionsBenchmark.class,
+      LargeBenchmark.class,
+      ImportBenchmark.class,
+      CeilingsBenchmark.class,
       PlanBenchmark.class,
       TransactionsBenchmark.class
     })

@@ -51,6 +51,9 @@ class RunnerTest {
     "web page/49 -- --io-threads 1,more connections",
     "mix --write nowhere,lacks <!-- nowhere: begin -->",
     "soak --minutes 2000,at most 1200",
+    "commands --scenarios flood,unknown scenario flood",
+    "commands --single,need --cluster",
+    "collections --columns disk:1,a column is",
     "mix --rounds 0,positive number",
     "churn --seconds 100,six intervals",
     "restarts --parts flood,flood"

@@ -12,6 +12,10 @@ record Sample(List<Double> values) {
     return (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;
   }
 
+  double mean() {
+    return values.stream().mapToDouble(value -> value).average().orElseThrow();
+  }
+
   long sum() {
     return Math.round(values.stream().mapToDouble(value -> value).sum());
   }

@@ -92,7 +92,7 @@ record Servers(
 
   CpuTime cpu() {
     try {
-      return CpuTime.of(processes);
+      return CpuTime.of(this);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -174,7 +174,7 @@ record Servers(
   }
 
   void fill(Workload workload) throws IOException {
-    try (Routes routes = routes();
+    try (Routes routes = routes(CLIENTS);
         NettyConnectionLoop loop = new NettyConnectionLoop()) {
       new Bench(loop, routes, workload, Bench.Load.of(CLIENTS, CLIENTS, 0, Duration.ZERO)).fill();
     }
@@ -185,11 +185,14 @@ record Servers(
   }
 
   /** A rate of 0 is a closed loop. */
-  @SuppressWarnings("try") // the subscribers only need to exist
   Result measure(Workload workload, int connections, int rate, double seconds) throws IOException {
-    Bench.Load load =
-        Bench.Load.of(CLIENTS, connections, rate, Duration.ofMillis(Math.round(1000 * seconds)));
-    try (Routes routes = routes();
+    Duration duration = Duration.ofMillis(Math.round(1000 * seconds));
+    return measure(workload, Bench.Load.of(CLIENTS, connections, rate, duration));
+  }
+
+  @SuppressWarnings("try") // the subscribers only need to exist
+  Result measure(Workload workload, Bench.Load load) throws IOException {
+    try (Routes routes = routes(load.clients());
         NettyConnectionLoop loop = new NettyConnectionLoop();
         SessionEvents events = new SessionEvents(workload, entries, Benchmark::progress)) {
       var period =
@@ -215,10 +218,10 @@ record Servers(
     }
   }
 
-  private Routes routes() throws IOException {
+  Routes routes(int clients) throws IOException {
     return hasClusterClients
         ? DiscoveredRoutes.ofCluster(entries, Benchmark::progress)
-        : Routes.plain(entries, CLIENTS);
+        : Routes.plain(entries, clients);
   }
 
   @Override

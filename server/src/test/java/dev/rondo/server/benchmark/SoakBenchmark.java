@@ -10,6 +10,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,7 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "soak",
-    description = "Three nodes with more sessions than fit their memory serve a checked load during backups, restarts, crashes and a join. Fails if anything acknowledged is lost.")
+    description = "Three nodes with more sessions than fit their memory serve a checked load" + " during backups, restarts, crashes and a join. Fails if anything acknowledged" + " is lost.")
 final class SoakBenchmark extends Benchmark {
   private static final int NODES = 3;
   private static final int SHOPPERS = 8;
@@ -54,16 +55,13 @@ final class SoakBenchmark extends Benchmark {
   private Servers cluster;
   private long began;
 
-  private interface Step {
-    void run() throws Exception;
-  }
-
   @Override
   void run(Testbed given) throws Exception {
     require(minutes <= 1200, "--minutes is at most 1200, because sessions last a day");
     Files.createDirectories(out);
     testbed = given;
     cluster = testbed.cluster(NODES, List.of(), "--node-memory", "768mb");
+    testbed.runLimit = Duration.ofMinutes(15);
     attempt("the run", this::soak);
     for (int node = 1; Files.exists(cluster.directory().resolve(node + "/log")); node++) {
       Files.write(out.resolve(node + ".log"), Files.readAllBytes(cluster.directory().resolve(node + "/log")));
@@ -150,7 +148,7 @@ final class SoakBenchmark extends Benchmark {
   }
 
   private void watch(Future<?> events, BackgroundLoad pages, BackgroundLoad commands, List<Shopper> shoppers) throws Exception {
-    Table table = new Table("minute | event | page: p50 / p99 / longest, ms | session command: p99, ms | errors | failed checks | resident MB | disk MB | open files | node 3: tombstones / cache hits");
+    Table table = new Table("minute | event | page: p50 / p99 / longest, ms | session command: p99, ms |" + " errors | failed checks | resident MB | disk MB | open files | node 3:" + " tombstones / cache hits");
     progress("\n" + table);
     while (!events.isDone() || secondsSince(began) < 60 * minutes) {
       IntervalStats page = pages.nextInterval();

@@ -2,8 +2,6 @@ package dev.rondo.server.benchmark;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** A table in Markdown. */
 final class Table {
@@ -16,7 +14,7 @@ final class Table {
   }
 
   void row(Object... cells) {
-    lines.add(Stream.of(cells).map(String::valueOf).collect(Collectors.joining(" | ", "| ", " |")));
+    lines.add("| " + String.join(" | ", Testbed.words(cells)) + " |");
   }
 
   String lastRow() {

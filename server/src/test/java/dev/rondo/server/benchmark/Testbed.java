@@ -2,9 +2,12 @@ package dev.rondo.server.benchmark;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.server.load.Load;
 import dev.rondo.server.redis.reply.ServerAddress;
 import dev.rondo.server.tools.bench.FreePorts;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +20,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -27,6 +31,8 @@ import java.util.stream.Stream;
 final class Testbed implements AutoCloseable {
   static final Path ROOT = Path.of(System.getProperty("rondo.root", ".."));
   static final Path RONDO = ROOT.resolve("scripts/rondo");
+  static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
+  static final String CLASS_PATH = System.getProperty("java.class.path");
 
   /** The WAN proxy of scripts/cluster listens on this many bus ports. */
   private static final int WAN_PORTS = 100;
@@ -43,6 +49,11 @@ final class Testbed implements AutoCloseable {
 
   /** The build of the nodes that start next; null for this working tree. */
   String jars;
+
+  /** How long a program may run. */
+  Duration runLimit = Duration.ofHours(1);
+
+  String javaOptions = System.getenv().getOrDefault("RONDO_JAVA_OPTS", "");
 
   interface Condition {
     boolean holds() throws IOException;
@@ -154,7 +165,7 @@ final class Testbed implements AutoCloseable {
     }
   }
 
-  Servers redis(int replicas, String... settings) throws Exception {
+  Servers redis(int replicas, Object... options) throws Exception {
     Servers redis = servers("Redis", ports(1 + replicas), 1 + replicas);
     for (int i = 0; i <= replicas; i++) {
       configure(
@@ -164,9 +175,8 @@ final class Testbed implements AutoCloseable {
           "appendonly yes",
           "appendfsync everysec",
           "repl-diskless-sync-delay 0",
-          i == 0 ? "" : "replicaof 127.0.0.1 " + redis.port(),
-          List.of(settings));
-      startRedis(redis, i);
+          i == 0 ? "" : "replicaof 127.0.0.1 " + redis.port());
+      startRedis(redis, i, options);
     }
     await("Redis's replicas", () -> onlineReplicas(redis.entries().get(0)) == replicas);
     return redis.through("Redis", redis.entries().subList(0, 1));
@@ -251,6 +261,7 @@ final class Testbed implements AutoCloseable {
   private Process launch(ProcessBuilder builder) throws IOException {
     // Otherwise scripts/cluster would rebuild the jars of running nodes after an edit.
     builder.environment().put("RONDO_LIB", jars == null ? ROOT + "/server/target/rondo/lib" : jars);
+    builder.environment().put("RONDO_JAVA_OPTS", javaOptions);
     Process process = builder.start();
     children.add(process);
     return process;
@@ -258,13 +269,32 @@ final class Testbed implements AutoCloseable {
 
   /** Runs a program to its end or to the time limit, and returns its output. */
   String run(Object... command) throws IOException, InterruptedException {
-    Process process = start("timeout", "--foreground", LIMIT.toSeconds(), List.of(command));
+    Process process = start("timeout", "--foreground", runLimit.toSeconds(), List.of(command));
     process.getOutputStream().close();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     if (process.waitFor() != 0) {
       throw new IOException(String.join(" ", words(command)) + " has failed\n" + output);
     }
     return output;
+  }
+
+  /** Runs a workload of scripts/load, and returns its output. */
+  String load(Object... arguments) throws Exception {
+    return run(JAVA, "-XX:+UseSerialGC", "-cp", CLASS_PATH, Load.class.getName(), List.of(arguments)).strip();
+  }
+
+  /** Sends the requests that a workload of scripts/load prints; returns redis-cli's summary. */
+  String pipe(Servers servers, int database, Object... arguments) throws Exception {
+    Process cli = start("redis-cli", "-p", servers.port(), "-n", database, "--pipe");
+    Future<byte[]> output = Benchmark.inBackground(cli.getInputStream()::readAllBytes);
+    try (OutputStream requests = cli.getOutputStream()) {
+      new Load(words(arguments), InputStream.nullInputStream(), requests, 1).run();
+    }
+    String summary = new String(output.get(), UTF_8);
+    if (cli.waitFor() != 0) {
+      throw new IOException("redis-cli --pipe has failed: " + summary);
+    }
+    return summary;
   }
 
   static List<String> words(Object... words) {
@@ -364,10 +394,10 @@ final class Testbed implements AutoCloseable {
 
   @Override
   public String toString() {
-    return "%d CPUs, with Java %d, %s"
+    return "%d CPUs, with Java %d%s"
         .formatted(
             Runtime.getRuntime().availableProcessors(),
             Runtime.version().feature(),
-            String.join(" and ", products));
+            products.isEmpty() ? "" : ", " + String.join(" and ", products));
   }
 }

@@ -1,12 +1,7 @@
 package dev.rondo.server.benchmark;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.rondo.server.json.Json;
-import dev.rondo.server.load.Load;
-import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
-import java.util.ArrayList;
+import dev.rondo.server.redis.reply.ServerAddress;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -56,19 +51,15 @@ final class TransactionsBenchmark extends Benchmark {
             case QUEUE -> table("ten workers take", "RPOP", "RPOPLPUSH");
             case RENAME -> table("sent to", "SET", "RENAME");
           };
-      List<String> arguments = new ArrayList<>(List.of(Json.name(part), Integer.toString(rounds)));
-      sides.forEach(
-          side -> side.entries().forEach(entry -> arguments.add(Integer.toString(entry.port()))));
-      ByteArrayOutputStream rows = new ByteArrayOutputStream();
-      new Load(arguments, InputStream.nullInputStream(), rows, 1).run();
-      print(table + "\n" + rows.toString(UTF_8).strip());
+      List<Integer> ports = sides.stream().flatMap(side -> side.entries().stream()).map(ServerAddress::port).toList();
+      print(table + "\n" + testbed.load(Json.name(part), rounds, ports));
       for (Servers side : sides) {
         Testbed.discard(side);
       }
     }
   }
 
-  private static Table table(String rows, String first, String second) {
+  static Table table(String rows, Object first, Object second) {
     return new Table(rows, first, second, "ratio", "lowest and highest ratio");
   }
 }

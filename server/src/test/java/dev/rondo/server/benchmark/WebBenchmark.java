@@ -147,7 +147,7 @@ final class WebBenchmark extends Benchmark {
 
   private void printCosts(List<Pair> pairs, Rounds<Side, Result> runs) {
     Table table =
-        new Table("workload | requests per second | CPU time per request, µs | relative to Redis | the same with the JIT compiler | p50, ms | p99, ms | failures");
+        new Table("workload | requests per second | CPU time per request, µs | relative to Redis" + " | the same with the JIT compiler | p50, ms | p99, ms | failures");
     for (Pair pair : pairs) {
       table.row(
           pair.rondo.test.name,

@@ -1,0 +1,71 @@
+package dev.rondo.server.benchmark;
+
+import dev.rondo.server.tools.bench.Workload;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(name = "ceilings", description = "Each serial stage of a node alone, in two minutes.")
+final class CeilingsBenchmark extends Benchmark {
+  @Option(names = "--rows", description = "Sessions of 2 KB in the store, at least 100,000.")
+  int rows = 1_000_000;
+
+  @Option(names = "--nodes", description = "Nodes for the example of SCALE.md, one of them down.")
+  int nodes = 8;
+
+  @Option(names = "--read-threads", description = "Threads for reads from the disk.")
+  int readThreads = 28;
+
+  @Option(names = "--seconds", converter = OrZero.class, description = "Load on the event loop.")
+  int seconds = 20;
+
+  @Override
+  String page() {
+    return "docs/internals/CAPACITY.md";
+  }
+
+  @Override
+  void run(Testbed testbed) throws Exception {
+    require(rows >= 100_000 && nodes >= 4, "the least are --rows 100000 and --nodes 4");
+    Path work = testbed.newDirectory();
+    String classes = Testbed.CLASS_PATH;
+    for (String module : List.of("storage", "cluster")) {
+      classes += ":" + Testbed.CLASS_PATH.replaceFirst(".*:(.*)/server/", "$1/" + module + "/");
+    }
+    List<?> java = List.of(Testbed.JAVA, listed("-Xms2g -Xmx2g -XX:+UseParallelGC -cp"), System.getenv().getOrDefault("CEILINGS_CLASSPATH", classes), "-Djava.io.tmpdir=" + work);
+    String stages =
+        testbed.run(java, "dev.rondo.storage.engine.StoreCeilings", work, rows, readThreads)
+            + testbed.run(java, "dev.rondo.cluster.antientropy.PurgeCeiling", work.resolve("store"))
+            + (seconds == 0 ? "" : eventLoops(testbed.node("Rondo", "--io-threads", 1)));
+    // The example has 1 M reads per second, 5% of them from the disk, 200,000 writes, and 50 M
+    // sessions of 30 minutes, with three replicas.
+    Map<String, Double> needs = Map.of("writes", 6e5, "disk-reads", 5e4, "ends", 3 * 5e7 / 1800, "requests", 1.6e6);
+    Table table = new Table("stage | time per operation | ceiling per second | a node needs | used");
+    for (String line : stages.lines().filter(each -> each.contains("|")).toList()) {
+      String[] cells = line.split("\\|", -1);
+      double micros = Double.parseDouble(cells[1]);
+      double ceiling = Double.parseDouble(cells[2]);
+      double need = needs.get(cells[3]) / (nodes - 1);
+      String time = Sample.number(micros, micros < 1 ? 2 : 1) + " µs";
+      table.row(cells[0], time, rough(ceiling), rough(need), Math.round(100 * need / ceiling) + "%");
+    }
+    print(table);
+  }
+
+  private static String rough(double value) {
+    return Sample.number(Double.parseDouble("%.1e".formatted(value)), 0);
+  }
+
+  /** One loop at full load, times the most loops that a node has by default. */
+  private String eventLoops(Servers node) throws IOException {
+    Workload sessions = workload(Workload.Mix.STRINGS, rows / 10);
+    node.fill(sessions);
+    node.measure(sessions, 0, seconds);
+    Result result = node.measure(sessions, 0, seconds);
+    double micros = result.after().microsSince(result.before(), "rondo-loop") / result.report().total().requests();
+    return "8 event loops, without a cluster|" + micros + "|" + 8e6 / micros + "|requests";
+  }
+}
