@@ -1,5 +1,6 @@
 package dev.rondo.cluster.replica;
 
+import dev.rondo.cluster.DelegatingCompletion;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.KeyEvent;
@@ -52,28 +53,14 @@ final class LocalKeyspace implements Keyspace {
     }
     store.read(
         key,
-        needsElements,
-        new Completion<>() {
+        needsElements, new DelegatingCompletion<>(done) {
           @Override
           @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
           public void success(@Nullable Entry stored) {
             done.success(Replica.live(stored, replica.nowMillis()));
           }
 
-          @Override
-          public boolean borrows() {
-            return done.borrows();
-          }
-
-          @Override
-          public boolean mayReadAgain() {
-            return done.mayReadAgain();
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            done.failure(cause);
-          }
+          
         });
   }
 
