@@ -101,13 +101,8 @@ import org.jspecify.annotations.Nullable;
 final class ClusterMember implements OtherNodes {
   private static final long TICK_MILLIS = 250;
 
-  /** How long commands on keys wait after the start; then they run, or fail, as at other times. */
-  private static final long MAX_START_MILLIS = 5000;
 
-  /** How long logins wait after the start for the users of another node. */
-  private static final long MAX_LOGIN_WAIT_MILLIS = 2000;
 
-  private static final long START_CHECK_MILLIS = 20;
 
   private final NodeBase base;
   private final Config config;
@@ -472,9 +467,10 @@ final class ClusterMember implements OtherNodes {
     settings.start();
     bus.start(node.inbox());
     node.start();
-    beginExpiry();
+    MemberStart steps = new MemberStart(scheduler);
+steps.beginExpiry(clock, base.store());
     var unused = scheduler.schedule(TICK_MILLIS, this::tick);
-    favourRequestsIfCold();
+    steps.favourRequestsIfCold(node, clusterView, base.background());
     exchange.start();
     new ClusterWarnings(
             config,
@@ -484,39 +480,22 @@ final class ClusterMember implements OtherNodes {
             node::topology,
             scheduler)
         .start();
-    admitLogins(0);
+    steps.admitClients(clients.pause(), this::pollUsers, () -> Availability.servesAllKeys(defaultScope()));
   }
 
-  /** Commands on keys wait for this too, because an outdated node may need no login. */
-  private void admitLogins(long waitedMillis) {
-    confirmUsers();
-    if (waitedMillis >= MAX_LOGIN_WAIT_MILLIS
-        || exchange.hasPulled()
-        || sharedUsers.isConfirmed()) {
-      clients.pause().awaitUsers(false);
-      admitCommands(MAX_START_MILLIS - waitedMillis);
-    } else {
-      var unused =
-          scheduler.schedule(
-              START_CHECK_MILLIS, () -> admitLogins(waitedMillis + START_CHECK_MILLIS));
-    }
-  }
 
-  private void confirmUsers() {
+  /** Confirms the users if it can, and returns whether they are recent enough for logins. */
+private boolean pollUsers() {
+confirmUsers();
+return exchange.hasPulled() || sharedUsers.isConfirmed();
+}
+
+private void confirmUsers() {
     if (!sharedUsers.isConfirmed() && exchange.knowsMajorityOf(report().ringNodes())) {
       sharedUsers.confirm();
     }
   }
 
-  private void admitCommands(long leftMillis) {
-    if (leftMillis <= 0 || Availability.servesAllKeys(defaultScope())) {
-      clients.pause().awaitStart(false);
-    } else {
-      var unused =
-          scheduler.schedule(
-              START_CHECK_MILLIS, () -> admitCommands(leftMillis - START_CHECK_MILLIS));
-    }
-  }
 
   @Override
   public Candidacy candidacy(int port) {
@@ -547,23 +526,7 @@ final class ClusterMember implements OtherNodes {
     return ClusterReport.of(node, leasesHeld(), bus.messagesSent(), bus.messagesReceived());
   }
 
-  /** Expired keys are deleted as soon as the nodes agree on the time. */
-  private void beginExpiry() {
-    if (clock.isAgreed()) {
-      base.store().pauseExpiry(false);
-    } else {
-      var unused = scheduler.schedule(TICK_MILLIS, this::beginExpiry);
-    }
-  }
 
-  /** While warm peers carry the load, this node can afford to compile in its spare time. */
-  private void favourRequestsIfCold() {
-    if (clusterView.isCold()) {
-      base.background().execute(WarmUpThreads::lowerPriority);
-    } else if (node.members().self().share().phase() == LeaseShare.Phase.WARMING_UP) {
-      var unused = scheduler.schedule(TICK_MILLIS, this::favourRequestsIfCold);
-    }
-  }
 
   private void tick() {
     var unused = scheduler.schedule(TICK_MILLIS, this::tick);
