@@ -39,7 +39,9 @@ public final class TableWriter implements AutoCloseable {
 
   private static final int OVERDRAFT_STEPS = 150;
 
-  private final GenerationWriter generations;
+  /** Guarded by {@link #tableLock}, until the store closes. */
+private final GenerationWriter generations;
+
   private final RowMemory memory;
   private final Log log;
   private final BodyLog bodies;

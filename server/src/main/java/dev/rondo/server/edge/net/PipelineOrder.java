@@ -130,12 +130,12 @@ public final class PipelineOrder {
         (overlaps || repeated != null) && !onlyBuildsTransaction(command)
             ? classify(command, executed)
             : BARRIER;
-    boolean startsNow =
-        next == BARRIER
-            || (lanes.mayStart(next) && (repeated == null || !postponeForBatch(next, repeated)));
-    if (startsNow) {
-      return dispatcher.dispatch(session, command, asked, target);
-    }
+    if (next == BARRIER || lanes.mayStart(next)) {
+if (!beginsBatch(next, repeated)) {
+return dispatcher.dispatch(session, command, asked, target);
+}
+session.connection().executeLater(whenReady); // by then, the rest of the batch is queued
+}
     return dispatcher.dispatch(
         session,
         command,
@@ -147,17 +147,12 @@ public final class PipelineOrder {
         });
   }
 
-  /**
-   * Postpones a write that can share a batch with the following one, and returns whether it did.
-   * Alone, it would keep the rest of its batch waiting for a round trip.
-   */
-  private boolean postponeForBatch(Open write, Command following) {
-    boolean sharesBatch = write.mayShareBatchWith(classify(following, null));
-    if (sharesBatch) {
-      session.connection().executeLater(whenReady);
-    }
-    return sharesBatch;
-  }
+/**
+ * Whether a write can share a batch with the following one. Alone, it would keep the rest of its batch waiting for a round trip.
+ */
+private boolean beginsBatch(Open write, @Nullable Command following) {
+return following != null && write != BARRIER && write.mayShareBatchWith(classify(following, null));
+}
 
   /** Whether a write is followed by the same command with the same key, or by the same script. */
   private boolean isRepeatedWrite(Command command, Command following) {
