@@ -106,7 +106,7 @@ spec:
             matchLabels: {app: rondo}
       containers:
         - name: rondo
-          image: rondo:0.2.0
+          image: rondo:0.3.0
           env:
             - name: RONDO_NODE_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
