@@ -1,7 +1,7 @@
 package dev.rondo.cluster.replica;
 
-import dev.rondo.cluster.DelegatingCompletion;
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.DelegatingCompletion;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.KeyLocks;
@@ -53,14 +53,13 @@ final class LocalKeyspace implements Keyspace {
     }
     store.read(
         key,
-        needsElements, new DelegatingCompletion<>(done) {
+        needsElements,
+        new DelegatingCompletion<>(done) {
           @Override
           @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
           public void success(@Nullable Entry stored) {
             done.success(Replica.live(stored, replica.nowMillis()));
           }
-
-          
         });
   }
 

@@ -1,26 +1,29 @@
 package dev.rondo.cluster.replica;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.DelegatingCompletion;
+import dev.rondo.cluster.coordinator.TestPeers;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.peer.InFlightLimits;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Store;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
-import dev.rondo.storage.store.Store;
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.storage.key.Key;
-import dev.rondo.storage.entry.Entry;
-import dev.rondo.cluster.DelegatingCompletion;
-import dev.rondo.cluster.peer.InFlightLimits;
-import dev.rondo.cluster.coordinator.TestPeers;
-import dev.rondo.storage.Completion;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 final class LocalKeyspaceTest {
   @Test
   void storeSeesThatAReadIsAbandoned() {
     List<Completion<?>> reads = new ArrayList<>();
-    try (TestPeers peers = new TestPeers(InFlightLimits.DEFAULT, store -> holdingReads(store, reads))) {
-      var done = new DelegatingCompletion<Entry>(null) {
+    try (TestPeers peers =
+        new TestPeers(InFlightLimits.DEFAULT, store -> holdingReads(store, reads))) {
+      var done =
+          new DelegatingCompletion<Entry>(null) {
             @Override
             public boolean isAbandoned() {
               return true;
@@ -34,8 +37,12 @@ final class LocalKeyspaceTest {
   }
 
   private static Store holdingReads(Store store, List<Completion<?>> reads) {
-    InvocationHandler handler = (proxy, method, arguments) ->
-        method.getName().equals("read") ? reads.add((Completion<?>) arguments[2]) : method.invoke(store, arguments);
-    return (Store) Proxy.newProxyInstance(Store.class.getClassLoader(), new Class<?>[] {Store.class}, handler);
+    InvocationHandler handler =
+        (proxy, method, arguments) ->
+            method.getName().equals("read")
+                ? reads.add((Completion<?>) arguments[2])
+                : method.invoke(store, arguments);
+    return (Store)
+        Proxy.newProxyInstance(Store.class.getClassLoader(), new Class<?>[] {Store.class}, handler);
   }
 }

@@ -5,7 +5,6 @@ import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.forward.Forwarder;
-import dev.rondo.cluster.gossip.LeaseShare;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.Keyspace;
@@ -69,7 +68,6 @@ import dev.rondo.server.keyspace.events.KeyspaceNotifications;
 import dev.rondo.server.metadata.Exchange;
 import dev.rondo.server.metadata.Metadata;
 import dev.rondo.server.process.ThreadScheduler;
-import dev.rondo.server.process.WarmUpThreads;
 import dev.rondo.server.process.WholeFile;
 import dev.rondo.server.routing.ClusterRouting;
 import dev.rondo.server.routing.DirectRouting;
@@ -100,9 +98,6 @@ import org.jspecify.annotations.Nullable;
 /** This node as a member of a cluster: its bus, its timers, and the {@link Node} on them. */
 final class ClusterMember implements OtherNodes {
   private static final long TICK_MILLIS = 250;
-
-
-
 
   private final NodeBase base;
   private final Config config;
@@ -468,7 +463,7 @@ final class ClusterMember implements OtherNodes {
     bus.start(node.inbox());
     node.start();
     MemberStart steps = new MemberStart(scheduler);
-steps.beginExpiry(clock, base.store());
+    steps.beginExpiry(clock, base.store());
     var unused = scheduler.schedule(TICK_MILLIS, this::tick);
     steps.favourRequestsIfCold(node, clusterView, base.background());
     exchange.start();
@@ -480,22 +475,21 @@ steps.beginExpiry(clock, base.store());
             node::topology,
             scheduler)
         .start();
-    steps.admitClients(clients.pause(), this::pollUsers, () -> Availability.servesAllKeys(defaultScope()));
+    steps.admitClients(
+        clients.pause(), this::pollUsers, () -> Availability.servesAllKeys(defaultScope()));
   }
 
-
   /** Confirms the users if it can, and returns whether they are recent enough for logins. */
-private boolean pollUsers() {
-confirmUsers();
-return exchange.hasPulled() || sharedUsers.isConfirmed();
-}
+  private boolean pollUsers() {
+    confirmUsers();
+    return exchange.hasPulled() || sharedUsers.isConfirmed();
+  }
 
-private void confirmUsers() {
+  private void confirmUsers() {
     if (!sharedUsers.isConfirmed() && exchange.knowsMajorityOf(report().ringNodes())) {
       sharedUsers.confirm();
     }
   }
-
 
   @Override
   public Candidacy candidacy(int port) {
@@ -525,8 +519,6 @@ private void confirmUsers() {
   private ClusterReport report() {
     return ClusterReport.of(node, leasesHeld(), bus.messagesSent(), bus.messagesReceived());
   }
-
-
 
   private void tick() {
     var unused = scheduler.schedule(TICK_MILLIS, this::tick);

@@ -1,17 +1,17 @@
 package dev.rondo.server.node;
 
+import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.gossip.LeaseShare;
+import dev.rondo.cluster.node.Node;
+import dev.rondo.cluster.time.ClusterClock;
+import dev.rondo.server.admin.status.MemberClusterView;
+import dev.rondo.server.process.WarmUpThreads;
+import dev.rondo.server.session.ClientPause;
+import dev.rondo.storage.engine.DiskStore;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
-import java.util.concurrent.Executor;
-import dev.rondo.server.process.WarmUpThreads;
-import dev.rondo.cluster.gossip.LeaseShare;
-import dev.rondo.server.admin.status.MemberClusterView;
-import dev.rondo.cluster.node.Node;
-import dev.rondo.storage.engine.DiskStore;
-import dev.rondo.cluster.time.ClusterClock;
-import java.util.function.BooleanSupplier;
-import dev.rondo.server.session.ClientPause;
-import dev.rondo.cluster.Scheduler;
 
 /** The steps of a member's start that wait for the other nodes. They poll on the node's timers. */
 record MemberStart(Scheduler scheduler) {
@@ -26,7 +26,9 @@ record MemberStart(Scheduler scheduler) {
 
   /** Commands on keys also wait for the users, because an outdated node may need no login. */
   void admitClients(ClientPause pause, BooleanSupplier hasUsers, BooleanSupplier servesAllKeys) {
-    poll(CLIENT_POLL_MILLIS, 0,
+    poll(
+        CLIENT_POLL_MILLIS,
+        0,
         waited -> hasUsers.getAsBoolean() || waited >= MAX_LOGIN_WAIT_MILLIS,
         waited -> {
           pause.awaitUsers(false);
@@ -35,7 +37,9 @@ record MemberStart(Scheduler scheduler) {
   }
 
   private void admitCommands(ClientPause pause, BooleanSupplier servesAllKeys, long waitedMillis) {
-    poll(CLIENT_POLL_MILLIS, waitedMillis,
+    poll(
+        CLIENT_POLL_MILLIS,
+        waitedMillis,
         waited -> waited >= MAX_START_MILLIS || servesAllKeys.getAsBoolean(),
         waited -> pause.awaitStart(false));
   }
@@ -47,8 +51,11 @@ record MemberStart(Scheduler scheduler) {
 
   /** While warm peers carry the load, this node can afford to compile in its spare time. */
   void favourRequestsIfCold(Node node, MemberClusterView view, Executor background) {
-    poll(BACKGROUND_POLL_MILLIS, 0,
-        waited -> view.isCold() || node.members().self().share().phase() != LeaseShare.Phase.WARMING_UP,
+    poll(
+        BACKGROUND_POLL_MILLIS,
+        0,
+        waited ->
+            view.isCold() || node.members().self().share().phase() != LeaseShare.Phase.WARMING_UP,
         waited -> {
           if (view.isCold()) {
             background.execute(WarmUpThreads::lowerPriority);
@@ -61,7 +68,9 @@ record MemberStart(Scheduler scheduler) {
     if (isDue.test(waitedMillis)) {
       step.accept(waitedMillis);
     } else {
-      var unused = scheduler.schedule(periodMillis, () -> poll(periodMillis, waitedMillis + periodMillis, isDue, step));
+      var unused =
+          scheduler.schedule(
+              periodMillis, () -> poll(periodMillis, waitedMillis + periodMillis, isDue, step));
     }
   }
 }

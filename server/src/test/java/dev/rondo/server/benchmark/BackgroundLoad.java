@@ -20,13 +20,16 @@ final class BackgroundLoad {
 
   final Bench bench;
   private final NettyConnectionLoop loop = new NettyConnectionLoop();
-  private final BlockingQueue<IntervalStats> intervals = new LinkedBlockingQueue<>(Bench.MAX_INTERVALS);
+  private final BlockingQueue<IntervalStats> intervals =
+      new LinkedBlockingQueue<>(Bench.MAX_INTERVALS);
   private final Future<BenchReport> report;
 
   BackgroundLoad(Routes routes, Workload workload, int rate, int intervalSeconds) {
     int clients = Servers.CLIENTS;
     Duration interval = Duration.ofSeconds(intervalSeconds);
-    Bench.Load shape = new Bench.Load(clients, clients, 1, rate, Duration.ZERO, LIMIT, Long.MAX_VALUE, interval, TIMEOUT);
+    Bench.Load shape =
+        new Bench.Load(
+            clients, clients, 1, rate, Duration.ZERO, LIMIT, Long.MAX_VALUE, interval, TIMEOUT);
     bench = new Bench(loop, routes, workload, shape);
     report = Benchmark.inBackground(() -> bench.measure(intervals::add, new Bench.Period() {}));
   }

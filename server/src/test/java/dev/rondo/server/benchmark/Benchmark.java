@@ -26,7 +26,10 @@ import picocli.CommandLine.Spec;
     showDefaultValues = true,
     footer = "Options after -- go to Rondo's nodes.")
 abstract class Benchmark implements Callable<Integer> {
-  @Option(names = "--port", converter = OrZero.class, description = "The first port of the servers; 0 chooses free ones.")
+  @Option(
+      names = "--port",
+      converter = OrZero.class,
+      description = "The first port of the servers; 0 chooses free ones.")
   int port;
 
   @Option(names = "--jars", description = "The server/target/rondo/lib of another build.")
@@ -96,7 +99,8 @@ abstract class Benchmark implements Callable<Integer> {
 
   static Matcher tablesIn(String page, String name) {
     String marker = "<!-- " + Pattern.quote(name);
-    return Pattern.compile("(?s)(?<=" + marker + ": begin -->).*?(?=" + marker + ": end -->)").matcher(page);
+    return Pattern.compile("(?s)(?<=" + marker + ": begin -->).*?(?=" + marker + ": end -->)")
+        .matcher(page);
   }
 
   final void print(Object paragraph) {

@@ -35,22 +35,30 @@ final class CeilingsBenchmark extends Benchmark {
     for (String module : List.of("storage", "cluster")) {
       classes += ":" + Testbed.CLASS_PATH.replaceFirst(".*:(.*)/server/", "$1/" + module + "/");
     }
-    List<?> java = List.of(Testbed.JAVA, listed("-Xms2g -Xmx2g -XX:+UseParallelGC -cp"), System.getenv().getOrDefault("CEILINGS_CLASSPATH", classes), "-Djava.io.tmpdir=" + work);
+    List<?> java =
+        List.of(
+            Testbed.JAVA,
+            listed("-Xms2g -Xmx2g -XX:+UseParallelGC -cp"),
+            System.getenv().getOrDefault("CEILINGS_CLASSPATH", classes),
+            "-Djava.io.tmpdir=" + work);
     String stages =
         testbed.run(java, "dev.rondo.storage.engine.StoreCeilings", work, rows, readThreads)
             + testbed.run(java, "dev.rondo.cluster.antientropy.PurgeCeiling", work.resolve("store"))
             + (seconds == 0 ? "" : eventLoops(testbed.node("Rondo", "--io-threads", 1)));
     // The example has 1 M reads per second, 5% of them from the disk, 200,000 writes, and 50 M
     // sessions of 30 minutes, with three replicas.
-    Map<String, Double> needs = Map.of("writes", 6e5, "disk-reads", 5e4, "ends", 3 * 5e7 / 1800, "requests", 1.6e6);
-    Table table = new Table("stage | time per operation | ceiling per second | a node needs | used");
+    Map<String, Double> needs =
+        Map.of("writes", 6e5, "disk-reads", 5e4, "ends", 3 * 5e7 / 1800, "requests", 1.6e6);
+    Table table =
+        new Table("stage | time per operation | ceiling per second | a node needs | used");
     for (String line : stages.lines().filter(each -> each.contains("|")).toList()) {
       String[] cells = line.split("\\|", -1);
       double micros = Double.parseDouble(cells[1]);
       double ceiling = Double.parseDouble(cells[2]);
       double need = needs.get(cells[3]) / (nodes - 1);
       String time = Sample.number(micros, micros < 1 ? 2 : 1) + " µs";
-      table.row(cells[0], time, rough(ceiling), rough(need), Math.round(100 * need / ceiling) + "%");
+      table.row(
+          cells[0], time, rough(ceiling), rough(need), Math.round(100 * need / ceiling) + "%");
     }
     print(table);
   }
@@ -65,7 +73,9 @@ final class CeilingsBenchmark extends Benchmark {
     node.fill(sessions);
     node.measure(sessions, 0, seconds);
     Result result = node.measure(sessions, 0, seconds);
-    double micros = result.after().microsSince(result.before(), "rondo-loop") / result.report().total().requests();
+    double micros =
+        result.after().microsSince(result.before(), "rondo-loop")
+            / result.report().total().requests();
     return "8 event loops, without a cluster|" + micros + "|" + 8e6 / micros + "|requests";
   }
 }

@@ -27,16 +27,15 @@ final class ChurnBenchmark extends Benchmark {
   @Option(names = "--mixed", description = "Adds sessions of mixed sizes and TTLs, and a FLUSHDB.")
   Integer mixed;
 
-  @Option(
-      names = "--seconds",
-      description = "The duration, at least six intervals.")
+  @Option(names = "--seconds", description = "The duration, at least six intervals.")
   int seconds = 1800;
 
   @Option(names = "--interval", description = "Seconds per row.")
   int interval = 60;
 
   @Option(
-      names = "--rate", converter = OrZero.class,
+      names = "--rate",
+      converter = OrZero.class,
       description = "Requests per second, or 0 for full load; one in 40 creates a session.")
   int rate = 5000;
 
@@ -53,14 +52,18 @@ final class ChurnBenchmark extends Benchmark {
     Servers cluster = testbed.rondo(nodes);
     int inUse = growing == null ? Math.toIntExact((long) rate * ttl / 80 + 1) : growing;
     Workload.Mix mix = growing == null ? Workload.Mix.CHURN : Workload.Mix.GROWING;
-    Workload churn = new SessionWorkload(mix, Servers.PREFIX, inUse, 2000, false, ttl, new SplittableRandom());
+    Workload churn =
+        new SessionWorkload(mix, Servers.PREFIX, inUse, 2000, false, ttl, new SplittableRandom());
     Future<String> writer = null;
     if (mixed != null) {
       cluster.call("CONFIG", "SET", "flush-undo-time", "0"); // retained data would stay on the disk
       testbed.pipe(cluster, 1, "fill", "other", mixed / 10, 2000, "SET", "RANDOM");
       writer = inBackground(() -> testbed.pipe(cluster, 0, "churn", mixed, seconds / 60));
     }
-    Table table = new Table("second | requests per second | CPU time per request, µs | live rows |" + " tombstones | data / disk / resident, MB | p99, ms | errors");
+    Table table =
+        new Table(
+            "second | requests per second | CPU time per request, µs | live rows |"
+                + " tombstones | data / disk / resident, MB | p99, ms | errors");
     double[] cpu = new double[rows];
     for (int row = 0; row < rows; row++) {
       Result result = cluster.measure(churn, rate, interval);

@@ -42,7 +42,9 @@ final class CollectionsBenchmark extends Benchmark {
 
   @Override
   void run(Testbed testbed) throws Exception {
-    require(columns.matches("((redis|node|cluster):[1-9]\\d{0,8}([ ,]+|$))+"), "a column is redis:N, node:N or cluster:N");
+    require(
+        columns.matches("((redis|node|cluster):[1-9]\\d{0,8}([ ,]+|$))+"),
+        "a column is redis:N, node:N or cluster:N");
     print(sizes.isEmpty() ? targets(testbed, listed(columns)) : growth(testbed));
   }
 
@@ -50,10 +52,14 @@ final class CollectionsBenchmark extends Benchmark {
     Map<List<String>, Map<String, String>> rows = new LinkedHashMap<>();
     for (String name : names) {
       boolean isCluster = name.startsWith("cluster");
-      Servers servers = name.startsWith("redis") ? testbed.redis(0) : testbed.rondo(isCluster ? 3 : 1);
-      String lines = testbed.load("collections", servers.port(), name.split(":", 2)[1], batches, requests, jobs);
+      Servers servers =
+          name.startsWith("redis") ? testbed.redis(0) : testbed.rondo(isCluster ? 3 : 1);
+      String lines =
+          testbed.load(
+              "collections", servers.port(), name.split(":", 2)[1], batches, requests, jobs);
       if (isCluster) {
-        lines += "\nbytes between all nodes for a push of 1 byte|1,024|" + pushBytes(testbed, servers);
+        lines +=
+            "\nbytes between all nodes for a push of 1 byte|1,024|" + pushBytes(testbed, servers);
         lines += "\nsuspected nodes|0|" + servers.logged("is suspected").size();
       }
       Testbed.discard(servers);
@@ -64,7 +70,9 @@ final class CollectionsBenchmark extends Benchmark {
       }
     }
     Table table = new Table("", "at most", names);
-    rows.forEach((row, cells) -> table.row(row, names.stream().map(name -> cells.getOrDefault(name, "")).toList()));
+    rows.forEach(
+        (row, cells) ->
+            table.row(row, names.stream().map(name -> cells.getOrDefault(name, "")).toList()));
     return table;
   }
 
@@ -74,7 +82,8 @@ final class CollectionsBenchmark extends Benchmark {
     long most = 0;
     for (ServerAddress node : cluster.entries()) {
       long before = busBytes(testbed, cluster.processes().get(0).port() + 10_000);
-      testbed.run("redis-benchmark", "-p", node.port(), "-n", PUSHES, listed("-c 1 RPUSH RPUSH10000 x"));
+      testbed.run(
+          "redis-benchmark", "-p", node.port(), "-n", PUSHES, listed("-c 1 RPUSH RPUSH10000 x"));
       most = Math.max(most, busBytes(testbed, cluster.processes().get(0).port() + 10_000) - before);
     }
     return most / PUSHES;
@@ -83,7 +92,11 @@ final class CollectionsBenchmark extends Benchmark {
   private static long busBytes(Testbed testbed, int first) throws Exception {
     String from = "( sport >= :%d and sport <= :%d )".formatted(first, first + 2);
     String sockets = testbed.run("ss", "-Htin", from + " or " + from.replace("sport", "dport"));
-    return Pattern.compile("bytes_received:(\\d+)").matcher(sockets).results().mapToLong(match -> Long.parseLong(match.group(1))).sum();
+    return Pattern.compile("bytes_received:(\\d+)")
+        .matcher(sockets)
+        .results()
+        .mapToLong(match -> Long.parseLong(match.group(1)))
+        .sum();
   }
 
   private Table growth(Testbed testbed) throws Exception {
@@ -107,7 +120,8 @@ final class CollectionsBenchmark extends Benchmark {
   }
 
   /** Measures each command, and removes what they have added. */
-  private Map<String, Double> batch(RedisBenchmark client, List<String> commands, int size) throws Exception {
+  private Map<String, Double> batch(RedisBenchmark client, List<String> commands, int size)
+      throws Exception {
     Map<String, Double> micros = new HashMap<>();
     for (String command : commands) {
       String words = command.replace("#", "" + size).replace("?", "__rand_int__");
@@ -127,7 +141,8 @@ final class CollectionsBenchmark extends Benchmark {
         List<Object> parts = new ArrayList<>();
         for (int i = from; i < Math.min(size, from + AT_ONCE); i++) {
           String element = "e:%012d".formatted(i * 7919L % size);
-          parts.add(switch (command) {
+          parts.add(
+              switch (command) {
                 case "HSET" -> List.of(element, "value");
                 case "ZADD" -> List.of(i, element);
                 case "XADD" -> List.of(i + 1, "field", "value");
@@ -135,7 +150,10 @@ final class CollectionsBenchmark extends Benchmark {
               });
         }
         Stream<?> arguments = command.equals("XADD") ? parts.stream() : Stream.of(parts);
-        connection.ask(arguments.map(each -> RedisConnection.words(Testbed.words(command, command + size, each))).toList());
+        connection.ask(
+            arguments
+                .map(each -> RedisConnection.words(Testbed.words(command, command + size, each)))
+                .toList());
       }
     }
   }

@@ -33,7 +33,14 @@ record CommandScenarios(CommandsBenchmark of) {
     if (name.equals("pauses")) {
       of.testbed.javaOptions += " -Xlog:async -Xlog:safepoint";
     }
-    List<?> churn = List.of("churn", "--nodes=1", "--seconds", 60 * minutes(60), "--interval", Math.min(60, 10 * minutes(60)));
+    List<?> churn =
+        List.of(
+            "churn",
+            "--nodes=1",
+            "--seconds",
+            60 * minutes(60),
+            "--interval",
+            Math.min(60, 10 * minutes(60)));
     return switch (name) {
       case "failover" -> this::failover;
       case "queues" -> this::queues;
@@ -121,8 +128,13 @@ record CommandScenarios(CommandsBenchmark of) {
       of.rondo.sessions(pipeline, rate, rate * (1L + of.warmUp));
       int earlier = of.rondo.servers.logged(pause).size();
       long count = (long) rate * of.seconds;
-      show("pipeline " + pipeline, Rounds.inTurns(of.rounds, both(), side -> side.sessions(pipeline, rate, count)));
-      of.rondo.servers.logged(pause).stream().skip(earlier).mapToLong(match -> Long.parseLong(match.group(1))).max()
+      show(
+          "pipeline " + pipeline,
+          Rounds.inTurns(of.rounds, both(), side -> side.sessions(pipeline, rate, count)));
+      of.rondo.servers.logged(pause).stream()
+          .skip(earlier)
+          .mapToLong(match -> Long.parseLong(match.group(1)))
+          .max()
           .ifPresent(nanos -> of.print("Java's longest pause: %.1f ms.".formatted(nanos / 1e6)));
     }
   }
@@ -168,7 +180,8 @@ record CommandScenarios(CommandsBenchmark of) {
   /** Writes until the log has a size, for at most twenty rounds' time; returns its highest size. */
   private long growLog(String test, File log, long enough) throws Exception {
     long longest = 0;
-    for (long began = System.nanoTime(); longest < enough && secondsSince(began) < 20 * of.seconds; ) {
+    for (long began = System.nanoTime();
+        longest < enough && secondsSince(began) < 20 * of.seconds; ) {
       of.rondo.send(test, 16, Objects.requireNonNullElse(of.requests, 20_000));
       longest = Math.max(longest, Servers.bytesOf(log));
     }
@@ -183,10 +196,15 @@ record CommandScenarios(CommandsBenchmark of) {
     long began = System.nanoTime();
     for (int i = 0; secondsSince(began) < 60 * minutes(5); i = (i + 1) % tests.size()) {
       of.rondo.fill(tests.get(i));
-      of.rondo.sendDespiteErrors(tests.get(i), 16, Objects.requireNonNullElse(of.requests, 500_000));
+      of.rondo.sendDespiteErrors(
+          tests.get(i), 16, Objects.requireNonNullElse(of.requests, 500_000));
     }
-    of.print("%s commands, %s errors, %d suspicions.".formatted(
-        nodes.info("total_commands_processed"), nodes.info("total_error_replies"), nodes.logged("is suspected").size() - earlier));
+    of.print(
+        "%s commands, %s errors, %d suspicions."
+            .formatted(
+                nodes.info("total_commands_processed"),
+                nodes.info("total_error_replies"),
+                nodes.logged("is suspected").size() - earlier));
   }
 
   private void crowded() throws Exception {
@@ -196,7 +214,8 @@ record CommandScenarios(CommandsBenchmark of) {
   }
 
   private void several() throws Exception {
-    String rows = of.testbed.load("several", of.rounds, of.other.servers.port(), of.rondo.servers.port());
+    String rows =
+        of.testbed.load("several", of.rounds, of.other.servers.port(), of.rondo.servers.port());
     of.print(TransactionsBenchmark.table("one client", of.other, of.rondo) + "\n" + rows);
   }
 }

@@ -24,8 +24,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "commands",
     description = {
-      "Single commands at full load, on one node or a cluster and on Redis. CPU time" + " and bytes are means, and include the background work after a round.",
-      "Further tests: script (a rate limiter), session (the hashes of rondo bench)," + " and those of redis-benchmark -t.",
+      "Single commands at full load, on one node or a cluster and on Redis. CPU time"
+          + " and bytes are means, and include the background work after a round.",
+      "Further tests: script (a rate limiter), session (the hashes of rondo bench),"
+          + " and those of redis-benchmark -t.",
       CommandScenarios.HELP
     })
 final class CommandsBenchmark extends Benchmark {
@@ -80,7 +82,10 @@ final class CommandsBenchmark extends Benchmark {
   @Option(names = "--warm-up", converter = OrZero.class, description = "Seconds of the first test.")
   int warmUp;
 
-  @Option(names = "--warm-up-limit", converter = OrZero.class, description = "Waits only so many seconds for the JIT compiler, and leaves its CPU time out.")
+  @Option(
+      names = "--warm-up-limit",
+      converter = OrZero.class,
+      description = "Waits only so many seconds for the JIT compiler, and leaves its CPU time out.")
   Integer limit;
 
   Testbed testbed;
@@ -91,9 +96,14 @@ final class CommandsBenchmark extends Benchmark {
   @Override
   void run(Testbed given) throws Exception {
     testbed = given;
-    require(pipelines.matches("[ ,]*([1-9]\\d{0,3}\\b[ ,]*)*"), "--pipelines needs positive numbers");
-    require(isCluster || (!isSingle && !isDirect && nodes == null && against == null), "--direct, --single, --nodes and --against need --cluster");
-    require(!isTls || (!isCluster && scenarios.isEmpty() && !tests.contains("session")), "--tls excludes --cluster, --scenarios and the test session");
+    require(
+        pipelines.matches("[ ,]*([1-9]\\d{0,3}\\b[ ,]*)*"), "--pipelines needs positive numbers");
+    require(
+        isCluster || (!isSingle && !isDirect && nodes == null && against == null),
+        "--direct, --single, --nodes and --against need --cluster");
+    require(
+        !isTls || (!isCluster && scenarios.isEmpty() && !tests.contains("session")),
+        "--tls excludes --cluster, --scenarios and the test session");
     List<Step> further = listed(scenarios).stream().map(new CommandScenarios(this)::named).toList();
     if (!pipelines.isBlank()) {
       start();
@@ -117,15 +127,20 @@ final class CommandsBenchmark extends Benchmark {
     testbed.jars = against == null ? jars : against;
     other =
         isSingle || nodes != null || against != null
-            ? new Side(isSingle ? "one node" : "the other three nodes", testbed.rondo(isSingle ? 1 : 3))
+            ? new Side(
+                isSingle ? "one node" : "the other three nodes", testbed.rondo(isSingle ? 1 : 3))
             : new Side("Redis", testbed.redis(isCluster ? 2 : 0));
     testbed.jars = jars;
     if (isDirect) {
       // redis-benchmark --cluster of Redis 8 would change the slot of each key, and find none.
       try (Routes slots = rondo.servers.withClusterClients().routes(1)) {
-        tag = IntStream.range(0, 1000).mapToObj(i -> "{" + i + "}")
-                .filter(key -> slots.serverFor(0, key.getBytes(UTF_8)).port() == rondo.servers.port())
-                .findFirst().orElseThrow();
+        tag =
+            IntStream.range(0, 1000)
+                .mapToObj(i -> "{" + i + "}")
+                .filter(
+                    key -> slots.serverFor(0, key.getBytes(UTF_8)).port() == rondo.servers.port())
+                .findFirst()
+                .orElseThrow();
       }
     }
   }
@@ -134,17 +149,23 @@ final class CommandsBenchmark extends Benchmark {
     Path files = testbed.newDirectory().resolve("tls");
     testbed.run(Testbed.ROOT.resolve("scripts/certificates"), files, "server");
     Path ca = files.resolve("ca.crt");
-    List<?> tls = List.of(
+    List<?> tls =
+        List.of(
             List.of("--tls-cert-file", files.resolve("server.crt"), "--tls-auth-clients", "no"),
             List.of("--tls-key-file", files.resolve("server.key"), "--tls-ca-cert-file", ca));
     int first = testbed.ports(2);
     List<?> client = List.of("--tls", "--cacert", ca, "-p");
     other = new Side("Redis", testbed.redis(0, tls, "--tls-port", first), client, first);
-    rondo = new Side("Rondo", testbed.node("Rondo", tls, "--tls-port", first + 1), client, first + 1);
+    rondo =
+        new Side("Rondo", testbed.node("Rondo", tls, "--tls-port", first + 1), client, first + 1);
   }
 
   private void compare() throws Exception {
-    Table table = new Table("test | pipeline", other + "/s", "Rondo/s | ratio | CPU time, µs | p50, ms | p99, ms | p99.9, ms | bytes to disk");
+    Table table =
+        new Table(
+            "test | pipeline",
+            other + "/s",
+            "Rondo/s | ratio | CPU time, µs | p50, ms | p99, ms | p99.9, ms | bytes to disk");
     for (String test : listed(tests)) {
       for (int pipeline : listed(pipelines).stream().map(Integer::valueOf).toList()) {
         // Small writes need longer until Rondo has written its table several times.
@@ -165,16 +186,21 @@ final class CommandsBenchmark extends Benchmark {
       }
     }
     print(table);
-    print("Resident memory at the end is " + ofBoth(0, side -> side.servers.proc("status", "VmRSS") / 1024.0) + " MB.");
+    print(
+        "Resident memory at the end is "
+            + ofBoth(0, side -> side.servers.proc("status", "VmRSS") / 1024.0)
+            + " MB.");
   }
 
-  Rounds<Side, Result> measure(List<Side> sides, String test, int pipeline, int length) throws Exception {
+  Rounds<Side, Result> measure(List<Side> sides, String test, int pipeline, int length)
+      throws Exception {
     Map<Side, Long> counts = new HashMap<>();
     for (Side side : sides) {
       long timed = Math.round(length * side.prepare(test, pipeline));
       counts.put(side, requests == null ? timed : requests * (pipeline == 1 ? 1L : 4));
     }
-    return Rounds.inTurns(rounds, sides, side -> side.send(test, pipeline, counts.get(side)).until(side.settle()));
+    return Rounds.inTurns(
+        rounds, sides, side -> side.send(test, pipeline, counts.get(side)).until(side.settle()));
   }
 
   double cpu(Result result) {
@@ -182,7 +208,9 @@ final class CommandsBenchmark extends Benchmark {
   }
 
   private String ofBoth(int decimals, ToDoubleFunction<Side> figure) {
-    return Sample.number(figure.applyAsDouble(other), decimals) + " / " + Sample.number(figure.applyAsDouble(rondo), decimals);
+    return Sample.number(figure.applyAsDouble(other), decimals)
+        + " / "
+        + Sample.number(figure.applyAsDouble(rondo), decimals);
   }
 
   private String commandOf(String test) {
@@ -198,7 +226,8 @@ final class CommandsBenchmark extends Benchmark {
       case "hset" -> "HSET hash" + id + " count __rand_int__";
       case "hgetall" -> "HGETALL hash" + id;
       case "incr" -> "INCR count" + id;
-      case "script" -> "EVAL redis.call('INCR',KEYS[1]);redis.call('EXPIRE',KEYS[1],86400) 1 count" + id;
+      case "script" ->
+          "EVAL redis.call('INCR',KEYS[1]);redis.call('EXPIRE',KEYS[1],86400) 1 count" + id;
       default -> "-d " + bytes + " -t " + test;
     };
   }
@@ -215,17 +244,31 @@ final class CommandsBenchmark extends Benchmark {
 
     Side(String name, Servers all, Object... options) throws IOException {
       servers = all.through(name, all.entries().subList(0, 1));
-      tool = new RedisBenchmark(testbed, servers, List.of("-p", all.port(), "-c", clients, List.of(options)));
+      tool =
+          new RedisBenchmark(
+              testbed, servers, List.of("-p", all.port(), "-c", clients, List.of(options)));
       warmUpLeft = all.info("rondo_version").isEmpty() ? 0 : warmUp;
     }
 
     Result send(String test, int pipeline, long count) throws Exception {
-      return test.equals("session") ? sessions(pipeline, 0, count) : tool.run(count, pipeline, keys, commandOf(test));
+      return test.equals("session")
+          ? sessions(pipeline, 0, count)
+          : tool.run(count, pipeline, keys, commandOf(test));
     }
 
     Result sessions(int pipeline, int rate, long count) throws IOException {
       Duration day = Duration.ofDays(1);
-      var load = new Bench.Load(clients, clients, pipeline, rate, Duration.ZERO, day, count, day, BackgroundLoad.TIMEOUT);
+      var load =
+          new Bench.Load(
+              clients,
+              clients,
+              pipeline,
+              rate,
+              Duration.ZERO,
+              day,
+              count,
+              day,
+              BackgroundLoad.TIMEOUT);
       Result result = servers.measure(hashes(), load);
       if (!result.report().errors().isEmpty()) {
         throw new IOException("requests have failed: " + result);
@@ -234,7 +277,8 @@ final class CommandsBenchmark extends Benchmark {
     }
 
     private Workload hashes() {
-      return new SessionWorkload(Workload.Mix.HASHES, "session:", keys, bytes, false, 1800, new SplittableRandom());
+      return new SessionWorkload(
+          Workload.Mix.HASHES, "session:", keys, bytes, false, 1800, new SplittableRandom());
     }
 
     /** Writes the keys that a test needs, in place of others. */
@@ -248,7 +292,15 @@ final class CommandsBenchmark extends Benchmark {
       switch (kind) {
         case "get" -> servers.fill(strings("key" + tag + ":", keys, bytes, false));
         case "session" -> servers.fill(hashes());
-        default -> testbed.pipe(servers, 0, "fill", "hash" + tag, keys, bytes, listed("HSET data RANDOM user ada count 000000000000"));
+        default ->
+            testbed.pipe(
+                servers,
+                0,
+                "fill",
+                "hash" + tag,
+                keys,
+                bytes,
+                listed("HSET data RANDOM user ada count 000000000000"));
       }
     }
 
@@ -262,11 +314,16 @@ final class CommandsBenchmark extends Benchmark {
       }
       warmUpLeft = 0;
       long began = System.nanoTime();
-      for (int pass = 0, quiet = 0; pass < MAX_PASSES && quiet < 2 && (limit == null || secondsSince(began) < limit); pass++) {
+      for (int pass = 0, quiet = 0;
+          pass < MAX_PASSES && quiet < 2 && (limit == null || secondsSince(began) < limit);
+          pass++) {
         CpuTime before = servers.cpu();
         sendDespiteErrors(test, pipeline, limit == null ? 4L * count : count);
         CpuTime after = servers.cpu();
-        quiet = 40 * after.compilerMicrosSince(before) > after.micros() - before.micros() ? 0 : quiet + 1;
+        quiet =
+            40 * after.compilerMicrosSince(before) > after.micros() - before.micros()
+                ? 0
+                : quiet + 1;
       }
       return send(test, pipeline, count).until(settle()).throughput();
     }
@@ -286,8 +343,10 @@ final class CommandsBenchmark extends Benchmark {
         CpuTime before = now;
         TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         now = servers.cpu();
-        double busyMillis = (now.micros() - before.micros() - now.compilerMicrosSince(before)) / 1000;
-        if (busyMillis < 0.2 * POLL_MILLIS * servers.processes().size() && !servers.info("aof_rewrite_in_progress").equals("1")) {
+        double busyMillis =
+            (now.micros() - before.micros() - now.compilerMicrosSince(before)) / 1000;
+        if (busyMillis < 0.2 * POLL_MILLIS * servers.processes().size()
+            && !servers.info("aof_rewrite_in_progress").equals("1")) {
           break;
         }
       }

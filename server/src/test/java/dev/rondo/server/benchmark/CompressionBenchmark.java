@@ -27,24 +27,16 @@ final class CompressionBenchmark extends Benchmark {
     FLUSH
   }
 
-  @Option(
-      names = "--rate",
-      description = "Requests per second at which the CPU time is compared.")
+  @Option(names = "--rate", description = "Requests per second at which the CPU time is compared.")
   int rate = 10_000;
 
-  @Option(
-      names = "--rounds",
-      description = "Measurements of each side.")
+  @Option(names = "--rounds", description = "Measurements of each side.")
   int rounds = 7;
 
-  @Option(
-      names = "--seconds",
-      description = "The duration of a measurement.")
+  @Option(names = "--seconds", description = "The duration of a measurement.")
   int seconds = 8;
 
-  @Option(
-      names = "--warm-up",
-      description = "Seconds of load on each side before the first one.")
+  @Option(names = "--warm-up", description = "Seconds of load on each side before the first one.")
   int warmUp = 30;
 
   @Option(
@@ -219,7 +211,9 @@ final class CompressionBenchmark extends Benchmark {
   /** Returns the throughput of pipelined GETs of random sessions. */
   private double read(Servers node, int sessions, int requests) throws Exception {
     String get = "GET " + Servers.PREFIX + "__rand_int__";
-    return new RedisBenchmark(testbed, node, 50).run(requests / divisor, 16, sessions, get).throughput();
+    return new RedisBenchmark(testbed, node, 50)
+        .run(requests / divisor, 16, sessions, get)
+        .throughput();
   }
 
   private static double peakMegabytes(Servers side) {

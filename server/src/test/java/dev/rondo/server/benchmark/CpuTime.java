@@ -51,7 +51,8 @@ record CpuTime(double micros, Map<String, Double> threadMicros, long writtenByte
   }
 
   double microsSince(CpuTime before, String threadName) {
-    return threadMicros.entrySet().stream().filter(now -> now.getKey().contains(threadName))
+    return threadMicros.entrySet().stream()
+        .filter(now -> now.getKey().contains(threadName))
         .mapToDouble(now -> now.getValue() - before.threadMicros.getOrDefault(now.getKey(), 0.0))
         .sum();
   }

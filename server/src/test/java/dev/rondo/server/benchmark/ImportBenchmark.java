@@ -41,7 +41,11 @@ final class ImportBenchmark extends Benchmark {
         throw new IOException(command + " has failed");
       }
       Testbed.await("all sessions", () -> cluster.call("DBSIZE").number() == sessions);
-      table.row("`rondo " + command.get(0) + "`", Math.round(took), Sample.number(took / piped, 2), peak >> 10);
+      table.row(
+          "`rondo " + command.get(0) + "`",
+          Math.round(took),
+          Sample.number(took / piped, 2),
+          peak >> 10);
     }
     print(table);
   }

@@ -9,7 +9,11 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(name = "large", description = "Reads, a backup and two joins of a node with many more sessions than fit its" + " memory. Needs python3, and a disk of four times the data.")
+@Command(
+    name = "large",
+    description =
+        "Reads, a backup and two joins of a node with many more sessions than fit its"
+            + " memory. Needs python3, and a disk of four times the data.")
 final class LargeBenchmark extends Benchmark {
   /** A machine with as much memory as its node has little left for the page cache. */
   private static final String EVICT =
@@ -43,24 +47,40 @@ final class LargeBenchmark extends Benchmark {
     int hot = 1 + sessions / 40;
     reader.run(hot, 1, sessions, GET);
     long before = readBytes();
-    row("a GET of a random session: CPU time, µs", reader.run(2L * hot, 1, sessions, GET).cpuWithoutCompiler(), 0);
+    row(
+        "a GET of a random session: CPU time, µs",
+        reader.run(2L * hot, 1, sessions, GET).cpuWithoutCompiler(),
+        0);
     row("its bytes from the disk", (readBytes() - before) / 2.0 / hot, 0);
     reader.run(9L * hot, 16, hot, GET);
     String cursor = "0";
     do {
-      cursor = node.call("SCAN", cursor, "MATCH", "none", "COUNT", "10000").items().get(0).toString();
+      cursor =
+          node.call("SCAN", cursor, "MATCH", "none", "COUNT", "10000").items().get(0).toString();
     } while (!cursor.equals("0"));
-    row("a full backup, s", seconds(() -> testbed.run(Testbed.RONDO, "backup", "--port", node.port())), 0);
+    row(
+        "a full backup, s",
+        seconds(() -> testbed.run(Testbed.RONDO, "backup", "--port", node.port())),
+        0);
     before = readBytes();
     reader.run(3L * hot, 16, hot, GET);
-    row("bytes from the disk for a hot session, after a SCAN and the backup", 1.0 * (readBytes() - before) / hot, 0);
+    row(
+        "bytes from the disk for a hot session, after a SCAN and the backup",
+        1.0 * (readBytes() - before) / hot,
+        0);
 
     joinAtFullSpeed(testbed);
     BackgroundLoad clients = new BackgroundLoad(node.routes(Servers.CLIENTS), data, 1000, 60);
-    row("a third node joins at the default bandwidth, under load, s", seconds(() -> join(testbed, 3)), 0);
+    row(
+        "a third node joins at the default bandwidth, under load, s",
+        seconds(() -> join(testbed, 3)),
+        0);
     BenchReport report = clients.finish();
     IntervalStats total = report.total();
-    table.row("the requests meanwhile", "%,d, of which %d failed; the longest %.0f ms; %s".formatted(total.requests(), total.errors(), total.maxMillis(), report.writes()));
+    table.row(
+        "the requests meanwhile",
+        "%,d, of which %d failed; the longest %.0f ms; %s"
+            .formatted(total.requests(), total.errors(), total.maxMillis(), report.writes()));
     print(table);
   }
 
@@ -74,12 +94,17 @@ final class LargeBenchmark extends Benchmark {
     row("its MB per second", sent / 1e6 / secondsSince(began), 0);
     row("CPU time of the sender, s", (node.cpu().micros() - micros) / 1e6, 0);
     row("CPU time of the new node, s", second.cpu().micros() / 1e6, 0);
-    row("bytes that the sender reads, relative to those that it sends", (readBytes() - before) / sent, 2);
+    row(
+        "bytes that the sender reads, relative to those that it sends",
+        (readBytes() - before) / sent,
+        2);
   }
 
   private Servers join(Testbed testbed, int size, Object... options) throws Exception {
     Servers joined = testbed.node("node " + size, "--seeds", node.entries(), List.of(options));
-    Testbed.await("the join", () -> {
+    Testbed.await(
+        "the join",
+        () -> {
           Map<String, RedisValue> plan = node.call("CLUSTER", "PLAN").fields();
           return plan.get("kind").toString().equals("none") && plan.get("nodes").number() == size;
         });

@@ -15,24 +15,16 @@ import picocli.CommandLine.Option;
  * number of ports. It answers with all operations, those per second, and errors.
  */
 abstract class LibraryBenchmark extends Benchmark {
-  @Option(
-      names = "--nodes",
-      description = "Rondo's nodes. With several, Redis has two replicas.")
+  @Option(names = "--nodes", description = "Rondo's nodes. With several, Redis has two replicas.")
   int nodes = 3;
 
-  @Option(
-      names = "--rounds",
-      description = "Measurements of each side.")
+  @Option(names = "--rounds", description = "Measurements of each side.")
   int rounds = 3;
 
-  @Option(
-      names = "--seconds",
-      description = "The duration of a measurement.")
+  @Option(names = "--seconds", description = "The duration of a measurement.")
   int seconds = 4;
 
-  @Option(
-      names = "--warm-up",
-      description = "Seconds of load on Rondo before the first one.")
+  @Option(names = "--warm-up", description = "Seconds of load on Rondo before the first one.")
   int warmUp = 90;
 
   record Variant(String title, String arguments) {}
@@ -49,7 +41,9 @@ abstract class LibraryBenchmark extends Benchmark {
     Servers redis = testbed.redis(nodes == 1 ? 0 : 2);
     Servers rondo = testbed.rondo(nodes);
     Table table =
-        new Table("per second | Redis | Rondo | relative to Redis | CPU time without the JIT" + " compiler, relative to Redis | errors, Redis / Rondo");
+        new Table(
+            "per second | Redis | Rondo | relative to Redis | CPU time without the JIT"
+                + " compiler, relative to Redis | errors, Redis / Rondo");
     for (Variant variant : variants()) {
       progress(
           "warming up: "

@@ -15,29 +15,19 @@ import picocli.CommandLine.Option;
 final class MixBenchmark extends Benchmark {
   private static final int MAX_RATE = 1_000_000;
 
-  @Option(
-      names = "--sessions",
-      description = "Sessions of 2,000 bytes.")
+  @Option(names = "--sessions", description = "Sessions of 2,000 bytes.")
   int sessions = 600_000;
 
-  @Option(
-      names = "--rate",
-      description = "Requests per second at which the CPU time is compared.")
+  @Option(names = "--rate", description = "Requests per second at which the CPU time is compared.")
   int rate = 10_000;
 
-  @Option(
-      names = "--rounds",
-      description = "Measurements of each kind of client.")
+  @Option(names = "--rounds", description = "Measurements of each kind of client.")
   int rounds = 5;
 
-  @Option(
-      names = "--seconds",
-      description = "The duration of a measurement.")
+  @Option(names = "--seconds", description = "The duration of a measurement.")
   int seconds = 10;
 
-  @Option(
-      names = "--warm-up",
-      description = "Seconds of load on Rondo before the first one.")
+  @Option(names = "--warm-up", description = "Seconds of load on Rondo before the first one.")
   int warmUp = 120;
 
   @Option(
@@ -58,7 +48,9 @@ final class MixBenchmark extends Benchmark {
     Rounds<Servers, Result> runs =
         Rounds.inTurns(rounds, sides, side -> measure(side, rate, seconds));
     Table table =
-        new Table(" | CPU time per request, µs | relative to Redis | p50, ms | p99, ms | failures" + " | highest throughput with a p99 of 10 ms");
+        new Table(
+            " | CPU time per request, µs | relative to Redis | p50, ms | p99, ms | failures"
+                + " | highest throughput with a p99 of 10 ms");
     for (Servers side : sides) {
       table.row(
           side,

@@ -27,27 +27,19 @@ final class PlanBenchmark extends Benchmark {
       description = "Numbers of nodes; the first cluster gives the costs for the others.")
   List<Integer> sizes = List.of(3, 5);
 
-  @Option(
-      names = "--rounds",
-      description = "Measurements of each cluster.")
+  @Option(names = "--rounds", description = "Measurements of each cluster.")
   int rounds = 3;
 
-  @Option(
-      names = "--requests",
-      description = "Requests of a measurement.")
+  @Option(names = "--requests", description = "Requests of a measurement.")
   int requests = 50_000;
 
-  @Option(
-      names = "--clients",
-      description = "Connections to each node.")
+  @Option(names = "--clients", description = "Connections to each node.")
   int clients = 16;
 
   @Option(names = "--bytes", description = "The length of a value.")
   int bytes = 2048;
 
-  @Option(
-      names = "--rate",
-      description = "Requests per second for each node.")
+  @Option(names = "--rate", description = "Requests per second for each node.")
   int rate = 1200;
 
   @Option(
@@ -73,7 +65,9 @@ final class PlanBenchmark extends Benchmark {
   @Override
   void run(Testbed testbed) throws Exception {
     Table table =
-        new Table("nodes | requests per second | CPU time per request, µs | JIT compiler |" + " predicted | error");
+        new Table(
+            "nodes | requests per second | CPU time per request, µs | JIT compiler |"
+                + " predicted | error");
     Output costs = null;
     for (int size : sizes) {
       Servers cluster =

@@ -22,7 +22,8 @@ record RedisBenchmark(Testbed testbed, Servers servers, List<?> options) {
   Result run(long requests, int pipeline, int keys, String command) throws Exception {
     CpuTime before = servers.cpu();
     List<String> words = List.of(command.split(" ", -1));
-    String output = testbed.run("redis-benchmark", options, "-n", requests, "-P", pipeline, "-r", keys, words);
+    String output =
+        testbed.run("redis-benchmark", options, "-n", requests, "-P", pipeline, "-r", keys, words);
     double seconds = requests / find(output, "throughput summary: (\\S+)");
     double p50 = find(output, "max(?:\\s+(\\S+)){3}");
     double p99 = find(output, "max(?:\\s+(\\S+)){5}");

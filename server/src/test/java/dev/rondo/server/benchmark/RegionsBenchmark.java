@@ -42,22 +42,16 @@ final class RegionsBenchmark extends Benchmark {
       description = "The round trip between the regions, in milliseconds.")
   int wanDelay = 70;
 
-  @Option(
-      names = "--writes",
-      description = "Writes during the partition.")
+  @Option(names = "--writes", description = "Writes during the partition.")
   int writes = 100_000;
 
   @Option(names = "--bytes", description = "The size of each of them.")
   int bytes = 200;
 
-  @Option(
-      names = "--rounds",
-      description = "Measurements of each figure.")
+  @Option(names = "--rounds", description = "Measurements of each figure.")
   int rounds = 3;
 
-  @Option(
-      names = "--seconds",
-      description = "The duration of a measurement of latency.")
+  @Option(names = "--seconds", description = "The duration of a measurement of latency.")
   int seconds = 5;
 
   @Option(

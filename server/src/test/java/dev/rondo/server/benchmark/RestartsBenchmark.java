@@ -32,7 +32,8 @@ import picocli.CommandLine.Option;
     })
 final class RestartsBenchmark extends Benchmark {
   private static final String MASTER = "mymaster";
-  private static final String PAUSES = "for i in $(seq $1); do kill -STOP $2; sleep 0.15; kill -CONT $2; sleep 0.05; done";
+  private static final String PAUSES =
+      "for i in $(seq $1); do kill -STOP $2; sleep 0.15; kill -CONT $2; sleep 0.05; done";
 
   enum Part {
     COLD,
@@ -57,9 +58,7 @@ final class RestartsBenchmark extends Benchmark {
   @Option(names = "--plain", description = "Rondo's clients use a load balancer, not Sentinel.")
   boolean isPlain;
 
-  @Option(
-      names = "--sessions",
-      description = "Sessions of 2,000 bytes.")
+  @Option(names = "--sessions", description = "Sessions of 2,000 bytes.")
   int sessions = 100_000;
 
   @Option(names = "--rate", description = "Requests per second.")
@@ -68,15 +67,22 @@ final class RestartsBenchmark extends Benchmark {
   @Option(names = "--rolling-rate", description = "Another rate for the rolling restart.")
   Integer rollingRate;
 
-  @Option(names = "--warm-up", converter = OrZero.class, description = "Seconds of load on Rondo before its first part.")
+  @Option(
+      names = "--warm-up",
+      converter = OrZero.class,
+      description = "Seconds of load on Rondo before its first part.")
   int warmUp = 60;
 
   @Option(
-      names = "--calm", converter = OrZero.class,
+      names = "--calm",
+      converter = OrZero.class,
       description = "Seconds that are measured before an event, and after the recovery.")
   int calm = 10;
 
-  @Option(names = "--down", converter = OrZero.class, description = "Seconds for which a server is down or paused.")
+  @Option(
+      names = "--down",
+      converter = OrZero.class,
+      description = "Seconds for which a server is down or paused.")
   int down = 20;
 
   @Option(
@@ -107,7 +113,8 @@ final class RestartsBenchmark extends Benchmark {
     Servers cluster = testbed.cluster(3, List.of("--sentinel-port", sentinels.get(0).port()));
     Testbed.await("a master", () -> masterOf(cluster, sentinels) >= 0);
     cluster.fill(workload(Workload.Mix.STRINGS, sessions));
-    Callable<Routes> routes = () -> isPlain ? new LoadBalancer(cluster.entries()) : follow(sentinels);
+    Callable<Routes> routes =
+        () -> isPlain ? new LoadBalancer(cluster.entries()) : follow(sentinels);
     measure(Part.COLD, "Rondo: a new cluster", routes, load -> TimeUnit.SECONDS.sleep(warmUp));
     measure(Part.STEADY, "Rondo: no event", routes, load -> TimeUnit.SECONDS.sleep(calm));
     int paused = (masterOf(cluster, sentinels) + 1) % 3;
@@ -193,7 +200,8 @@ final class RestartsBenchmark extends Benchmark {
   }
 
   /** The cold part always runs, because it is the warm-up. */
-  private void measure(Part part, String title, Callable<Routes> clients, Event event) throws Exception {
+  private void measure(Part part, String title, Callable<Routes> clients, Event event)
+      throws Exception {
     if (!parts.contains(part) && part != Part.COLD) {
       return;
     }
@@ -201,7 +209,8 @@ final class RestartsBenchmark extends Benchmark {
     int perSecond = part == Part.ROLLING && rollingRate != null ? rollingRate : rate;
     int margin = part == Part.COLD || part == Part.PAUSED ? 1 : calm;
     try (Routes routes = clients.call()) {
-      BackgroundLoad load = new BackgroundLoad(routes, workload(Workload.Mix.STRINGS, sessions), perSecond, 1);
+      BackgroundLoad load =
+          new BackgroundLoad(routes, workload(Workload.Mix.STRINGS, sessions), perSecond, 1);
       load.bench.beginPhase("before");
       TimeUnit.SECONDS.sleep(margin);
       event.happen(load.bench);
@@ -229,7 +238,9 @@ final class RestartsBenchmark extends Benchmark {
   }
 
   private static Table table() {
-    return new Table(" | requests per second | duration | later than 10 ms | p99 | longest | errors" + " | missing sessions | lost writes");
+    return new Table(
+        " | requests per second | duration | later than 10 ms | p99 | longest | errors"
+            + " | missing sessions | lost writes");
   }
 
   private static void add(Table table, Object name, IntervalStats stats, Object lost) {

@@ -117,7 +117,8 @@ record Servers(
   /** Fails if the page has an error status. */
   static String adminPage(ServerAddress node, String path) throws IOException {
     RedisValue port = call(node, "CONFIG", "GET", "admin-port").items().get(1);
-    URLConnection page = URI.create("http://127.0.0.1:" + port + path).toURL().openConnection(Proxy.NO_PROXY);
+    URLConnection page =
+        URI.create("http://127.0.0.1:" + port + path).toURL().openConnection(Proxy.NO_PROXY);
     page.setReadTimeout(node.timeoutMillis());
     try (InputStream in = page.getInputStream()) {
       return new String(in.readAllBytes(), UTF_8);
@@ -141,7 +142,8 @@ record Servers(
 
   private static long numberIn(Path file, String label) {
     try {
-      Matcher number = Pattern.compile("(?m)^" + label + "\\s*(\\d+)").matcher(Files.readString(file));
+      Matcher number =
+          Pattern.compile("(?m)^" + label + "\\s*(\\d+)").matcher(Files.readString(file));
       return number.find() ? Long.parseLong(number.group(1)) : 0;
     } catch (IOException processHasEnded) {
       return 0;

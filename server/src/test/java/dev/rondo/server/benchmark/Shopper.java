@@ -16,8 +16,9 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * A client that checks what {@code rondo bench} cannot: logouts, expiry and cross-slot transactions.
- * It retries no write, and allows a failed one to take effect at any later time, or never.
+ * A client that checks what {@code rondo bench} cannot: logouts, expiry and cross-slot
+ * transactions. It retries no write, and allows a failed one to take effect at any later time, or
+ * never.
  */
 final class Shopper {
   private static final int ITEMS = 100;
@@ -54,7 +55,8 @@ final class Shopper {
   int run(double perSecond, int lifeSeconds) throws Exception {
     long began = System.nanoTime();
     for (int visit = 0; !isStopped; visit++) {
-      TimeUnit.NANOSECONDS.sleep(began + (long) ((visit + random.nextDouble()) * 1e9 / perSecond) - System.nanoTime());
+      TimeUnit.NANOSECONDS.sleep(
+          began + (long) ((visit + random.nextDouble()) * 1e9 / perSecond) - System.nanoTime());
       int old = visit - (int) (perSecond * lifeSeconds);
       try {
         logIn(visit, visit % 2 == 0 ? lifeSeconds : DAY_SECONDS);
@@ -80,7 +82,8 @@ final class Shopper {
     sessions.add(Session.IN_DOUBT);
     long liveUntil = System.currentTimeMillis() + 1000L * ttl - SLACK_MILLIS;
     call("SET %s %s EX %d".formatted(key("session", session), "x".repeat(2000), ttl));
-    sessions.set(session, new Session(liveUntil, System.currentTimeMillis() + 1000L * ttl + SLACK_MILLIS));
+    sessions.set(
+        session, new Session(liveUntil, System.currentTimeMillis() + 1000L * ttl + SLACK_MILLIS));
   }
 
   private void logOut(int session) throws IOException {
@@ -96,13 +99,16 @@ final class Shopper {
     long sent = System.currentTimeMillis();
     boolean exists = call("GET " + key("session", session)) instanceof RedisValue.Text;
     if (exists ? sent >= expected.goneFrom : System.currentTimeMillis() < expected.liveUntil) {
-      violations.accept("%s is %s at %s: %s".formatted(key("session", session), exists ? "back" : "lost", node, expected));
+      violations.accept(
+          "%s is %s at %s: %s"
+              .formatted(key("session", session), exists ? "back" : "lost", node, expected));
     }
   }
 
   private void order(int item) throws IOException {
     mostOrders[item]++;
-    RedisValue counts = call("MULTI", "INCR " + key("item", item), "INCR " + key("total", 0), "EXEC");
+    RedisValue counts =
+        call("MULTI", "INCR " + key("item", item), "INCR " + key("total", 0), "EXEC");
     long count = counts.items().get(0).number();
     leastOrders[item]++;
     checkOrders(item, count);
@@ -110,7 +116,9 @@ final class Shopper {
 
   private void checkOrders(int item, long count) {
     if (count < leastOrders[item] || count > mostOrders[item]) {
-      violations.accept("%s is %d, not %d to %d".formatted(key("item", item), count, leastOrders[item], mostOrders[item]));
+      violations.accept(
+          "%s is %d, not %d to %d"
+              .formatted(key("item", item), count, leastOrders[item], mostOrders[item]));
       mostOrders[item] = Math.max(count, mostOrders[item]);
     }
     leastOrders[item] = count;
@@ -125,7 +133,8 @@ final class Shopper {
     long[] counts = call(read.toString()).items().stream().mapToLong(Shopper::count).toArray();
     IntStream.range(0, ITEMS).forEach(item -> checkOrders(item, counts[1 + item]));
     if (counts[0] != Arrays.stream(leastOrders).sum()) {
-      violations.accept(key("total", 0) + " is not the sum of its items: " + Arrays.toString(counts));
+      violations.accept(
+          key("total", 0) + " is not the sum of its items: " + Arrays.toString(counts));
     }
     return true;
   }
@@ -157,8 +166,8 @@ final class Shopper {
     } catch (IOException e) {
       node = null;
       if (!(e instanceof ServerErrorException)) {
- routes.failed(id, next);
-}
+        routes.failed(id, next);
+      }
       throw e;
     }
   }

@@ -26,7 +26,10 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "soak",
-    description = "Three nodes with more sessions than fit their memory serve a checked load" + " during backups, restarts, crashes and a join. Fails if anything acknowledged" + " is lost.")
+    description =
+        "Three nodes with more sessions than fit their memory serve a checked load"
+            + " during backups, restarts, crashes and a join. Fails if anything acknowledged"
+            + " is lost.")
 final class SoakBenchmark extends Benchmark {
   private static final int NODES = 3;
   private static final int SHOPPERS = 8;
@@ -64,7 +67,9 @@ final class SoakBenchmark extends Benchmark {
     testbed.runLimit = Duration.ofMinutes(15);
     attempt("the run", this::soak);
     for (int node = 1; Files.exists(cluster.directory().resolve(node + "/log")); node++) {
-      Files.write(out.resolve(node + ".log"), Files.readAllBytes(cluster.directory().resolve(node + "/log")));
+      Files.write(
+          out.resolve(node + ".log"),
+          Files.readAllBytes(cluster.directory().resolve(node + "/log")));
     }
     progress("the logs are in " + out);
     if (violations.get() > 0) {
@@ -79,7 +84,9 @@ final class SoakBenchmark extends Benchmark {
     cluster.fill(web);
     cluster.fill(checked);
     double ratio = (double) sessions * BYTES / cluster.metric("rondo_store_cache_bytes");
-    print("%,d sessions are %.1f times what the three nodes together have in memory.".formatted(sessions, ratio));
+    print(
+        "%,d sessions are %.1f times what the three nodes together have in memory."
+            .formatted(sessions, ratio));
     require(ratio >= overfill, "there are too few --sessions for --overfill");
 
     int interval = Math.max(5, minutes * 4 / 3);
@@ -88,9 +95,14 @@ final class SoakBenchmark extends Benchmark {
       began = System.nanoTime();
       BackgroundLoad pages = new BackgroundLoad(routes, web, rate, interval);
       BackgroundLoad commands = new BackgroundLoad(routes, checked, 5 * rate, interval);
-      List<Shopper> shoppers = IntStream.range(0, SHOPPERS).mapToObj(i -> new Shopper(i, routes, this::violation)).toList();
+      List<Shopper> shoppers =
+          IntStream.range(0, SHOPPERS)
+              .mapToObj(i -> new Shopper(i, routes, this::violation))
+              .toList();
       List<Future<Integer>> running =
-          shoppers.stream().map(each -> inBackground(() -> each.run(rate / 6.0 / SHOPPERS, interval))).toList();
+          shoppers.stream()
+              .map(each -> inBackground(() -> each.run(rate / 6.0 / SHOPPERS, interval)))
+              .toList();
       watch(inBackground(this::disturb), pages, commands, shoppers);
 
       IntervalStats total = finish("Pages", pages);
@@ -101,7 +113,9 @@ final class SoakBenchmark extends Benchmark {
         visits += shopper.get();
       }
       long views = Shopper.count(cluster.call("GET", Servers.PREFIX + "views"));
-      print("Visits with a login and a transaction: %,d. Page counter: %,d.".formatted(visits, views));
+      print(
+          "Visits with a login and a transaction: %,d. Page counter: %,d."
+              .formatted(visits, views));
       if (views < total.requests() - total.errors() || views > total.requests()) {
         violation("the page counter is wrong");
       }
@@ -115,7 +129,10 @@ final class SoakBenchmark extends Benchmark {
 
   /** The first fifth and the last quarter have no restart, and show whether the nodes level off. */
   private Void disturb() throws InterruptedException {
-    Step backup = () -> testbed.run(Testbed.RONDO, "backup", "--port", cluster.port(), "--all-nodes", "--keep=2");
+    Step backup =
+        () ->
+            testbed.run(
+                Testbed.RONDO, "backup", "--port", cluster.port(), "--all-nodes", "--keep=2");
     at(12, "backup", backup);
     at(22, "restart of node 1", () -> restart(1, false));
     at(31, "kill -9 of node 2", () -> restart(2, true));
@@ -129,7 +146,8 @@ final class SoakBenchmark extends Benchmark {
   }
 
   private void at(int percent, String name, Step step) throws InterruptedException {
-    TimeUnit.NANOSECONDS.sleep(began + TimeUnit.MINUTES.toNanos(minutes) / 100 * percent - System.nanoTime());
+    TimeUnit.NANOSECONDS.sleep(
+        began + TimeUnit.MINUTES.toNanos(minutes) / 100 * percent - System.nanoTime());
     newEvents.add(name);
     long start = System.nanoTime();
     attempt(name, step);
@@ -147,8 +165,14 @@ final class SoakBenchmark extends Benchmark {
     testbed.control(cluster, "await");
   }
 
-  private void watch(Future<?> events, BackgroundLoad pages, BackgroundLoad commands, List<Shopper> shoppers) throws Exception {
-    Table table = new Table("minute | event | page: p50 / p99 / longest, ms | session command: p99, ms |" + " errors | failed checks | resident MB | disk MB | open files | node 3:" + " tombstones / cache hits");
+  private void watch(
+      Future<?> events, BackgroundLoad pages, BackgroundLoad commands, List<Shopper> shoppers)
+      throws Exception {
+    Table table =
+        new Table(
+            "minute | event | page: p50 / p99 / longest, ms | session command: p99, ms |"
+                + " errors | failed checks | resident MB | disk MB | open files | node 3:"
+                + " tombstones / cache hits");
     progress("\n" + table);
     while (!events.isDone() || secondsSince(began) < 60 * minutes) {
       IntervalStats page = pages.nextInterval();
@@ -163,10 +187,13 @@ final class SoakBenchmark extends Benchmark {
           String.join(", ", names),
           "%.1f / %.0f / %.0f".formatted(page.p50Millis(), page.p99Millis(), page.maxMillis()),
           Math.round(command.p99Millis()),
-          page.errors() + command.errors() + shoppers.stream().mapToLong(each -> each.errors.getAndSet(0)).sum(),
+          page.errors()
+              + command.errors()
+              + shoppers.stream().mapToLong(each -> each.errors.getAndSet(0)).sum(),
           violations,
           ofEachNode(i -> Servers.proc(cluster.pid(i), "status", "VmRSS") >> 10),
-          ofEachNode(i -> Servers.bytesOf(new File(cluster.directory() + "/" + (i + 1), "data")) >> 20),
+          ofEachNode(
+              i -> Servers.bytesOf(new File(cluster.directory() + "/" + (i + 1), "data")) >> 20),
           ofEachNode(this::openFiles),
           storeOf(cluster.through("node 3", cluster.entries().subList(2, 3))));
       System.err.println(table.lastRow());
@@ -176,7 +203,8 @@ final class SoakBenchmark extends Benchmark {
   }
 
   private static String ofEachNode(IntFunction<Object> figure) {
-    return String.join(" / ", Testbed.words(IntStream.rangeClosed(0, NODES).mapToObj(figure).toList()));
+    return String.join(
+        " / ", Testbed.words(IntStream.rangeClosed(0, NODES).mapToObj(figure).toList()));
   }
 
   private int openFiles(int index) {
@@ -186,7 +214,9 @@ final class SoakBenchmark extends Benchmark {
 
   private static String storeOf(Servers node) {
     try {
-      return "%,.0f / %.2f".formatted(node.metric("rondo_store_tombstones"), node.metric("rondo_store_cache_hit_ratio"));
+      return "%,.0f / %.2f"
+          .formatted(
+              node.metric("rondo_store_tombstones"), node.metric("rondo_store_cache_hit_ratio"));
     } catch (IOException e) {
       return e.getMessage();
     }
@@ -197,8 +227,12 @@ final class SoakBenchmark extends Benchmark {
     IntervalStats total = report.total();
     BenchReport.Writes writes = report.writes();
     report.errors().forEach((message, count) -> progress(count + " x " + message));
-    print("%s: %,d, of which %,d failed%s.".formatted(name, total.requests(), total.errors(), writes == null ? "" : "; " + writes));
-    if (total.missing() > 0 || (writes != null && writes.lost() + writes.unverifiedSessions() > 0)) {
+    print(
+        "%s: %,d, of which %,d failed%s."
+            .formatted(
+                name, total.requests(), total.errors(), writes == null ? "" : "; " + writes));
+    if (total.missing() > 0
+        || (writes != null && writes.lost() + writes.unverifiedSessions() > 0)) {
       violation(name + " found sessions that are missing, stale or unreadable");
     }
     return total;
@@ -212,7 +246,8 @@ final class SoakBenchmark extends Benchmark {
       }
       node.flush();
       for (int session = from; session < to; session++) {
-        if (!(node.read().orThrow() instanceof RedisValue.Text text && text.bytes().length == BYTES)) {
+        if (!(node.read().orThrow() instanceof RedisValue.Text text
+            && text.bytes().length == BYTES)) {
           violation("session " + session + " is lost");
         }
       }

@@ -280,7 +280,9 @@ final class Testbed implements AutoCloseable {
 
   /** Runs a workload of scripts/load, and returns its output. */
   String load(Object... arguments) throws Exception {
-    return run(JAVA, "-XX:+UseSerialGC", "-cp", CLASS_PATH, Load.class.getName(), List.of(arguments)).strip();
+    return run(
+            JAVA, "-XX:+UseSerialGC", "-cp", CLASS_PATH, Load.class.getName(), List.of(arguments))
+        .strip();
   }
 
   /** Sends the requests that a workload of scripts/load prints; returns redis-cli's summary. */
@@ -351,7 +353,8 @@ final class Testbed implements AutoCloseable {
   /** Kills servers, and moves their logs and data to a directory that outlasts the benchmark. */
   static Path keep(Servers servers) throws IOException {
     killAll(servers.directory());
-    return Files.move(servers.directory(), Files.createTempDirectory("rondo-kept").resolve("nodes"));
+    return Files.move(
+        servers.directory(), Files.createTempDirectory("rondo-kept").resolve("nodes"));
   }
 
   private static void killAll(Path servers) throws IOException {

@@ -51,7 +51,8 @@ final class TransactionsBenchmark extends Benchmark {
             case QUEUE -> table("ten workers take", "RPOP", "RPOPLPUSH");
             case RENAME -> table("sent to", "SET", "RENAME");
           };
-      List<Integer> ports = sides.stream().flatMap(side -> side.entries().stream()).map(ServerAddress::port).toList();
+      List<Integer> ports =
+          sides.stream().flatMap(side -> side.entries().stream()).map(ServerAddress::port).toList();
       print(table + "\n" + testbed.load(Json.name(part), rounds, ports));
       for (Servers side : sides) {
         Testbed.discard(side);

@@ -35,9 +35,7 @@ final class WebBenchmark extends Benchmark {
       description = "Sessions; the large sets have ten times as many members.")
   int sessions = 20_000;
 
-  @Option(
-      names = "--rounds",
-      description = "Measurements of each side.")
+  @Option(names = "--rounds", description = "Measurements of each side.")
   int rounds = 3;
 
   @Option(
@@ -45,9 +43,7 @@ final class WebBenchmark extends Benchmark {
       description = "A round at the fixed rate. One at the highest throughput takes half as long.")
   int seconds = 3;
 
-  @Option(
-      names = "--warm-up",
-      description = "Seconds of load on Rondo before the first round.")
+  @Option(names = "--warm-up", description = "Seconds of load on Rondo before the first round.")
   int warmUp = 180;
 
   @Parameters(paramLabel = "WORKLOAD[/CONNECTIONS][@RATE]", description = "The rows of the tables.")
@@ -147,7 +143,9 @@ final class WebBenchmark extends Benchmark {
 
   private void printCosts(List<Pair> pairs, Rounds<Side, Result> runs) {
     Table table =
-        new Table("workload | requests per second | CPU time per request, µs | relative to Redis" + " | the same with the JIT compiler | p50, ms | p99, ms | failures");
+        new Table(
+            "workload | requests per second | CPU time per request, µs | relative to Redis"
+                + " | the same with the JIT compiler | p50, ms | p99, ms | failures");
     for (Pair pair : pairs) {
       table.row(
           pair.rondo.test.name,

@@ -36,9 +36,9 @@ final class RowEvictor {
   private final Watermark watermark;
   private final ReentrantLock lock = new ReentrantLock(true);
   private final UnusedRows unused;
-  
-/** Guarded by the lock, through {@link #locked}. */
-private long draws;
+
+  /** Guarded by the lock, through {@link #locked}. */
+  private long draws;
 
   @GuardedBy("lock")
   private boolean isClosed;

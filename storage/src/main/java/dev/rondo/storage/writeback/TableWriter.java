@@ -40,7 +40,7 @@ public final class TableWriter implements AutoCloseable {
   private static final int OVERDRAFT_STEPS = 150;
 
   /** Guarded by {@link #tableLock}, until the store closes. */
-private final GenerationWriter generations;
+  private final GenerationWriter generations;
 
   private final RowMemory memory;
   private final Log log;

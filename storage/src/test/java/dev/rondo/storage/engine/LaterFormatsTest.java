@@ -20,7 +20,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Directories of on-disk formats 4 (commit 4be53934), 5 (commit b394c238) and 6 (commit d3c526c4):
  * a checkpoint, and the same node after more changes and {@code kill -9}. Sessions have no heads in
- * format 4, their bodies in the table in format 5, and deltas in the log in format 6. Of formats 7 (commit 6e2e7f4b) and 8 (commit 8998c8b5) there is the killed node. Release 0.2.0 wrote both directories of format 9.
+ * format 4, their bodies in the table in format 5, and deltas in the log in format 6. Of formats 7
+ * (commit 6e2e7f4b) and 8 (commit 8998c8b5) there is the killed node. Release 0.2.0 wrote both
+ * directories of format 9.
  */
 class LaterFormatsTest {
   private static final long FAR_AWAY_MILLIS = 4_102_444_800_000L;
@@ -67,7 +69,14 @@ class LaterFormatsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"format4/node", "format5/node", "format6/node", "format7/node", "format8/node", "format9/node"})
+  @CsvSource({
+    "format4/node",
+    "format5/node",
+    "format6/node",
+    "format7/node",
+    "format8/node",
+    "format9/node"
+  })
   void killedNodeOpensWithTheChangesInItsLog(String name) throws IOException {
     Path data = unpack(name);
     try (TestStore store = TestStore.open(data)) {
@@ -80,7 +89,14 @@ class LaterFormatsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"format4/node", "format5/node", "format6/node", "format7/node", "format8/node", "format9/node"})
+  @CsvSource({
+    "format4/node",
+    "format5/node",
+    "format6/node",
+    "format7/node",
+    "format8/node",
+    "format9/node"
+  })
   void touchThatBorrowsKeepsTheContents(String name) throws IOException {
     try (TestStore store = TestStore.open(unpack(name))) {
       store.writeTable();
@@ -123,7 +139,8 @@ class LaterFormatsTest {
     "format5/checkpoint, 1",
     "format6/node, 2",
     "format6/checkpoint, 1",
-    "format7/node, 2", "format8/node, 2",
+    "format7/node, 2",
+    "format8/node, 2",
     "format9/node, 2",
     "format9/checkpoint, 1"
   })

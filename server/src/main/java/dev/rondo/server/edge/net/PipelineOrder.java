@@ -131,11 +131,11 @@ public final class PipelineOrder {
             ? classify(command, executed)
             : BARRIER;
     if (next == BARRIER || lanes.mayStart(next)) {
-if (!beginsBatch(next, repeated)) {
-return dispatcher.dispatch(session, command, asked, target);
-}
-session.connection().executeLater(whenReady); // by then, the rest of the batch is queued
-}
+      if (!beginsBatch(next, repeated)) {
+        return dispatcher.dispatch(session, command, asked, target);
+      }
+      session.connection().executeLater(whenReady); // by then, the rest of the batch is queued
+    }
     return dispatcher.dispatch(
         session,
         command,
@@ -147,12 +147,15 @@ session.connection().executeLater(whenReady); // by then, the rest of the batch 
         });
   }
 
-/**
- * Whether a write can share a batch with the following one. Alone, it would keep the rest of its batch waiting for a round trip.
- */
-private boolean beginsBatch(Open write, @Nullable Command following) {
-return following != null && write != BARRIER && write.mayShareBatchWith(classify(following, null));
-}
+  /**
+   * Whether a write can share a batch with the following one. Alone, it would keep the rest of its
+   * batch waiting for a round trip.
+   */
+  private boolean beginsBatch(Open write, @Nullable Command following) {
+    return following != null
+        && write != BARRIER
+        && write.mayShareBatchWith(classify(following, null));
+  }
 
   /** Whether a write is followed by the same command with the same key, or by the same script. */
   private boolean isRepeatedWrite(Command command, Command following) {
