@@ -8,6 +8,7 @@ import dev.rondo.server.tools.client.RedisConnection;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +25,9 @@ final class Shopper {
   private static final int ITEMS = 100;
   private static final int SLACK_MILLIS = 3000;
   private static final int DAY_SECONDS = 86_400;
+
+  /** Large, so that the nodes have to collect the garbage of their body logs several times. */
+  private static final int SESSION_BYTES = 15_000;
 
   final AtomicLong errors = new AtomicLong();
   private final SplittableRandom random = new SplittableRandom();
@@ -81,7 +85,7 @@ final class Shopper {
   private void logIn(int session, int ttl) throws IOException {
     sessions.add(Session.IN_DOUBT);
     long liveUntil = System.currentTimeMillis() + 1000L * ttl - SLACK_MILLIS;
-    call("SET %s %s EX %d".formatted(key("session", session), "x".repeat(2000), ttl));
+    call("SET %s %s EX %d".formatted(key("session", session), valueOf(session), ttl));
     sessions.set(
         session, new Session(liveUntil, System.currentTimeMillis() + 1000L * ttl + SLACK_MILLIS));
   }
@@ -97,7 +101,11 @@ final class Shopper {
   private void checkSession(int session) throws IOException {
     Session expected = sessions.get(session);
     long sent = System.currentTimeMillis();
-    boolean exists = call("GET " + key("session", session)) instanceof RedisValue.Text;
+    RedisValue value = call("GET " + key("session", session));
+    boolean exists = value instanceof RedisValue.Text;
+    if (exists && !value.toString().equals(valueOf(session))) {
+      violations.accept(key("session", session) + " has a wrong value at " + node);
+    }
     if (exists ? sent >= expected.goneFrom : System.currentTimeMillis() < expected.liveUntil) {
       violations.accept(
           "%s is %s at %s: %s"
@@ -141,6 +149,12 @@ final class Shopper {
 
   static long count(RedisValue counter) {
     return counter instanceof RedisValue.Nil ? 0 : Long.parseLong(counter.toString());
+  }
+
+  private String valueOf(int session) {
+    byte[] noise = new byte[SESSION_BYTES / 4 * 3];
+    new SplittableRandom((long) id << 32 | session).nextBytes(noise);
+    return Base64.getEncoder().encodeToString(noise);
   }
 
   private String key(String kind, int number) {

@@ -33,15 +33,18 @@ import picocli.CommandLine.Option;
 final class SoakBenchmark extends Benchmark {
   private static final int NODES = 3;
   private static final int SHOPPERS = 8;
-  private static final int BYTES = 2000;
+
+  /** The mean size of a realistic session. */
+  private static final int BYTES = 1850;
+
   private static final int BATCH = 500;
   private static final int MAX_SHOWN_VIOLATIONS = 200;
 
   @Option(names = "--minutes", description = "The duration, to which the schedule is scaled.")
   int minutes = 90;
 
-  @Option(names = "--sessions", description = "Sessions of 2,000 bytes.")
-  int sessions = 850_000;
+  @Option(names = "--sessions", description = "Sessions as in rondo bench --realistic.")
+  int sessions = 1_000_000;
 
   @Option(names = "--overfill", description = "The least size of the sessions over all caches.")
   double overfill = 2;
@@ -63,7 +66,7 @@ final class SoakBenchmark extends Benchmark {
     require(minutes <= 1200, "--minutes is at most 1200, because sessions last a day");
     Files.createDirectories(out);
     testbed = given;
-    cluster = testbed.cluster(NODES, List.of(), "--node-memory", "768mb");
+    cluster = testbed.cluster(NODES, List.of(), "--node-memory", "576mb");
     testbed.runLimit = Duration.ofMinutes(15);
     attempt("the run", this::soak);
     for (int node = 1; Files.exists(cluster.directory().resolve(node + "/log")); node++) {
@@ -79,13 +82,14 @@ final class SoakBenchmark extends Benchmark {
   }
 
   private void soak() throws Exception {
-    Workload checked = strings(Servers.PREFIX, sessions, BYTES, false);
+    Workload checked = strings(Servers.PREFIX, sessions, BYTES, true);
     Workload web = workload(Workload.Mix.PAGE, 1 + sessions / 60);
     cluster.fill(web);
     cluster.fill(checked);
-    double ratio = (double) sessions * BYTES / cluster.metric("rondo_store_cache_bytes");
+    double storedBytes = BYTES / (cluster.metric("rondo_store_compression_ratio") / NODES);
+    double ratio = sessions * storedBytes / cluster.metric("rondo_store_cache_bytes");
     print(
-        "%,d sessions are %.1f times what the three nodes together have in memory."
+        "%,d compressed sessions are %.1f times what the three nodes together have in memory."
             .formatted(sessions, ratio));
     require(ratio >= overfill, "there are too few --sessions for --overfill");
 
@@ -246,8 +250,7 @@ final class SoakBenchmark extends Benchmark {
       }
       node.flush();
       for (int session = from; session < to; session++) {
-        if (!(node.read().orThrow() instanceof RedisValue.Text text
-            && text.bytes().length == BYTES)) {
+        if (!(node.read().orThrow() instanceof RedisValue.Text)) {
           violation("session " + session + " is lost");
         }
       }
