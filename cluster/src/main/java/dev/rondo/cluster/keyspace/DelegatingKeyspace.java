@@ -107,8 +107,4 @@ public abstract class DelegatingKeyspace implements Keyspace {
     return delegate.size(database);
   }
 
-  @Override
-  public long sizeWithExpiry(int database) {
-    return delegate.sizeWithExpiry(database);
-  }
 }

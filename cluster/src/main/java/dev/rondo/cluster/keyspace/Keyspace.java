@@ -182,8 +182,6 @@ public interface Keyspace {
     return size(database) == 0;
   }
 
-  /** The number of keys of a database with an expiry on this node. */
-  long sizeWithExpiry(int database);
 
   /**
    * Counts the nodes that have a version of a key.

@@ -160,10 +160,6 @@ final class LocalKeyspace implements Keyspace {
     return store.size(database);
   }
 
-  @Override
-  public long sizeWithExpiry(int database) {
-    return store.sizeWithExpiry(database);
-  }
 
   @Override
   public LargeValues largeValues(Consistency consistency) {

@@ -271,10 +271,6 @@ final class TransactionView implements Transaction.View {
     return rows.size(database);
   }
 
-  @Override
-  public long sizeWithExpiry(int database) {
-    return replica.keyspace().sizeWithExpiry(database);
-  }
 
   @Override
   public ScanChunk scan(int database, long cursor, int maxKeys) {

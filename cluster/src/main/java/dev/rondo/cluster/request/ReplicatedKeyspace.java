@@ -454,8 +454,4 @@ public final class ReplicatedKeyspace implements Keyspace {
     return local.keyspace().size(database);
   }
 
-  @Override
-  public long sizeWithExpiry(int database) {
-    return local.keyspace().sizeWithExpiry(database);
-  }
 }

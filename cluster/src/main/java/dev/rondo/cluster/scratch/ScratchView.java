@@ -405,10 +405,6 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
     return before + added.getOrDefault(there, 0L);
   }
 
-  @Override
-  public long sizeWithExpiry(int database) {
-    return keyspace.sizeWithExpiry(outside(database));
-  }
 
   /** A chunk of the real keys, without those deleted here, and at the end with those added here. */
   @Override

@@ -10,10 +10,6 @@ import dev.rondo.storage.bytes.SplitMix;
  * @param own for weak writes to the node's own copy, under the lock of the row
  */
 public record Actors(long own) {
-  /** The names of a node. */
-  public static Actors of(NodeId node) {
-    return new Actors(node.actor());
-  }
 
   /** For clones of large collections, which are stored long after they got their version. */
   public long cloning() {

@@ -58,10 +58,6 @@ public final class CommandException extends RefusedException {
     return new CommandException("ERR " + what + " is out of range");
   }
 
-  /** As {@link #outOfRange(String)}, with the range. */
-  public static CommandException outOfRange(String what, String range) {
-    return new CommandException("ERR " + what + " is out of range, " + range);
-  }
 
   /** The error for an invalid expiry time. */
   public static CommandException invalidExpire(String command) {

@@ -528,10 +528,6 @@ public final class Invocation {
     keyspace.transactExclusively(work, answering(reply));
   }
 
-  /** Scans a chunk of keys of the client's database and answers with it. */
-  public void scan(long cursor, int maxKeys, BiConsumer<ScanChunk, ReplyWriter> reply) {
-    keyspace.scan(session.database(), cursor, maxKeys, answering(reply));
-  }
 
   /** A completion that answers with the result, or with the failure. */
   public <T extends @Nullable Object> Completion<T> answering(BiConsumer<T, ReplyWriter> reply) {

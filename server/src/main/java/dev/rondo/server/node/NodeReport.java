@@ -115,13 +115,13 @@ final class NodeReport {
   }
 
   private List<NodeStats.Database> databases() {
-    Keyspace keyspace = parts.base().replica().keyspace();
+    Store store = parts.base().store();
     List<NodeStats.Database> databases = new ArrayList<>();
     for (int i = 0; i < config.get(StorageSettings.DATABASES); i++) {
-      long keys = keyspace.size(i);
+      long keys = store.size(i);
       if (keys > 0) {
         databases.add(
-            new NodeStats.Database(i, keys, keyspace.sizeWithExpiry(i), 0, keySamples.of(i)));
+            new NodeStats.Database(i, keys, store.sizeWithExpiry(i), 0, keySamples.of(i)));
       }
     }
     return databases;

@@ -257,10 +257,6 @@ public final class Clients {
       throw new UnsupportedOperationException(NO_DATA);
     }
 
-    @Override
-    public long sizeWithExpiry(int database) {
-      throw new UnsupportedOperationException(NO_DATA);
-    }
 
     @Override
     public int replicas() {

@@ -81,10 +81,6 @@ record WitnessedKeyspace(Keyspace real, NodeId node, Witnesses witnesses) implem
     return real.size(database);
   }
 
-  @Override
-  public long sizeWithExpiry(int database) {
-    return real.sizeWithExpiry(database);
-  }
 
   @Override
   public int replicas() {

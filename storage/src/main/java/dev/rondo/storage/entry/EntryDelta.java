@@ -167,10 +167,6 @@ public record EntryDelta(
     return elements.with(merged);
   }
 
-  /** This and what the same writer changed right after it. */
-  public EntryDelta then(EntryDelta next) {
-    return joined(List.of(this, next));
-  }
 
   /**
    * Several changes as one.

@@ -282,9 +282,6 @@ final class Head {
     return difference == 0;
   }
 
-  boolean isOf(byte[] rowKey) {
-    return Arrays.equals(bytes, at + KEY, at + KEY + keyLength(), rowKey, 0, rowKey.length);
-  }
 
   /** The key's physical database. */
   int database() {

@@ -52,10 +52,6 @@ final class ClockMap<K, V extends ClockMap.Value> {
     return value;
   }
 
-  /** As {@link #get}, without counting a use. */
-  @Nullable V peek(K key) {
-    return byKey.get(key);
-  }
 
   /** Adds a value, and evicts as much if all values exceed a limit. */
   void put(K key, V value, long limitBytes) {

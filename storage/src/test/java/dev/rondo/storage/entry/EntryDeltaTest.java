@@ -1,5 +1,6 @@
 package dev.rondo.storage.entry;
 
+import java.util.List;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -65,7 +66,7 @@ class EntryDeltaTest {
             ((MapElements) AFTER.elements())
                 .edit(new ElementEdits().remove(bytes("c")).add(bytes("e")), new Dot(1, 12, 12)));
     EntryDelta next = Objects.requireNonNull(EntryDelta.between(AFTER, last));
-    assertThat(row(DELTA.then(next).mergeInto(BEFORE))).isEqualTo(row(last));
+    assertThat(row(EntryDelta.joined(List.of(DELTA, next)).mergeInto(BEFORE))).isEqualTo(row(last));
   }
 
   @Test

@@ -32,10 +32,6 @@ final class DirectoryRepository implements Repository {
     this.root = root.toAbsolutePath().normalize();
   }
 
-  @Override
-  public String location() {
-    return root.toString();
-  }
 
   @Override
   public String locationOf(String name) {

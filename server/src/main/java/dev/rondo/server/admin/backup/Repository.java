@@ -45,7 +45,6 @@ public interface Repository extends AutoCloseable {
     void close() throws IOException;
   }
 
-  String location();
 
   /** The location of a backup, which need not exist. */
   String locationOf(String name);

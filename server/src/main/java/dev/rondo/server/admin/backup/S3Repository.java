@@ -33,10 +33,6 @@ final class S3Repository implements Repository {
     return root.prefix() + "files/" + node + "/";
   }
 
-  @Override
-  public String location() {
-    return root.toString();
-  }
 
   @Override
   public String locationOf(String name) {

@@ -114,54 +114,19 @@ public final class BitOps {
     return changed;
   }
 
-  /** How many bits are set. */
-  public static long bitCount(byte[] value) {
-    return countBytes(value, 0, value.length);
-  }
 
-  /** How many bits are set between two indexes, as {@link Ranges#clamp} reads them. */
-  public static long bitCount(byte[] value, long start, long end, Unit unit) {
-    Ranges.Span span = Ranges.clamp(start, end, length(value, unit));
-    if (span.isEmpty()) {
-      return 0;
-    }
-    if (unit == Unit.BYTE) {
-      return countBytes(value, (int) span.from(), (int) span.toExclusive());
-    }
-    int firstByte = (int) (span.from() >> 3);
-    int lastByte = (int) ((span.toExclusive() - 1) >> 3);
-    int before = 0xff & ~maskFrom(span.from());
-    int after = maskAfter(span.toExclusive() - 1);
+  /** How many bits are set from the offset {@code from} up to, but without, a higher one. */
+static long count(byte[] value, long from, long to) {
+int firstByte = (int) (from >> 3);
+int lastByte = (int) ((to - 1) >> 3);
+int before = 0xff & ~maskFrom(from);
+int after = maskAfter(to - 1);
     return countBytes(value, firstByte, lastByte + 1)
         - Integer.bitCount(value[firstByte] & before)
         - Integer.bitCount(value[lastByte] & after);
   }
 
-  /**
-   * BITPOS without an end: the offset of the first bit equal to {@code bit}, starting at the byte
-   * {@code start}, or -1. The value counts as followed by zeros, so a 0 that is not found inside is
-   * found directly after it, unless {@code start} is after the end. Redis answers 0 for a 0 in a
-   * missing key; for an empty value this returns -1.
-   */
-  public static long bitPosition(byte[] value, int bit, long start) {
-    Ranges.Span span = Ranges.clampEach(start, -1, value.length);
-    if (span.isEmpty()) {
-      return -1;
-    }
-    long found = find(value, bit, span.from() << 3, (long) value.length << 3);
-    return found < 0 && bit == 0 ? (long) value.length << 3 : found;
-  }
 
-  /**
-   * BITPOS with an end: the offset of the first bit equal to {@code bit} inside the range, or -1.
-   */
-  public static long bitPosition(byte[] value, int bit, long start, long end, Unit unit) {
-    Ranges.Span span = Ranges.clampEach(start, end, length(value, unit));
-    int shift = unit == Unit.BYTE ? 3 : 0;
-    return span.isEmpty()
-        ? -1
-        : find(value, bit, span.from() << shift, span.toExclusive() << shift);
-  }
 
   /**
    * BITOP: combines the sources bit by bit. The result is as long as the longest; shorter ones
@@ -228,9 +193,6 @@ public final class BitOps {
     };
   }
 
-  private static long length(byte[] value, Unit unit) {
-    return unit == Unit.BYTE ? value.length : (long) value.length << 3;
-  }
 
   private static long countBytes(byte[] value, int from, int to) {
     long count = 0;
@@ -245,7 +207,7 @@ public final class BitOps {
   }
 
   /** The first offset in [from, to) whose bit equals {@code bit}, or -1. */
-  private static long find(byte[] value, int bit, long from, long to) {
+  static long find(byte[] value, int bit, long from, long to) {
     int skip = bit == 0 ? 0xff : 0;
     int index = (int) (from >> 3);
     int lastIndex = (int) ((to - 1) >> 3);

@@ -39,7 +39,7 @@ final class BitString {
             Ranges.clamp(start, end, length(unit)),
             unit,
             (block, from, to) -> {
-              count[0] += BitOps.bitCount(block, from, to, Unit.BIT);
+              count[0] += BitOps.count(block, from, to);
               return -1;
             });
     return count[0];
@@ -63,10 +63,10 @@ final class BitString {
     return forEachBlock(
         Ranges.clampEach(start, end, length(unit)),
         unit,
-        (block, from, to) -> BitOps.bitPosition(block, bit, from, to, Unit.BIT));
+        (block, from, to) -> BitOps.find(block, bit, from, to));
   }
 
-  /** Scans an inclusive range of bits in a block. */
+  /** Scans a range of bits in a block, without its end. */
   private interface Search {
     /** Returns an index in the block at which the search ends, or -1. */
     long in(byte[] block, long from, long to);
@@ -82,7 +82,7 @@ final class BitString {
       long base = firstByte << 3;
       long end = Math.min(to, endByte << 3);
       byte[] block = Strings.range(entry, firstByte, endByte);
-      long found = search.in(block, from - base, end - 1 - base);
+      long found = search.in(block, from - base, end - base);
       if (found >= 0) {
         return base + found;
       }

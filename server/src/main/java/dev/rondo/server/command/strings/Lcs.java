@@ -53,10 +53,6 @@ public final class Lcs {
       return sequence.length;
     }
 
-    /** Where the sequence is in both strings, the last run first, as Redis lists them. */
-    public List<Match> matches() {
-      return matches;
-    }
 
     /** The runs of at least {@code minLength} bytes (MINMATCHLEN); all when it is 0 or negative. */
     public List<Match> matches(long minLength) {

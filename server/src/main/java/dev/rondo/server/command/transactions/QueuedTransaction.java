@@ -175,9 +175,6 @@ public final class QueuedTransaction {
     return watched;
   }
 
-  public int database() {
-    return database;
-  }
 
   /** The length of all arguments. */
   private long bytes() {

@@ -115,10 +115,6 @@ public final class TransactionKeyspace implements Keyspace, EnclosingTransaction
     return view.size(database);
   }
 
-  @Override
-  public long sizeWithExpiry(int database) {
-    return view.sizeWithExpiry(database);
-  }
 
   @Override
   public void happened(Key key, KeyEvent event) {

@@ -26,8 +26,4 @@ public final class PayloadPool implements PayloadBudget {
     reservedBytes.addAndGet(-bytes);
   }
 
-  /** What is reserved now. */
-  public long reservedBytes() {
-    return reservedBytes.get();
-  }
 }

@@ -27,9 +27,6 @@ final class ClientQueues {
     return queues.values();
   }
 
-  int count() {
-    return queues.size();
-  }
 
   boolean isEmpty() {
     return queues.isEmpty();

@@ -64,11 +64,4 @@ public final class Ranges {
     return first > last ? Span.EMPTY : new Span(first, last + 1);
   }
 
-  /** The bytes of {@code value} that GETRANGE {@code start} {@code end} returns, in a new array. */
-  public static byte[] slice(byte[] value, long start, long end) {
-    Span span = clamp(start, end, value.length);
-    byte[] slice = new byte[(int) span.length()];
-    System.arraycopy(value, (int) span.from(), slice, 0, slice.length);
-    return slice;
-  }
 }

@@ -143,10 +143,6 @@ public final class FanOutKeyspace extends DelegatingKeyspace {
     return local.keyspace().size(database);
   }
 
-  @Override
-  public long sizeWithExpiry(int database) {
-    return local.keyspace().sizeWithExpiry(database);
-  }
 
   @Override
   public <T> void execute(Supplier<T> work, Completion<T> done) {

@@ -1,5 +1,10 @@
 package dev.rondo.server.command.bitmaps;
 
+import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.entry.SingleElement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -181,12 +186,12 @@ class BitOpsTest {
     long end = Long.parseLong(range[2]);
     List<Long> replies =
         List.of(
-            BitOps.bitCount(value),
-            BitOps.bitCount(value, start, end, Unit.BYTE),
-            BitOps.bitCount(value, start, end, Unit.BIT),
-            BitOps.bitPosition(value, bit, start),
-            BitOps.bitPosition(value, bit, start, end, Unit.BYTE),
-            BitOps.bitPosition(value, bit, start, end, Unit.BIT));
+            bitsOf(value).count(0, -1, Unit.BYTE),
+            bitsOf(value).count(start, end, Unit.BYTE),
+            bitsOf(value).count(start, end, Unit.BIT),
+            bitsOf(value).position(bit, start),
+            bitsOf(value).position(bit, start, end, Unit.BYTE),
+            bitsOf(value).position(bit, start, end, Unit.BIT));
     assertThat(replies).isEqualTo(Stream.of(fields[2].split(" ", -1)).map(Long::valueOf).toList());
   }
 
@@ -223,9 +228,9 @@ class BitOpsTest {
       assertThat(BitOps.getBit(set, offset)).isEqualTo(1);
       assertThat(BitOps.getBit(cleared, offset)).isZero();
       assertThat(set).hasSize(Math.max(2, offset / 8 + 1));
-      long others = BitOps.bitCount(value) - BitOps.getBit(value, offset);
-      assertThat(BitOps.bitCount(set)).isEqualTo(others + 1);
-      assertThat(BitOps.bitCount(cleared)).isEqualTo(others);
+      long others = bitsOf(value).count(0, -1, Unit.BYTE) - BitOps.getBit(value, offset);
+      assertThat(bitsOf(set).count(0, -1, Unit.BYTE)).isEqualTo(others + 1);
+      assertThat(bitsOf(cleared).count(0, -1, Unit.BYTE)).isEqualTo(others);
     }
     assertThat(value).containsExactly(0b1010_0101, 0x0f);
   }
@@ -233,16 +238,16 @@ class BitOpsTest {
   @Test
   void findsBitsInLongValues() {
     byte[] value = new byte[1_000];
-    assertThat(BitOps.bitPosition(value, 1, 0)).isEqualTo(-1);
+    assertThat(bitsOf(value).position(1, 0)).isEqualTo(-1);
     for (int offset = 0; offset < 8_000; offset += 7) {
       byte[] one = BitOps.setBit(value, offset, 1);
       byte[] zero = new byte[1_000];
       Arrays.fill(zero, (byte) 0xff);
       zero = BitOps.setBit(zero, offset, 0);
-      assertThat(BitOps.bitPosition(one, 1, 0)).isEqualTo(offset);
-      assertThat(BitOps.bitPosition(zero, 0, 0)).isEqualTo(offset);
-      assertThat(BitOps.bitPosition(one, 1, offset, 7_999, Unit.BIT)).isEqualTo(offset);
-      assertThat(BitOps.bitPosition(one, 1, offset + 1, 7_999, Unit.BIT)).isEqualTo(-1);
+      assertThat(bitsOf(one).position(1, 0)).isEqualTo(offset);
+      assertThat(bitsOf(zero).position(0, 0)).isEqualTo(offset);
+      assertThat(bitsOf(one).position(1, offset, 7_999, Unit.BIT)).isEqualTo(offset);
+      assertThat(bitsOf(one).position(1, offset + 1, 7_999, Unit.BIT)).isEqualTo(-1);
     }
   }
 
@@ -273,4 +278,9 @@ class BitOpsTest {
     assertThatThrownBy(() -> BitOps.parseSoughtBit(Tokens.ascii("a")))
         .hasMessage("ERR value is not an integer or out of range");
   }
+
+static BitString bitsOf(byte[] value) {
+SingleElement string = SingleElement.of(new Dot(1, 1, 1), value);
+return BitString.of(new Entry(DataType.STRING, VectorClock.EMPTY.increment(1), Entry.NO_EXPIRY, 0, string));
+}
 }

@@ -145,8 +145,8 @@ class BitfieldTest {
         byte[] value = new byte[11];
         signed.write(value, offset, -1);
         assertThat(signed.read(value, offset)).isEqualTo(-1);
-        assertThat(BitOps.bitCount(value)).isEqualTo(bits);
-        assertThat(BitOps.bitPosition(value, 1, 0)).isEqualTo(offset);
+        assertThat(BitOpsTest.bitsOf(value).count(0, -1, BitOps.Unit.BYTE)).isEqualTo(bits);
+        assertThat(BitOpsTest.bitsOf(value).position(1, 0)).isEqualTo(offset);
       }
     }
   }

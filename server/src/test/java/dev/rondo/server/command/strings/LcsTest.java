@@ -83,7 +83,7 @@ class LcsTest {
     byte[] b = Tokens.bytes(strings[1]);
     Lcs.Result result = Lcs.find(a, b, MAX_BYTES);
     assertThat(Tokens.token(result.sequence())).isEqualTo(fields[1]);
-    assertThat(text(result.matches().stream())).isEqualTo(fields[2]);
+    assertThat(text(result.matches(0).stream())).isEqualTo(fields[2]);
     assertThat(text(result.matches(0).stream())).isEqualTo(fields[2]);
     assertThat(text(result.matches(2).stream())).isEqualTo(fields[3]);
     assertThat(Lcs.length(a, b, MAX_BYTES)).isEqualTo(result.length());
@@ -119,7 +119,7 @@ class LcsTest {
     byte[] string = Tokens.ascii("session".repeat(100));
     Lcs.Result result = Lcs.find(string, string.clone(), MAX_BYTES);
     assertThat(result.sequence()).isEqualTo(string);
-    assertThat(result.matches()).containsExactly(new Match(0, 699, 0, 699));
+    assertThat(result.matches(0)).containsExactly(new Match(0, 699, 0, 699));
   }
 
   private static String text(Stream<Match> matches) {

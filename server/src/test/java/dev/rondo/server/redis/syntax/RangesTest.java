@@ -1,5 +1,6 @@
 package dev.rondo.server.redis.syntax;
 
+import java.util.Arrays;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.Stream;
@@ -85,8 +86,8 @@ class RangesTest {
     String[] range = fields[1].split(" ", -1);
     long start = Long.parseLong(range[0]);
     long end = Long.parseLong(range[1]);
-    assertThat(Tokens.token(Ranges.slice(value, start, end))).isEqualTo(fields[2]);
     Ranges.Span span = Ranges.clamp(start, end, value.length);
+assertThat(Tokens.token(Arrays.copyOfRange(value, (int) span.from(), (int) span.toExclusive()))).isEqualTo(fields[2]);
     assertThat(span.length()).isEqualTo(Tokens.bytes(fields[2]).length);
     assertThat(span.isEmpty()).isEqualTo(fields[2].equals("''"));
   }

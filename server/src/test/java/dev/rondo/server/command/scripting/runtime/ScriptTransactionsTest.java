@@ -319,7 +319,7 @@ class ScriptTransactionsTest {
             });
     assertThat(seen).isEqualTo("none b 1");
     assertThat(stored(KEY)).isEqualTo("b");
-    assertThat(replica.keyspace().sizeWithExpiry(0)).isEqualTo(1);
+    assertThat(store.sizeWithExpiry(0)).isEqualTo(1);
   }
 
   /** Would take minutes if each change or key cost more than the one before. */
