@@ -98,9 +98,7 @@ public final class DebugCommand {
 
   /** Whether an address, written as {@code host:port}, is this machine's own. */
   static boolean isLocal(String address) {
-    return address.startsWith("127.")
-        || address.startsWith("[::1]:")
-        || address.startsWith("[0:0:0:0:0:0:0:1]:");
+    return address.startsWith("127.") || address.startsWith("[::1]:");
   }
 
   private static void error(Invocation call) {

@@ -2,6 +2,7 @@ package dev.rondo.server.edge.net;
 
 import io.netty.channel.Channel;
 import io.netty.channel.unix.DomainSocketAddress;
+import io.netty.util.NetUtil;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -48,14 +49,12 @@ final class Addresses {
     return (shown.indexOf(':') >= 0 ? "[" + shown + "]" : shown) + ":" + inet.getPort();
   }
 
-  /** {@code 127.0.0.1}, or {@code ?} when unknown. */
+  /** {@code 127.0.0.1}, {@code ::1} in the short form of Redis, or {@code ?} when unknown. */
   static String host(@Nullable SocketAddress address) {
     if (!(address instanceof InetSocketAddress inet) || inet.getAddress() == null) {
       return "?";
     }
-    String host = plain(inet.getAddress()).getHostAddress();
-    int zone = host.indexOf('%');
-    return zone < 0 ? host : host.substring(0, zone);
+    return NetUtil.toAddressString(plain(inet.getAddress()));
   }
 
   /** Whether the client of a channel is on this machine. */

@@ -80,7 +80,6 @@ final class ControlCommandsTest {
     "127.0.0.1:50000, true",
     "127.1.2.3:50000, true",
     "[::1]:50000, true",
-    "[0:0:0:0:0:0:0:1]:50000, true",
     "[::2]:50000, false",
     "10.127.0.1:50000, false",
     "?:0, false"
