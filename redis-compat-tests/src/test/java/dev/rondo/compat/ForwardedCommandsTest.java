@@ -60,6 +60,36 @@ class ForwardedCommandsTest {
     }
   }
 
+  @Test
+  void clientInfoInATransactionDescribesTheClient() {
+    try (RawClient client = ReusedCluster.take().node(0).connect()) {
+      for (String key : KEYS) {
+        for (String line : List.of("MULTI", "SET %s 1", "CLIENT INFO", "INCR %s")) {
+          client.call(line.formatted(key).split(" "));
+        }
+        assertThat(client.call("EXEC").encode())
+            .startsWith("*3\r\n+OK\r\n")
+            .contains(":" + client.localPort() + " ")
+            .endsWith("\r\n:2\r\n");
+      }
+    }
+  }
+
+  @Test
+  void megabyteOfMessagesFromAScriptReachesAnotherNodeInOrder() {
+    RondoCluster cluster = ReusedCluster.take();
+    String script = "for i = 1, 100 do redis.call('publish', 'news', i .. ARGV[1]) end";
+    String padding = "x".repeat(10_000);
+    try (RawClient client = cluster.node(0).connect();
+        RawClient subscriber = cluster.node(1).connect()) {
+      subscriber.call("SUBSCRIBE", "news");
+      client.call("EVAL", script, "0", padding);
+      for (int i = 1; i <= 100; i++) {
+        assertThat(subscriber.read().children()).endsWith(Reply.bulk(i + padding));
+      }
+    }
+  }
+
   private static String sha(String script) {
     try {
       return HexFormat.of()

@@ -150,4 +150,15 @@ class FunctionTest extends JedisTestCase {
           .endsWith("+OK\r\n-ERR Function not found\r\n*0\r\n");
     }
   }
+
+  @Test
+  void transactionSeesTheLibraryThatItHasLoaded() {
+    try (RawClient client = server().connect()) {
+      client.call("MULTI");
+      client.call("FUNCTION", "LOAD", LIBRARY);
+      client.call("FUNCTION", "LOAD", LIBRARY);
+      assertThat(client.call("EXEC").encode())
+          .isEqualTo("*2\r\n$8\r\ncounting\r\n-ERR Library 'counting' already exists\r\n");
+    }
+  }
 }

@@ -101,6 +101,22 @@ final class KeepTogetherTest {
   }
 
   @Test
+  @Order(1)
+  void scriptFlushesTheDatabaseOfAllNodes() {
+    String script =
+        "redis.call('incr', 'a') redis.call('flushdb') return {redis.call('incr', 'a'), redis.call('exists', 'b')}";
+    for (int node = 0; node < 3; node++) {
+      try (Jedis client = connect(node);
+          Jedis other = connect((node + 1) % 3)) {
+        client.mset("a", "5", "b", "5", "c", "5");
+        assertThat(client.eval(script)).isEqualTo(List.of(1L, 0L));
+        assertThat(other.mget("a", "b", "c")).containsExactly("1", null, null);
+        assertThat(other.keys("*")).containsExactly("a");
+      }
+    }
+  }
+
+  @Test
   @Order(2)
   void settingChangesForTheWholeCluster() {
     try (Jedis one = connect(0);

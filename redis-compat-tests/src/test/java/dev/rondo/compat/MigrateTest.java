@@ -8,6 +8,9 @@ import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.ServerKind;
 import dev.rondo.compat.support.SharedServers;
 import dev.rondo.compat.support.SharesServers;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
@@ -44,6 +47,21 @@ class MigrateTest {
   void keysMoveBetweenSingleNodes(SharedServers servers) {
     try (RedisUnderTest target = ServerKind.RONDO.start("--requirepass", "secret")) {
       assertKeysMove(servers.get(ServerKind.RONDO), target);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"RONDO", "REDIS"})
+  void keyStaysIfTheTargetDoesNotAnswer(ServerKind kind, SharedServers servers) throws IOException {
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        RawClient client = servers.get(kind).connect()) {
+      client.call("SET", "k", "v");
+      assertThat(
+              client
+                  .call("MIGRATE", "127.0.0.1", "" + silent.getLocalPort(), "k", "0", "500")
+                  .string())
+          .startsWith("IOERR error or timeout ");
+      assertThat(client.call("GET", "k").string()).isEqualTo("v");
     }
   }
 

@@ -414,4 +414,27 @@ class ScriptTest extends AgainstEachServer {
       assertThat(eval(client, fill + "return bit.bor(unpack(a))", "0")).isEqualTo(":1\r\n");
     }
   }
+
+  @Test
+  void setsOfResp3AreTablesOfTheirMembers() {
+    try (RawClient client = server().connect()) {
+      client.call("SADD", "members", "m");
+      assertThat(
+              eval(
+                  client,
+                  "redis.setresp(3) return redis.call('smembers', KEYS[1]).set.m",
+                  "1",
+                  "members"))
+          .isEqualTo(":1\r\n");
+    }
+  }
+
+  @Test
+  void verbatimStringsOfResp3HaveTheirFormat() {
+    String script =
+        "redis.setresp(3) local text = redis.call('info', 'server').verbatim_string return text.format .. text.string:sub(1, 8)";
+    try (RawClient client = server().connect()) {
+      assertThat(eval(client, script, "0")).isEqualTo("$11\r\ntxt# Server\r\n");
+    }
+  }
 }

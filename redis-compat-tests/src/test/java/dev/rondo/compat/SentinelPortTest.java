@@ -50,4 +50,12 @@ class SentinelPortTest {
       assertThat(client.readToEnd()).startsWith("-ERR Protocol error");
     }
   }
+
+  @Test
+  void helpListsTheSubcommands() {
+    try (RawClient client = RawClient.connect(sentinel)) {
+      assertThat(client.call("SENTINEL", "HELP").encode())
+          .contains("+SENTINEL <subcommand>", "+GET-MASTER-ADDR-BY-NAME");
+    }
+  }
 }

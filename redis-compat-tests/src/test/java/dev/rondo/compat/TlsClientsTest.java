@@ -26,6 +26,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.SslVerifyMode;
@@ -241,10 +243,15 @@ class TlsClientsTest {
         .orElseThrow();
   }
 
-  @Test
-  void nodesEncryptWhatTheySendEachOther() {
+  /** The mixed pairs occur while a cluster changes to TLS. */
+  @ParameterizedTest
+  @CsvSource({"yes, yes", "yes, optional", "optional, no"})
+  void nodesEncryptWhatTheySendEachOther(String one, String other) {
     try (RondoCluster cluster =
-            RondoCluster.startPatient(2, certificateOptions("--tls-cluster", "yes"));
+            RondoCluster.start(
+                2,
+                i -> List.of("--tls-cluster", i == 0 ? one : other),
+                certificateOptions("--cluster-request-timeout", RondoCluster.PATIENCE_MILLIS));
         Jedis first =
             new Jedis(
                 cluster.node(0).address().getHostString(), cluster.node(0).port(), TIMEOUT_MILLIS);

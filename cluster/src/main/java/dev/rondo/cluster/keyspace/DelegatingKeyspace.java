@@ -106,5 +106,4 @@ public abstract class DelegatingKeyspace implements Keyspace {
   public long size(int database) {
     return delegate.size(database);
   }
-
 }

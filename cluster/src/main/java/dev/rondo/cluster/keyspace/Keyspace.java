@@ -182,7 +182,6 @@ public interface Keyspace {
     return size(database) == 0;
   }
 
-
   /**
    * Counts the nodes that have a version of a key.
    *

@@ -186,7 +186,6 @@ public interface Transaction<T extends @Nullable Object> {
     /** The number of keys of a database. */
     long size(int database);
 
-
     /** A chunk of live keys; only in an exclusive transaction. See {@link Keyspace#scan}. */
     ScanChunk scan(int database, long cursor, int maxKeys);
   }

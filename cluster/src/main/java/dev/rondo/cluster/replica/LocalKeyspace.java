@@ -160,7 +160,6 @@ final class LocalKeyspace implements Keyspace {
     return store.size(database);
   }
 
-
   @Override
   public LargeValues largeValues(Consistency consistency) {
     return replica.isSingle() ? LargeValues.ONE_NODE : LargeValues.NEVER;

@@ -271,7 +271,6 @@ final class TransactionView implements Transaction.View {
     return rows.size(database);
   }
 
-
   @Override
   public ScanChunk scan(int database, long cursor, int maxKeys) {
     return LocalKeyspace.liveRows(rows.scan(database, cursor, maxKeys), nowMillis);

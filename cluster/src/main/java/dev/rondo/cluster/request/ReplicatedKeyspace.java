@@ -453,5 +453,4 @@ public final class ReplicatedKeyspace implements Keyspace {
   public long size(int database) {
     return local.keyspace().size(database);
   }
-
 }

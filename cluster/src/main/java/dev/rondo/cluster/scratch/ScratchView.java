@@ -405,7 +405,6 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
     return before + added.getOrDefault(there, 0L);
   }
 
-
   /** A chunk of the real keys, without those deleted here, and at the end with those added here. */
   @Override
   public ScanChunk scan(int database, long cursor, int maxKeys) {

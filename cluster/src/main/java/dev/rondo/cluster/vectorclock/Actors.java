@@ -1,6 +1,5 @@
 package dev.rondo.cluster.vectorclock;
 
-import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.bytes.SplitMix;
 
 /**

@@ -90,6 +90,15 @@ final class GrantedLeasesTest {
   }
 
   @Test
+  void formerLeaseholderLearnsOfAWriteWithoutALease() {
+    long changed = ask(A, 1, START, 1).changed();
+    leases.writtenWithoutLease(2, nanos(START + 1000));
+    assertThat(ask(A, 1, START + 1000, 1).changed()).as("another slot").isEqualTo(changed);
+    leases.writtenWithoutLease(1, nanos(START + 2000));
+    assertThat(ask(A, 1, START + 2000, 1).changed()).isNotEqualTo(changed);
+  }
+
+  @Test
   void promiseIsTheLeaseholdersTermOrElseTheNumberOfTheLastRequest() {
     assertThat(leases.promisedTerm(1)).isEqualTo(SlotLeases.NO_TERM);
     Terms terms = Terms.NONE.with(number(5), slots(1));

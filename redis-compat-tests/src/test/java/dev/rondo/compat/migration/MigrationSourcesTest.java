@@ -239,4 +239,27 @@ class MigrationSourcesTest {
     assertThat(dump).doesNotExist();
     assertThat(dump.resolveSibling("dump.rdb.stale-5")).hasContent("REDIS0011 old");
   }
+
+  @Test
+  void libraryThatIsLoadedDuringTheCopyFollows() throws Exception {
+    try (RedisDeployment redis = deploy(Kind.STANDALONE);
+        RunningCopy copy = follow(redis.entry());
+        RawClient source = redis.entry().connect();
+        RawClient target = rondo.connect()) {
+      source.call("FUNCTION", "LOAD", LIBRARY);
+      assertThat(copy.pressEnter()).as(copy::output).isZero();
+      assertThat(target.call("FCALL", "f", "0").integer()).isEqualTo(7);
+    }
+  }
+
+  @Test
+  void librariesThatTheUserMayNotDumpAreAnError() throws IOException {
+    try (RedisDeployment redis = deploy(Kind.STANDALONE);
+        RawClient source = redis.entry().connect()) {
+      source.call("FUNCTION", "LOAD", LIBRARY);
+      source.call("ACL", "SETUSER", "default", "-function|dump");
+      assertThat(failureOf("import", url(redis.entry()), "--once"))
+          .contains("NOPERM", "function|dump");
+    }
+  }
 }

@@ -58,7 +58,6 @@ public final class CommandException extends RefusedException {
     return new CommandException("ERR " + what + " is out of range");
   }
 
-
   /** The error for an invalid expiry time. */
   public static CommandException invalidExpire(String command) {
     return new CommandException("ERR invalid expire time in '" + command + "' command");

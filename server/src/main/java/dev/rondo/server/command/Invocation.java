@@ -27,7 +27,6 @@ import dev.rondo.server.session.Session;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanChunk;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -527,7 +526,6 @@ public final class Invocation {
       Transaction<T> work, BiConsumer<T, ReplyWriter> reply) {
     keyspace.transactExclusively(work, answering(reply));
   }
-
 
   /** A completion that answers with the result, or with the failure. */
   public <T extends @Nullable Object> Completion<T> answering(BiConsumer<T, ReplyWriter> reply) {

@@ -1,6 +1,5 @@
 package dev.rondo.server.node;
 
-import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.server.admin.commands.Checkpoints;
 import dev.rondo.server.admin.metrics.KeySampler;
 import dev.rondo.server.admin.metrics.NodeIdentity;

@@ -257,7 +257,6 @@ public final class Clients {
       throw new UnsupportedOperationException(NO_DATA);
     }
 
-
     @Override
     public int replicas() {
       return 1;

@@ -51,6 +51,36 @@ final class DamageSimulationTest {
                 .checkNoReadShowsWhatIsDead());
   }
 
+  @Test
+  void lastReadableCopyRestoresTheOthers() {
+    LeaseScene.play(
+        3,
+        scene -> {
+          assertThat(List.of(scene.a, scene.b)).allMatch(member -> member.damage(LeaseScene.KEY));
+
+          assertThat(scene.done(scene.a, Kind.INCR, "")).isEqualTo("2");
+          assertThat(scene.get(scene.b)).isEqualTo("2");
+        });
+  }
+
+  /** The silent replica may be the only other one that has the last write. */
+  @Test
+  void damagedRowIsNotRestoredWhileAReplicaIsSilent() {
+    LeaseScene.play(
+        3,
+        scene -> {
+          scene.isolate(scene.c);
+          assertThat(scene.a.damage(LeaseScene.KEY)).isTrue();
+
+          assertThat(scene.ended(scene.a, Kind.INCR, "").isDone()).isFalse();
+          scene.pass(3000);
+          assertThat(scene.a.unreadable()).containsExactly(LeaseScene.KEY);
+
+          scene.cluster.network.heal();
+          assertThat(scene.done(scene.a, Kind.INCR, "")).isEqualTo("2");
+        });
+  }
+
   /** A cluster in which clients were at work while rows were damaged, none of them in vain. */
   private SimCluster damaged(Simulation simulation, List<Workload> workloads) {
     RandomGenerator random = simulation.newRandom();

@@ -11,10 +11,12 @@ import dev.rondo.server.simulation.SimCommand.Kind;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
@@ -116,6 +118,30 @@ final class PurgeSimulationTest {
           assertThat(tombstones(cluster)).isEqualTo(SimCluster.REPLICAS);
           cluster.repair();
           awaitPurge(cluster, Duration.ofSeconds(1));
+        });
+  }
+
+  @Test
+  void rowThatTheFirstReplicaHasPurgedIsDroppedByTheOthers() {
+    Seeds.run(
+        Seeds.count(2),
+        simulation -> {
+          SimCluster cluster = formed(simulation, 3, ASKED);
+          Key key = key("gone");
+          SimMember first =
+              member(cluster, cluster.member(0).node().state().replicas(key.slot()).get(0));
+          send(cluster, Kind.SET, List.of("gone"));
+          BitSet slot = new BitSet();
+          slot.set(key.slot());
+          first.probe().store().settle(slot, first.applied(key).clock().latest() + 1);
+          first.alter(key, null);
+
+          first.node().repair().begin();
+
+          cluster.awaitRows(
+              "no replica has the row",
+              Duration.ofSeconds(30),
+              () -> cluster.copies(key).stream().allMatch(Objects::isNull));
         });
   }
 

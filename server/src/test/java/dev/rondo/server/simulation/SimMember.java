@@ -161,7 +161,7 @@ final class SimMember implements Inbox {
     return store;
   }
 
-  private StoreProbe probe() {
+  StoreProbe probe() {
     return Objects.requireNonNull(probe, "the node does not run");
   }
 

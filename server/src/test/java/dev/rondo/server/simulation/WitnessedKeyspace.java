@@ -81,7 +81,6 @@ record WitnessedKeyspace(Keyspace real, NodeId node, Witnesses witnesses) implem
     return real.size(database);
   }
 
-
   @Override
   public int replicas() {
     return real.replicas();

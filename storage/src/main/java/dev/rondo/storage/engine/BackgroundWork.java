@@ -92,7 +92,7 @@ final class BackgroundWork {
   }
 
   /** Rows that the disk could not return for a moment may be readable again. */
-  private void readAgain() {
+  void readAgain() {
     for (Key physical : parts.unreadable.physicalKeys()) {
       StoredRow row = parts.lookup.find(physical, true).row();
       if (!row.isUnreadable() && parts.pages.areWhole(physical, row)) {

@@ -167,7 +167,6 @@ public record EntryDelta(
     return elements.with(merged);
   }
 
-
   /**
    * Several changes as one.
    *

@@ -282,7 +282,6 @@ final class Head {
     return difference == 0;
   }
 
-
   /** The key's physical database. */
   int database() {
     return bytes[at + KEY + RowKey.PREFIX_BYTES - 1] & 0xFF;

@@ -52,7 +52,6 @@ final class ClockMap<K, V extends ClockMap.Value> {
     return value;
   }
 
-
   /** Adds a value, and evicts as much if all values exceed a limit. */
   void put(K key, V value, long limitBytes) {
     V replaced = byKey.put(key, value);

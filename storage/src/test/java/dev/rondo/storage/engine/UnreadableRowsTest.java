@@ -246,6 +246,39 @@ class UnreadableRowsTest {
   }
 
   @Test
+  void collectionIsReadableAgainWhenItsPageReturns() {
+    store.mutate(BAD, large());
+    store.writeTable();
+    byte[] page = files().walk(Family.PAGES, Pages::middle);
+    byte[] contents = files().get(Family.PAGES, page);
+    put(Family.PAGES, page, null);
+    store.close();
+    store = TestStore.open(directory);
+    assertUnreadable(
+        BAD,
+        () -> store.mutate(BAD, stored -> Mutation.Outcome.keep(stored.inMemory().isTombstone())));
+    BackgroundWork timers = new BackgroundWork(store.store.parts());
+
+    timers.readAgain();
+    assertThat(store.store.unreadable()).containsExactly(BAD);
+
+    put(Family.PAGES, page, contents);
+    timers.readAgain();
+    assertThat(store.store.unreadable()).isEmpty();
+  }
+
+  @Test
+  void longNonsenseIsUnreadableInAScan() {
+    setBoth();
+    damage(BAD, Arrays.copyOf(NONSENSE, 5000));
+
+    assertThat(store.scan(0, 10))
+        .filteredOn(row -> row.entry().isUnreadable())
+        .extracting(ScanChunk.Row::key)
+        .containsExactly(BAD);
+  }
+
+  @Test
   void isRemovedWithItsSlotOrDatabase() {
     setBoth();
     damage(BAD, NONSENSE);

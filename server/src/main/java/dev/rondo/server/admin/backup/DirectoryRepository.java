@@ -32,7 +32,6 @@ final class DirectoryRepository implements Repository {
     this.root = root.toAbsolutePath().normalize();
   }
 
-
   @Override
   public String locationOf(String name) {
     return root.resolve(name).toString();

@@ -45,7 +45,6 @@ public interface Repository extends AutoCloseable {
     void close() throws IOException;
   }
 
-
   /** The location of a backup, which need not exist. */
   String locationOf(String name);
 

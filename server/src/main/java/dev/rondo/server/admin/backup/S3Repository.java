@@ -33,7 +33,6 @@ final class S3Repository implements Repository {
     return root.prefix() + "files/" + node + "/";
   }
 
-
   @Override
   public String locationOf(String name) {
     return root.urlOf(backups() + name);

@@ -2,7 +2,6 @@ package dev.rondo.server.command.bitmaps;
 
 import dev.rondo.server.redis.syntax.InvalidValueException;
 import dev.rondo.server.redis.syntax.Numbers;
-import dev.rondo.server.redis.syntax.Ranges;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -114,19 +113,16 @@ public final class BitOps {
     return changed;
   }
 
-
   /** How many bits are set from the offset {@code from} up to, but without, a higher one. */
-static long count(byte[] value, long from, long to) {
-int firstByte = (int) (from >> 3);
-int lastByte = (int) ((to - 1) >> 3);
-int before = 0xff & ~maskFrom(from);
-int after = maskAfter(to - 1);
+  static long count(byte[] value, long from, long to) {
+    int firstByte = (int) (from >> 3);
+    int lastByte = (int) ((to - 1) >> 3);
+    int before = 0xff & ~maskFrom(from);
+    int after = maskAfter(to - 1);
     return countBytes(value, firstByte, lastByte + 1)
         - Integer.bitCount(value[firstByte] & before)
         - Integer.bitCount(value[lastByte] & after);
   }
-
-
 
   /**
    * BITOP: combines the sources bit by bit. The result is as long as the longest; shorter ones
@@ -192,7 +188,6 @@ int after = maskAfter(to - 1);
       case NOT, ONE -> throw new IllegalArgumentException(operator + " does not combine pairs");
     };
   }
-
 
   private static long countBytes(byte[] value, int from, int to) {
     long count = 0;

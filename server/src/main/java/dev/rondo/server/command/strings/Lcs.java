@@ -53,7 +53,6 @@ public final class Lcs {
       return sequence.length;
     }
 
-
     /** The runs of at least {@code minLength} bytes (MINMATCHLEN); all when it is 0 or negative. */
     public List<Match> matches(long minLength) {
       return matches.stream().filter(match -> match.length() >= minLength).toList();

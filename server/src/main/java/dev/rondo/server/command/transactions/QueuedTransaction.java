@@ -175,7 +175,6 @@ public final class QueuedTransaction {
     return watched;
   }
 
-
   /** The length of all arguments. */
   private long bytes() {
     long bytes = 0;

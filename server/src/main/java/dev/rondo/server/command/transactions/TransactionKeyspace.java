@@ -115,7 +115,6 @@ public final class TransactionKeyspace implements Keyspace, EnclosingTransaction
     return view.size(database);
   }
 
-
   @Override
   public void happened(Key key, KeyEvent event) {
     view.happened(key, event);

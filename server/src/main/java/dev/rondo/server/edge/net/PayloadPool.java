@@ -25,5 +25,4 @@ public final class PayloadPool implements PayloadBudget {
   public void release(long bytes) {
     reservedBytes.addAndGet(-bytes);
   }
-
 }

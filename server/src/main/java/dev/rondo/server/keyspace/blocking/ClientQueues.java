@@ -27,7 +27,6 @@ final class ClientQueues {
     return queues.values();
   }
 
-
   boolean isEmpty() {
     return queues.isEmpty();
   }

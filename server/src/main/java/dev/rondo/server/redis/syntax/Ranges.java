@@ -63,5 +63,4 @@ public final class Ranges {
     long last = Math.min(end < 0 ? length + end : end, length - 1);
     return first > last ? Span.EMPTY : new Span(first, last + 1);
   }
-
 }

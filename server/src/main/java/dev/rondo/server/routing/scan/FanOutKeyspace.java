@@ -143,7 +143,6 @@ public final class FanOutKeyspace extends DelegatingKeyspace {
     return local.keyspace().size(database);
   }
 
-
   @Override
   public <T> void execute(Supplier<T> work, Completion<T> done) {
     local.keyspace().execute(work, done);

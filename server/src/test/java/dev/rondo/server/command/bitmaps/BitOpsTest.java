@@ -1,10 +1,5 @@
 package dev.rondo.server.command.bitmaps;
 
-import dev.rondo.storage.version.VectorClock;
-import dev.rondo.storage.entry.DataType;
-import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.entry.SingleElement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +7,11 @@ import dev.rondo.server.command.bitmaps.BitOps.Operator;
 import dev.rondo.server.command.bitmaps.BitOps.Unit;
 import dev.rondo.server.redis.syntax.InvalidValueException;
 import dev.rondo.server.redis.syntax.Tokens;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.VectorClock;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -279,8 +279,9 @@ class BitOpsTest {
         .hasMessage("ERR value is not an integer or out of range");
   }
 
-static BitString bitsOf(byte[] value) {
-SingleElement string = SingleElement.of(new Dot(1, 1, 1), value);
-return BitString.of(new Entry(DataType.STRING, VectorClock.EMPTY.increment(1), Entry.NO_EXPIRY, 0, string));
-}
+  static BitString bitsOf(byte[] value) {
+    SingleElement string = SingleElement.of(new Dot(1, 1, 1), value);
+    return BitString.of(
+        new Entry(DataType.STRING, VectorClock.EMPTY.increment(1), Entry.NO_EXPIRY, 0, string));
+  }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.server.command.CommandHarness;
 import dev.rondo.server.command.hashes.HashCommands;
+import dev.rondo.server.command.streams.StreamCommands;
 import dev.rondo.server.command.strings.StringCommands;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.storage.Completion;
@@ -18,6 +19,7 @@ import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.Scores;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.Mutation.Outcome;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
@@ -42,6 +44,7 @@ class SiblingCommandsTest {
     store = HeapStores.open(8 << 20, clock, 1);
     List<CommandSpec> rows = new ArrayList<>(new StringCommands(() -> 512L << 20).rows());
     rows.addAll(new SiblingCommands().rows());
+    rows.addAll(new StreamCommands(clock).rows());
     rows.addAll(new HashCommands(clock, new Random(1)).rows());
     client = CommandHarness.over(store, clock, rows);
     put("k", written(0xa, "left", 1).merge(written(0xb, "right", 2)));
@@ -62,10 +65,14 @@ class SiblingCommandsTest {
   }
 
   private void put(String key, Entry entry) {
+    mutate(key, stored -> Outcome.put(true, entry));
+  }
+
+  private void mutate(String key, Mutation<Boolean> mutation) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     store.mutate(
         new Key(0, key.getBytes(US_ASCII)),
-        stored -> Outcome.put(true, entry),
+        mutation,
         new Completion<>() {
           @Override
           public void success(Boolean value) {
@@ -191,5 +198,20 @@ class SiblingCommandsTest {
     assertThat(run("RESOLVE k a:1,b:1 f v x"))
         .isEqualTo("-ERR wrong number of arguments for 'resolve' command");
     assertThat(run("RESOLVE k a:1,b:1 f v")).startsWith("-WRONGTYPE");
+  }
+
+  @Test
+  void stringInPartsIsOneValue() {
+    run("SETRANGE long 300000 end");
+    assertThat(run("SIBLINGS long")).endsWith(" *1 $300003 " + "\0".repeat(300_000) + "end");
+  }
+
+  @Test
+  void streamThatAStringHidesIsShownByItsEntries() {
+    run("XADD t 1-1 f v");
+    Entry string = written(0xa, "string", Long.MAX_VALUE >> 2);
+    mutate("t", stored -> Outcome.put(true, stored.merge(string)));
+    assertThat(run("SIBLINGS t"))
+        .endsWith("*1 $6 string *1 *2 $6 stream *1 *2 $3 1-1 *2 $1 f $1 v");
   }
 }

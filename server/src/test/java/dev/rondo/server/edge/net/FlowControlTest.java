@@ -84,6 +84,44 @@ final class FlowControlTest {
     assertThat(net.memory.heldBytes()).isZero();
   }
 
+  private void pass(NetFixture.Client client, long seconds) {
+    client.channel.advanceTimeBy(seconds, TimeUnit.SECONDS);
+    for (int part = 0; part < 5; part++) {
+      client.channel.runPendingTasks();
+      net.endIteration();
+    }
+  }
+
+  /** Such a reply keeps an old version of its value on the disk. */
+  @Test
+  void replyInPartsEndsOnlyIfItsClientStopsReading() {
+    SlowSocket socket = new SlowSocket(4096);
+    NetFixture.Client client = net.connect(socket);
+    client.send("LONG -1");
+    pass(client, 0);
+
+    for (int i = 0; i < 3; i++) {
+      IntStream.range(0, 20).forEach(read -> socket.clientReads(4096));
+      pass(client, FlowControl.MAX_STREAM_PAUSE_SECONDS);
+      assertThat(client.isOpen()).isTrue();
+    }
+    pass(client, FlowControl.MAX_STREAM_PAUSE_SECONDS);
+    assertThat(client.isOpen()).isFalse();
+  }
+
+  @Test
+  void failureInTheMiddleOfAReplyClosesTheConnection() {
+    NetFixture.Client client = net.connect();
+    client.send("LONG 0");
+    pass(client, 0);
+    assertThat(client.received()).isEqualTo("-ERR unreadable\r\n");
+
+    client.send("LONG 1", "NOW after");
+    pass(client, 0);
+    assertThat(client.received()).startsWith("*200\r\n").doesNotContain("unreadable", "after");
+    assertThat(client.isOpen()).isFalse();
+  }
+
   /** None of the pieces ends with a request. */
   @Test
   void aLongStreamOfRequestsTakesLittleMemory() {

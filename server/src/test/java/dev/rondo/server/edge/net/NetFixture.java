@@ -2,6 +2,7 @@ package dev.rondo.server.edge.net;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.netty.CommitGate;
@@ -9,6 +10,7 @@ import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.acl.Account;
+import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.dispatch.Audit;
@@ -16,6 +18,7 @@ import dev.rondo.server.command.dispatch.CommandChecks;
 import dev.rondo.server.command.dispatch.CommandObserver;
 import dev.rondo.server.command.dispatch.CommandReports;
 import dev.rondo.server.command.dispatch.Dispatcher;
+import dev.rondo.server.command.replies.LongReply;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
@@ -28,7 +31,10 @@ import dev.rondo.server.session.Sessions;
 import dev.rondo.server.session.Subscriptions;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.StringParts;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.BulkReads;
 import dev.rondo.storage.store.Draft;
@@ -43,7 +49,9 @@ import dev.rondo.storage.store.Store.CommitListener;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreStatistics;
 import dev.rondo.storage.store.StoreTransaction;
+import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.VectorClock;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.DefaultEventLoop;
@@ -138,6 +146,7 @@ final class NetFixture implements AutoCloseable {
                     row("pop", 2, unanswered::add).flags(CommandFlag.BLOCKING),
                     row("admin", 2, unanswered::add).flags(CommandFlag.ADMIN),
                     row("big", 2, NetFixture::big),
+                    row("long", 2, NetFixture::inParts),
                     row("join", 1, call -> call.replyAlways(out -> out.simple("joined"))),
                     row("bye", 1, NetFixture::bye))),
             new Replica(store, clock, new HybridClock(clock), Deletions.PURGE).keyspace(),
@@ -179,6 +188,22 @@ final class NetFixture implements AutoCloseable {
   private static void big(Invocation call) {
     byte[] value = new byte[Integer.parseInt(call.text(1))];
     call.reply(out -> out.bulk(value));
+  }
+
+  /** Replies in 200 parts, but cannot read the one that the argument names. */
+  private static void inParts(Invocation call) {
+    int unreadable = Integer.parseInt(call.text(1));
+    LongReply reply =
+        LongReply.of(
+            out -> out.array(200),
+            200,
+            (out, i) -> {
+              if (i == unreadable) {
+                throw new CommandException("ERR unreadable");
+              }
+              out.bulk(new byte[64 << 10]);
+            });
+    call.read(call.key(1), (entry, out) -> reply.writeAll(out), entry -> reply);
   }
 
   private static void bye(Invocation call) {
@@ -327,7 +352,11 @@ final class NetFixture implements AutoCloseable {
 
     @Override
     public void read(Key key, boolean needsElements, Completion<@Nullable Entry> done) {
-      throw new UnsupportedOperationException();
+      var longString =
+          MapElements.of(StringParts.of(new byte[0], 1 << 20, new byte[] {1}), new Dot(1, 1, 1));
+      done.success(
+          new Entry(
+              DataType.STRING, VectorClock.EMPTY.increment(1), Entry.NO_EXPIRY, 0, longString));
     }
 
     @Override
@@ -406,7 +435,7 @@ final class NetFixture implements AutoCloseable {
 
     @Override
     public <T extends @Nullable Object> void execute(Supplier<T> work, Completion<T> done) {
-      throw new UnsupportedOperationException();
+      Completions.<Supplier<T>, T>attempt(done, Supplier::get).success(work);
     }
 
     @Override

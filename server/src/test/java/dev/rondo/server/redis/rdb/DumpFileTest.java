@@ -85,6 +85,22 @@ class DumpFileTest {
         .containsExactly(5L, Entry.NO_EXPIRY);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"REDIS0013\363\1kind\2\7\0", "VALKEY080\363\3job\1\0\11"})
+  void skipsMetadataOfKeysAndSlotImports(String beginning) throws IOException {
+    List<String> keys = new ArrayList<>();
+    read(write(beginning + STRING), keys);
+    assertThat(keys).containsExactly("3/k " + 0x7000000000000001L);
+  }
+
+  @Test
+  void readsSortedSetsWithScoresAsText() throws IOException {
+    String set = "\3\1z\2\1a\0031.5\1b\376"; // the length 254 stands for infinity
+    List<String> keys = new ArrayList<>();
+    read(write("REDIS0006" + set + STRING), keys);
+    assertThat(keys).containsExactly("0/z ", "3/k " + 0x7000000000000001L);
+  }
+
   @Test
   void refusesDamagedAndOtherFiles() throws IOException {
     byte[] whole = Files.readAllBytes(write("REDIS0011" + STRING));

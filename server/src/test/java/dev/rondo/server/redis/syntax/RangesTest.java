@@ -1,8 +1,8 @@
 package dev.rondo.server.redis.syntax;
 
-import java.util.Arrays;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Arrays;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -87,7 +87,8 @@ class RangesTest {
     long start = Long.parseLong(range[0]);
     long end = Long.parseLong(range[1]);
     Ranges.Span span = Ranges.clamp(start, end, value.length);
-assertThat(Tokens.token(Arrays.copyOfRange(value, (int) span.from(), (int) span.toExclusive()))).isEqualTo(fields[2]);
+    assertThat(Tokens.token(Arrays.copyOfRange(value, (int) span.from(), (int) span.toExclusive())))
+        .isEqualTo(fields[2]);
     assertThat(span.length()).isEqualTo(Tokens.bytes(fields[2]).length);
     assertThat(span.isEmpty()).isEqualTo(fields[2].equals("''"));
   }
