@@ -10,7 +10,7 @@ import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.log.DiskReserve;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.threads.PlatformThreads;
-import dev.rondo.storage.writeback.TableLimits;
+import dev.rondo.storage.writebehind.TableLimits;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Random;

@@ -19,7 +19,7 @@ import dev.rondo.storage.log.DiskReserve;
 import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.table.Family;
-import dev.rondo.storage.writeback.TableLimits;
+import dev.rondo.storage.writebehind.TableLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -9,8 +9,8 @@ import dev.rondo.storage.store.StoreSettings.Fsync;
 import dev.rondo.storage.store.StoreStatistics;
 import dev.rondo.storage.table.Table;
 import dev.rondo.storage.threads.StoreThreads;
-import dev.rondo.storage.writeback.DictionaryLearner;
-import dev.rondo.storage.writeback.SpaceReclaimer;
+import dev.rondo.storage.writebehind.DictionaryLearner;
+import dev.rondo.storage.writebehind.SpaceReclaimer;
 import java.util.stream.IntStream;
 
 /** The regular background work of a store, and its statistics. */

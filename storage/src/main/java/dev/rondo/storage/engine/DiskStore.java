@@ -33,7 +33,7 @@ import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreStatistics;
 import dev.rondo.storage.store.StoreTransaction;
 import dev.rondo.storage.threads.StoreThreads;
-import dev.rondo.storage.writeback.GrowthThrottle;
+import dev.rondo.storage.writebehind.GrowthThrottle;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.BitSet;

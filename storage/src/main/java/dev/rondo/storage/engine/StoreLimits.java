@@ -2,7 +2,7 @@ package dev.rondo.storage.engine;
 
 import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.store.StoreSettings;
-import dev.rondo.storage.writeback.TableLimits;
+import dev.rondo.storage.writebehind.TableLimits;
 
 /**
  * Sizes that no operator sets. The simulator makes them tiny, so that a few short rows take all

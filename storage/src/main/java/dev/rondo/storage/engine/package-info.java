@@ -10,7 +10,7 @@
  * leave.
  *
  * <p>The row stays in memory at least until its generation has ended and the table has it ({@code
- * writeback}). Then the log's files up to there are deleted. A touch changes only the row's head,
+ * writebehind}). Then the log's files up to there are deleted. A touch changes only the row's head,
  * in memory and in the table. When memory is short, bodies are evicted first, and the heads of
  * written rows later. Replaced bodies are garbage until {@code BodyCollector} deletes their file.
  * After a crash, the remaining log restores the changed rows.
@@ -27,7 +27,7 @@
  * <p>In this module it may use {@code bodies}, {@code change}, {@code commit}, {@code compression},
  * {@code counts}, {@code entry}, {@code expiry}, {@code files}, {@code hints}, {@code key}, {@code
  * log}, {@code memory}, {@code pages}, {@code rows}, {@code store}, {@code table}, {@code threads},
- * {@code tree} and {@code writeback}.
+ * {@code tree} and {@code writebehind}.
  */
 @NullMarked
 package dev.rondo.storage.engine;

@@ -11,7 +11,7 @@ import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.table.Family;
 import dev.rondo.storage.table.Table;
 import dev.rondo.storage.version.VectorClock;
-import dev.rondo.storage.writeback.TableLimits;
+import dev.rondo.storage.writebehind.TableLimits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.BitSet;

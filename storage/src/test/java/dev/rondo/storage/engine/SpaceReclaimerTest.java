@@ -3,7 +3,7 @@ package dev.rondo.storage.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.storage.Patience;
-import dev.rondo.storage.writeback.SpaceReclaimer;
+import dev.rondo.storage.writebehind.SpaceReclaimer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

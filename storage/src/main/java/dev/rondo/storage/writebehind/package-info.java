@@ -1,6 +1,6 @@
 /**
- * Brings the table up to date with the log. {@link dev.rondo.storage.writeback.TableWriter} writes
- * generations of changed rows, and {@link dev.rondo.storage.writeback.LogReplay} restores those
+ * Brings the table up to date with the log. {@link dev.rondo.storage.writebehind.TableWriter} writes
+ * generations of changed rows, and {@link dev.rondo.storage.writebehind.LogReplay} restores those
  * that a crash has interrupted. Rows of flushed databases, and the space of deleted rows and
  * replaced bodies, are removed in the background.
  *
@@ -10,6 +10,6 @@
  * {@code version}.
  */
 @NullMarked
-package dev.rondo.storage.writeback;
+package dev.rondo.storage.writebehind;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package dev.rondo.storage.writeback;
+package dev.rondo.storage.writebehind;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

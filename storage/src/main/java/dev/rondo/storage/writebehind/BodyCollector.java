@@ -1,4 +1,4 @@
-package dev.rondo.storage.writeback;
+package dev.rondo.storage.writebehind;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.bodies.BodyLog;

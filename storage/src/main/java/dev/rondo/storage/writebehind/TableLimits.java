@@ -1,4 +1,4 @@
-package dev.rondo.storage.writeback;
+package dev.rondo.storage.writebehind;
 
 import dev.rondo.storage.memory.EndedGeneration;
 import dev.rondo.storage.memory.Generation;
