@@ -49,7 +49,7 @@ final class CollectionsBenchmark extends Benchmark {
   }
 
   private Table targets(Testbed testbed, List<String> names) throws Exception {
-    Map<List<String>, Map<String, String>> rows = new LinkedHashMap<>();
+    Map<String, Map<String, String>> rows = new LinkedHashMap<>();
     for (String name : names) {
       boolean isCluster = name.startsWith("cluster");
       Servers servers =
@@ -58,18 +58,18 @@ final class CollectionsBenchmark extends Benchmark {
           testbed.load(
               "collections", servers.port(), name.split(":", 2)[1], batches, requests, jobs);
       if (isCluster) {
-        lines +=
-            "\nbytes between all nodes for a push of 1 byte|1,024|" + pushBytes(testbed, servers);
-        lines += "\nsuspected nodes|0|" + servers.logged("is suspected").size();
+        lines += "\nbytes between all nodes for a push of 1 byte||" + pushBytes(testbed, servers);
+        lines += "\nsuspected nodes||" + servers.logged("is suspected").size();
       }
       Testbed.discard(servers);
       progress(name + "\n" + lines);
       for (String line : lines.lines().toList()) {
         List<String> cells = List.of(line.split("\\|", -1));
-        rows.computeIfAbsent(cells.subList(0, 2), row -> new HashMap<>()).put(name, cells.get(2));
+        rows.computeIfAbsent(cells.get(0), row -> new HashMap<>())
+            .put(name, cells.get(2).replace(" us", " µs"));
       }
     }
-    Table table = new Table("", "at most", names);
+    Table table = new Table("", names);
     rows.forEach(
         (row, cells) ->
             table.row(row, names.stream().map(name -> cells.getOrDefault(name, "")).toList()));

@@ -96,9 +96,16 @@ final class WebBenchmark extends Benchmark {
             .mapToObj(i -> new Pair(redis.get(i), rondo.get(i)))
             .toList();
     List<Side> sides = pairs.stream().flatMap(pair -> Stream.of(pair.redis, pair.rondo)).toList();
-    printCosts(pairs, Rounds.inTurns(rounds, sides, side -> side.measure(false, seconds)));
-    printThroughput(
-        pairs, Rounds.inTurns(rounds, sides, side -> side.measure(true, seconds / 2.0)));
+    Rounds<Side, Result> fixed =
+        Rounds.inTurns(rounds, sides, side -> side.measure(false, seconds));
+    Rounds<Side, Result> full =
+        Rounds.inTurns(rounds, sides, side -> side.measure(true, seconds / 2.0));
+    print(table(pairs, fixed, full));
+    print(
+        "Cells with a slash have Redis / Rondo. Failed requests: %d / %d."
+            .formatted(
+                failures(fixed, redis) + failures(full, redis),
+                failures(fixed, rondo) + failures(full, rondo)));
   }
 
   private Case parse(String name) {
@@ -141,48 +148,33 @@ final class WebBenchmark extends Benchmark {
     return cases.stream().map(test -> new Side(test, servers, workloads.get(test.mix))).toList();
   }
 
-  private void printCosts(List<Pair> pairs, Rounds<Side, Result> runs) {
+  private static Table table(
+      List<Pair> pairs, Rounds<Side, Result> fixed, Rounds<Side, Result> full) {
     Table table =
         new Table(
-            "workload | requests per second | CPU time per request, µs | relative to Redis"
-                + " | the same with the JIT compiler | p50, ms | p99, ms | failures");
+            "workload | highest throughput per second | relative to Redis",
+            "fixed rate | CPU time per request, µs | relative to Redis | with the JIT compiler",
+            "p50, ms | p99, ms");
     for (Pair pair : pairs) {
       table.row(
-          pair.rondo.test.name,
+          "`" + pair.rondo.test.name + "`",
+          medians(full, pair, Result::throughput, 0),
+          full.ratio(pair.rondo, pair.redis, Result::throughput).text(2),
           Sample.number(pair.rondo.test.rate, 0),
-          medians(runs, pair, Result::cpuWithoutCompiler, 0),
-          runs.ratio(pair.rondo, pair.redis, Result::cpuWithoutCompiler).text(2),
-          runs.ratio(pair.rondo, pair.redis, Result::cpu).text(2),
-          medians(runs, pair, Result::p50, 2),
-          medians(runs, pair, Result::p99, 1),
-          failures(runs, pair));
+          medians(fixed, pair, Result::cpuWithoutCompiler, 0),
+          fixed.ratio(pair.rondo, pair.redis, Result::cpuWithoutCompiler).text(1),
+          Sample.number(fixed.ratio(pair.rondo, pair.redis, Result::cpu).median(), 1),
+          medians(fixed, pair, Result::p50, 1),
+          medians(fixed, pair, Result::p99, 0));
     }
-    table.row(
-        "geometric mean",
-        "",
-        "",
-        mean(runs, pairs, Result::cpuWithoutCompiler),
-        mean(runs, pairs, Result::cpu),
-        "",
-        "",
-        "");
-    print(table);
-  }
-
-  private void printThroughput(List<Pair> pairs, Rounds<Side, Result> runs) {
-    Table table =
-        new Table("highest throughput per second | Redis | Rondo | relative to Redis | failures");
-    for (Pair pair : pairs) {
+    if (pairs.size() > 1) {
       table.row(
-          pair.rondo.test.name,
-          runs.of(pair.redis, Result::throughput).text(0),
-          runs.of(pair.rondo, Result::throughput).text(0),
-          runs.ratio(pair.rondo, pair.redis, Result::throughput).text(2),
-          failures(runs, pair));
+          List.of("geometric mean", "", mean(full, pairs, Result::throughput), "", ""),
+          mean(fixed, pairs, Result::cpuWithoutCompiler),
+          mean(fixed, pairs, Result::cpu),
+          List.of("", ""));
     }
-    table.row("geometric mean", "", "", mean(runs, pairs, Result::throughput), "");
-    print(table);
-    print("Cells with two figures have Redis / Rondo.");
+    return table;
   }
 
   private static String medians(
@@ -192,10 +184,8 @@ final class WebBenchmark extends Benchmark {
         .collect(Collectors.joining(" / "));
   }
 
-  private static String failures(Rounds<Side, Result> runs, Pair pair) {
-    return runs.of(pair.redis, Result::failures).sum()
-        + " / "
-        + runs.of(pair.rondo, Result::failures).sum();
+  private static long failures(Rounds<Side, Result> runs, List<Side> sides) {
+    return sides.stream().mapToLong(side -> runs.of(side, Result::failures).sum()).sum();
   }
 
   private static String mean(

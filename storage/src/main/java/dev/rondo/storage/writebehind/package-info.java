@@ -1,7 +1,7 @@
 /**
- * Brings the table up to date with the log. {@link dev.rondo.storage.writebehind.TableWriter} writes
- * generations of changed rows, and {@link dev.rondo.storage.writebehind.LogReplay} restores those
- * that a crash has interrupted. Rows of flushed databases, and the space of deleted rows and
+ * Brings the table up to date with the log. {@link dev.rondo.storage.writebehind.TableWriter}
+ * writes generations of changed rows, and {@link dev.rondo.storage.writebehind.LogReplay} restores
+ * those that a crash has interrupted. Rows of flushed databases, and the space of deleted rows and
  * replaced bodies, are removed in the background.
  *
  * <p>In this module it may use {@code bodies}, {@code bytes}, {@code change}, {@code commit},

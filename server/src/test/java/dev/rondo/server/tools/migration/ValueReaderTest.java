@@ -40,7 +40,8 @@ final class ValueReaderTest {
         new ValueReader(server)
             .read(
                 List.of(new Key(0, new byte[] {'k'})),
-                (key, payload, expiry) -> reads.add(new Read(new String(payload, ISO_8859_1), expiry)));
+                (key, payload, expiry) ->
+                    reads.add(new Read(new String(payload, ISO_8859_1), expiry)));
       }
       redis.get();
     }
