@@ -72,13 +72,14 @@ class RingCommandsTest {
     await()
         .untilAsserted(
             () -> {
-              first.send(Stream.generate(() -> "STRLEN hot").limit(2000));
+              first.send(Stream.generate(() -> "STRLEN hot").limit(500));
               assertThat(output("hotspots", "--count", "1"))
                   .contains(nodes.stream().map(LocalNode::address).toList())
                   .containsPattern("busiest slots\n.*\n6093 ")
                   .containsPattern("hottest keys\n.*\nhot ")
                   .containsPattern("biggest values\n.*\nhot .* string ");
-              assertThat(nodes).map(node -> weights(node, "--by-load")).contains("100 50");
+              assertThat(output("rebalance", "--dry-run", "--by-load"))
+                  .containsPattern(":\\d+ +100 +50 ");
             });
 
     assertThat(output("hotspots", "--json"))

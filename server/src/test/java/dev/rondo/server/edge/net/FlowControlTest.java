@@ -105,6 +105,7 @@ final class FlowControlTest {
       pass(client, FlowControl.MAX_STREAM_PAUSE_SECONDS);
       assertThat(client.isOpen()).isTrue();
     }
+    pass(client, FlowControl.MAX_STREAM_PAUSE_SECONDS); // the socket's buffer fills up
     pass(client, FlowControl.MAX_STREAM_PAUSE_SECONDS);
     assertThat(client.isOpen()).isFalse();
   }
