@@ -212,11 +212,8 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
 
   long timeAfter(@Nullable Entry seen) {
     long after = seen == null ? 0 : Math.max(seen.latestHybridTime(), seen.clock().latest());
-    // a lease must hold at the present time
-    long time =
-        permit == WritePermit.WITHOUT_LEASE
-            ? versioning.clock().nextAfter(after, nowMillis)
-            : versioning.clock().nextAfter(after);
+    // Not from nowMillis: a lease must hold at the present time, and a transaction may run ahead.
+    long time = versioning.clock().nextAfter(after);
     if (!permit.allows(key, time)) {
       throw new LeaseEndedException();
     }

@@ -77,6 +77,23 @@ final class LargeTransactionSimulationTest {
   }
 
   @Test
+  void attemptThatRunsAheadLeavesHybridTimeAlone() {
+    scenes(
+        s -> {
+          setExpiring(s);
+          CompletableFuture<Answer> deleted = s.begin(s.a, "DEL " + forKeys("k%d", " "));
+          s.evenLinks(100);
+
+          for (int step = 0; step < 200 && !deleted.isDone(); step++) {
+            s.pass(20);
+            assertThat(s.a.node().hybridTime().millisWithLead() - s.a.machine.wallClock().millis())
+                .isLessThan(100);
+          }
+          assertThat(s.await(deleted).isDone()).isTrue();
+        });
+  }
+
+  @Test
   void readOfManyKeysEndsBesideManyWriters() {
     scenes(
         s -> {

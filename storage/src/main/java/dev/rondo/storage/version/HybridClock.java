@@ -49,12 +49,7 @@ public final class HybridClock {
 
   /** A time that is also later than a given one. */
   public long nextAfter(long seen) {
-    return nextAfter(seen, physical.millis());
-  }
-
-  /** The same for a caller that has read the wall clock a moment ago. */
-  public long nextAfter(long seen, long nowMillis) {
-    long wall = nowMillis << LOGICAL_BITS;
+    long wall = ofMillis(physical.millis());
     long previous;
     long reading;
     do {
