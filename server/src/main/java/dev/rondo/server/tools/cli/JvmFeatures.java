@@ -1,6 +1,8 @@
 package dev.rondo.server.tools.cli;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -14,8 +16,14 @@ import java.util.stream.Stream;
  * @param cpus how many the process may use
  * @param hasHugePages whether the system gives transparent huge pages to a process that asks
  * @param isCollectorChosen whether the operator names a collector; a JVM refuses two
+ * @param trimsNativeHeap whether it has that option, which updates of 17 and 21 have added
  */
-record JvmFeatures(int release, int cpus, boolean hasHugePages, boolean isCollectorChosen) {
+record JvmFeatures(
+    int release,
+    int cpus,
+    boolean hasHugePages,
+    boolean isCollectorChosen,
+    boolean trimsNativeHeap) {
   private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
   private static final Pattern COLLECTOR =
       Pattern.compile("-XX:\\+Use(G1|Z|Shenandoah|Parallel|Serial)GC\\b");
@@ -29,7 +37,17 @@ record JvmFeatures(int release, int cpus, boolean hasHugePages, boolean isCollec
         Runtime.version().feature(),
         Runtime.getRuntime().availableProcessors(),
         offersHugePages(),
-        isChosen);
+        isChosen,
+        hasOption("TrimNativeHeapInterval"));
+  }
+
+  static boolean hasOption(String name) {
+    try {
+      var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+      return jvm != null && jvm.getVMOption(name) != null;
+    } catch (IllegalArgumentException unknown) {
+      return false;
+    }
   }
 
   private static boolean offersHugePages() {

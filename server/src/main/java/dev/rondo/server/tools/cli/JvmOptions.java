@@ -68,6 +68,11 @@ final class JvmOptions {
     if (!java.isCollectorChosen()) {
       options.addAll(collector(plan, java));
     }
+    if (java.trimsNativeHeap()) {
+      // glibc keeps what RocksDB and the compiler have freed: tens of megabytes after a burst of
+      // work
+      options.add("-XX:TrimNativeHeapInterval=60000");
+    }
     // lent memory is taken back when the heap is full, not because it was unused for a while
     options.add("-XX:SoftRefLRUPolicyMSPerMB=1000000");
     // Netty would record the stacks of sampled buffers

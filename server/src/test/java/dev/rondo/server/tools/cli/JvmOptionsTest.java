@@ -10,20 +10,28 @@ class JvmOptionsTest {
   private static final MemoryPlan PLAN = MemoryPlan.of(4L << 30);
 
   private static JvmFeatures plain(int release) {
-    return new JvmFeatures(release, 8, false, false);
+    return new JvmFeatures(release, 8, false, false, false);
   }
 
   @Test
   void membersInlineLessOnlyOnFewCpus() {
-    assertThat(JvmOptions.ofMember(new JvmFeatures(17, 3, false, false)))
+    assertThat(JvmOptions.ofMember(new JvmFeatures(17, 3, false, false, false)))
         .contains("-XX:MaxInlineLevel=9", "-Drondo.warm-up.nice=12");
-    assertThat(JvmOptions.ofMember(new JvmFeatures(17, 4, false, false))).isEmpty();
+    assertThat(JvmOptions.ofMember(new JvmFeatures(17, 4, false, false, false))).isEmpty();
   }
 
   @Test
   void usesHugePagesWhereTheSystemHasThem() {
-    assertThat(JvmOptions.of(PLAN, new JvmFeatures(17, 8, true, false)))
+    assertThat(JvmOptions.of(PLAN, new JvmFeatures(17, 8, true, false, false)))
         .contains("-XX:+UseTransparentHugePages");
+  }
+
+  @Test
+  void returnsFreedNativeMemoryIfThisJavaCan() {
+    assertThat(JvmOptions.of(PLAN, new JvmFeatures(17, 8, false, false, true)))
+        .contains("-XX:TrimNativeHeapInterval=60000");
+    assertThat(JvmFeatures.hasOption("MaxHeapSize")).isTrue();
+    assertThat(JvmFeatures.hasOption("OfALaterRelease")).isFalse();
   }
 
   @Test
