@@ -173,4 +173,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 50Gi}
-# Written by "scripts/chart generate" from deploy/chart: 9531d62fea4bbc43
+# Written by "scripts/chart generate" from deploy/chart: 8ba7c789a666ba46
