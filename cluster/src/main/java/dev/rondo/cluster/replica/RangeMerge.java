@@ -55,6 +55,12 @@ final class RangeMerge {
   /** What was merged into the draft so far. */
   private Entry built = ABSENT;
 
+  /** What the row must have seen at the end. */
+  private VectorClock wanted = VectorClock.EMPTY;
+
+  /** The row's version in the last round. */
+  private VectorClock compared = VectorClock.EMPTY;
+
   /**
    * @param liveUpTo as in {@link EntryMerge}
    * @param done receives whether the row has changed
@@ -71,18 +77,9 @@ final class RangeMerge {
   }
 
   /** Merges a copy that has seen some writes, unless this node's has seen them, too. */
-  void start(RangeSource other, VectorClock wanted) {
-    replica.stored(
-        key,
-        false,
-        this.<@Nullable Entry>then(
-            mine -> {
-              if (mine != null && hasAll(mine, wanted)) {
-                finish(false);
-              } else {
-                compare(other, 1);
-              }
-            }));
+  void start(RangeSource other, VectorClock seen) {
+    wanted = seen;
+    compare(other, 1);
   }
 
   /** A tombstone with the version of a live entry was made by a fast clock. */
@@ -101,12 +98,27 @@ final class RangeMerge {
 
   // In memory.
 
+  /**
+   * Late deltas may change the row in each round. Those that bring it nearer to the wanted version
+   * are finite, so the limit of rounds does not apply to them.
+   */
   private void compare(RangeSource other, int round) {
-    if (round > MAX_ROUNDS) {
-      fail(keepsChanging());
-      return;
-    }
-    open(other, theirs -> own.open(then(mine -> compare(other, mine, theirs, round))));
+    replica.stored(
+        key,
+        false,
+        this.<@Nullable Entry>then(
+            stored -> {
+              VectorClock version = Entry.clockOf(stored);
+              boolean isNearer = wanted.covers(version) && !compared.covers(version);
+              compared = version;
+              if (stored != null && hasAll(stored, wanted)) {
+                finish(false);
+              } else if (round > MAX_ROUNDS && !isNearer) {
+                fail(keepsChanging());
+              } else {
+                open(other, theirs -> own.open(then(mine -> compare(other, mine, theirs, round))));
+              }
+            }));
   }
 
   private void compare(RangeSource other, Entry mine, Entry theirs, int round) {

@@ -11,6 +11,7 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.RangeLimits;
 import dev.rondo.storage.entry.Scores;
@@ -22,10 +23,13 @@ import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -108,6 +112,47 @@ class RangeMergeTest {
     try (TestPeers node = TestPeers.onDisk(directory)) {
       Optional<byte[]> stored = await(done -> node.replica.encoding().encoded(KEY, false, done));
       assertThat(stored.orElseThrow()).isEqualTo(node.replica.encoding().encode(one.merge(other)));
+    }
+  }
+
+  /**
+   * The deltas that made the sender offer its copy were only late, and one arrives in each round.
+   */
+  @Test
+  void endsWhenDeltasHaveBroughtTheWantedVersion() {
+    List<Entry> versions = new ArrayList<>(List.of(added(StoredRow.ABSENT.entry(), 1, 0, 2000)));
+    for (int i = 0; i < 20; i++) {
+      versions.add(added(versions.get(i), 1, 2000 + i, 2001 + i));
+    }
+    try (TestPeers node = TestPeers.onDisk(directory)) {
+      Merges merges = node.replica.merges();
+      assertThat(RangeMergeTest.<Boolean>await(done -> merges.merge(KEY, versions.get(0), done)))
+          .isTrue();
+      AtomicInteger arrived = new AtomicInteger();
+      RangeSource overtaken =
+          new RangeSource() {
+            @Override
+            public void open(Completion<Entry> done) {
+              done.success(versions.get(20).fitting(TreeElements.MIN_ELEMENTS));
+            }
+
+            /** Is asked once in a round, after the snapshot of the node's own copy. */
+            @Override
+            public boolean isNew() {
+              EntryDelta late =
+                  EntryDelta.between(
+                      versions.get(arrived.get()), versions.get(arrived.incrementAndGet()));
+              merges.merge(KEY, Objects.requireNonNull(late), Completions.always(() -> {}));
+              return false;
+            }
+          };
+      VectorClock wanted = versions.get(10).clock();
+
+      boolean changed =
+          await(done -> merges.mergeRanges(KEY, overtaken, wanted, Merges.NOT_COMPARED, done));
+
+      assertThat(changed).isFalse();
+      assertThat(arrived).hasValue(10);
     }
   }
 }
