@@ -245,8 +245,19 @@ public final class HintDelivery {
     if (hint.row() != null) {
       done.success(Optional.of(hint.row()));
     } else if (!isRegion(target) && local.recent().has(key) && !refusals.containsKey(target)) {
+      long deadlineNanos = timers.deadlineIn(timeoutMillis);
       copies.missing(
-          target, key, Completions.orElse(done, () -> local.encoding().encoded(key, done)));
+          target,
+          key,
+          Completions.orElse(
+              done,
+              () -> {
+                if (timers.nowNanos() - deadlineNanos >= 0) {
+                  ended.accept(Outcome.LATE); // an offer would compete with the copy's catch-up
+                } else {
+                  local.encoding().encoded(key, done);
+                }
+              }));
     } else {
       local.encoding().encoded(key, done); // also after a refusal
     }

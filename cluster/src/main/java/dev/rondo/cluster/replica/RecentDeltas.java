@@ -6,6 +6,7 @@ import dev.rondo.storage.entry.EntryDeltaCodec;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +26,19 @@ public final class RecentDeltas {
   private static final long MIN_ENTRY_BYTES = 16 << 10;
 
   private static final int OVERHEAD_BYTES = 200;
+
+  /**
+   * The <i>tail</i> of a key is its latest changes: so many, or as many as have {@link
+   * #TAIL_BYTES}. Each write that a replica cannot use may decode it, on an event loop.
+   */
+  private static final int MIN_TAIL_CHANGES = 32;
+
+  private static final long TAIL_BYTES = 128 << 10;
+
+  /**
+   * A replica applies a delta at once, under the key's lock, and each element may need new pages.
+   */
+  private static final int MAX_PART_ELEMENTS = 512;
 
   private final long maxBytes;
 
@@ -108,13 +122,25 @@ public final class RecentDeltas {
     return Objects.requireNonNull(ring[(int) (number % ring.length)]);
   }
 
-  private synchronized Deque<byte[]> changesOf(Key key) {
-    Deque<byte[]> changes = new ArrayDeque<>();
-    Chain chain = byKey.get(key);
-    for (long i = chain == null ? -1 : chain.last; i >= oldest; i = link(i).previous) {
-      changes.addFirst(link(i).delta);
+  /** The latest changes of a key, and whether earlier ones are known. */
+  private record Changes(Deque<byte[]> deltas, boolean hasEarlier) {
+    boolean beginAfter(VectorClock seen) {
+      return deltas.isEmpty() || !seen.covers(EntryDeltaCodec.decode(deltas.getFirst()).seen());
     }
-    return changes;
+  }
+
+  private synchronized Changes changesOf(Key key, long enoughBytes) {
+    Deque<byte[]> deltas = new ArrayDeque<>();
+    Chain chain = byKey.get(key);
+    long number = chain == null ? -1 : chain.last;
+    long sum = 0;
+    while (number >= oldest && (deltas.size() < MIN_TAIL_CHANGES || sum < enoughBytes)) {
+      Link link = link(number);
+      deltas.addFirst(link.delta);
+      sum += OVERHEAD_BYTES + link.delta.length;
+      number = link.previous;
+    }
+    return new Changes(deltas, number >= oldest);
   }
 
   /** Whether any changes of a key are known. */
@@ -122,16 +148,50 @@ public final class RecentDeltas {
     return byKey.containsKey(key);
   }
 
+  /** Whether a copy misses known changes before the tail, so that it needs {@link #partsSince}. */
+  public boolean isFarBehind(Key key, VectorClock seen) {
+    Changes tail = changesOf(key, TAIL_BYTES);
+    return tail.hasEarlier() && tail.beginAfter(seen);
+  }
+
   /**
    * All changes after a version, as one.
    *
    * @param seen what the other replica has seen
    * @param upTo the present version of this node
-   * @return null when some of them are not known
+   * @return null when some of them are not in the tail
    */
   public @Nullable EntryDelta since(Key key, VectorClock seen, VectorClock upTo) {
+    List<EntryDelta> missed = between(changesOf(key, TAIL_BYTES).deltas(), seen, upTo);
+    return missed.isEmpty() ? null : EntryDelta.joined(missed);
+  }
+
+  /**
+   * All changes after a version, encoded in parts that are applied in their order; not for event
+   * loops.
+   *
+   * @return empty when some of them are not known
+   */
+  public List<byte[]> partsSince(Key key, VectorClock seen, VectorClock upTo) {
+    Changes all = changesOf(key, Long.MAX_VALUE);
+    List<EntryDelta> missed = all.beginAfter(seen) ? List.of() : between(all.deltas(), seen, upTo);
+    List<byte[]> parts = new ArrayList<>();
+    int first = 0;
+    int elements = 0;
+    for (int end = 1; end <= missed.size(); end++) {
+      elements += missed.get(end - 1).changed().size();
+      if (end == missed.size() || elements + missed.get(end).changed().size() > MAX_PART_ELEMENTS) {
+        parts.add(EntryDeltaCodec.encode(EntryDelta.joined(missed.subList(first, end))));
+        first = end;
+        elements = 0;
+      }
+    }
+    return parts;
+  }
+
+  private static List<EntryDelta> between(
+      Deque<byte[]> unread, VectorClock seen, VectorClock upTo) {
     Map<VectorClock, EntryDelta> byClock = new HashMap<>();
-    Deque<byte[]> unread = changesOf(key);
     // backwards from the present version: each delta was made from the version before
     Deque<EntryDelta> missed = new ArrayDeque<>();
     VectorClock version = upTo;
@@ -142,11 +202,11 @@ public final class RecentDeltas {
       }
       EntryDelta last = byClock.get(version);
       if (last == null) {
-        return null;
+        return List.of();
       }
       missed.addFirst(last);
       version = last.seen();
     }
-    return missed.isEmpty() ? null : EntryDelta.joined(List.copyOf(missed));
+    return List.copyOf(missed);
   }
 }

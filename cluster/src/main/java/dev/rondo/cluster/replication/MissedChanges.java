@@ -23,8 +23,8 @@ final class MissedChanges {
    * What a copy misses.
    *
    * @param seen the version of that copy; empty if it has no entry
-   * @param done receives the latest changes as one delta if they are known, otherwise the whole
-   *     entry, encoded; empty when nothing is missing
+   * @param done receives the latest changes as one delta if they are known and few, otherwise the
+   *     whole entry, encoded; empty when nothing is missing
    */
   void since(Key key, VectorClock seen, Completion<Optional<byte[]>> done) {
     local.stored(

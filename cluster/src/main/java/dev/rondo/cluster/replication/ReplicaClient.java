@@ -27,6 +27,7 @@ import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.VectorClock;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -51,6 +52,7 @@ public final class ReplicaClient {
   private final CoalescedResends shared;
   private final CoalescedResends fetches;
   private final MissedChanges missed;
+  private final CatchUps catchUps;
 
   public ReplicaClient(ClusterState state, Replica local, Requests requests, Timers timers) {
     this.missed = new MissedChanges(local);
@@ -60,6 +62,7 @@ public final class ReplicaClient {
     this.timers = timers;
     this.shared = new CoalescedResends(timers);
     this.fetches = new CoalescedResends(timers);
+    this.catchUps = new CatchUps(this, timers);
   }
 
   public Replica local() {
@@ -222,7 +225,7 @@ public final class ReplicaClient {
   }
 
   /**
-   * Finds out what another node's copy misses.
+   * Finds out what another node's copy misses. A copy that is far behind catches up first.
    *
    * @param done receives a delta or the whole entry, encoded; empty when nothing is missing
    */
@@ -233,7 +236,19 @@ public final class ReplicaClient {
         ReadKind.VERSION,
         deadlineNanos,
         Completions.then(
-            done, stored -> missed.since(key, Entry.clockOf(stored.orElse(null)), done)));
+            done,
+            stored -> {
+              VectorClock seen = Entry.clockOf(stored.orElse(null));
+              if (local.recent().isFarBehind(key, seen)) {
+                catchUps.await(
+                    node,
+                    key,
+                    deadlineNanos,
+                    Completions.then(done, nearer -> missing(node, key, deadlineNanos, done)));
+              } else {
+                missed.since(key, seen, done);
+              }
+            }));
   }
 
   /** Merges what another node has, and this node's copy misses, into this copy. */
@@ -350,7 +365,7 @@ public final class ReplicaClient {
     missing(to.node(), key, to.deadlineNanos(), sending(to, key, isCovered, result));
   }
 
-  private void writeWhole(Destination to, Key key, Consumer<Written> result) {
+  void writeWhole(Destination to, Key key, Consumer<Written> result) {
     Runnable isGone = () -> result.accept(Written.FAILED);
     local.encoding().encoded(key, to.hintFor() == null, sending(to, key, isGone, result));
   }
@@ -367,8 +382,7 @@ public final class ReplicaClient {
         cause -> result.accept(Written.FAILED));
   }
 
-  private void send(
-      Destination to, Key key, byte[] row, Runnable needsEntry, Consumer<Written> result) {
+  void send(Destination to, Key key, byte[] row, Runnable needsEntry, Consumer<Written> result) {
     // a fallback node is no replica, and grants no leases
     long lease = to.hintFor() == null ? to.lease() : WriteMessages.Write.NO_CLIENT;
     send(

@@ -145,6 +145,14 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
     return taken;
   }
 
+  /** The next request, which a thread of the store may send. */
+  public synchronized Sent awaitSent() throws InterruptedException {
+    for (int seconds = 0; sent.isEmpty() && seconds < 60; seconds++) {
+      wait(1000);
+    }
+    return sent.remove(0);
+  }
+
   public void answerRead(Sent request, @Nullable Entry entry) {
     ReadMessages.Read read = (ReadMessages.Read) request.message();
     byte[] row =
@@ -196,6 +204,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   public synchronized boolean send(
       NodeAddress to, ConnectionClass connectionClass, Message message) {
     sent.add(new Sent(new NodeId(to.port()), message));
+    notifyAll();
     return true;
   }
 

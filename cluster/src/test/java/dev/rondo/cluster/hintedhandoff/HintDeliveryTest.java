@@ -3,19 +3,24 @@ package dev.rondo.cluster.hintedhandoff;
 import static dev.rondo.storage.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.TestPeers;
 import dev.rondo.cluster.coordinator.TestPeers.Sent;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.cluster.transport.WriteMessages;
+import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.HintStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -150,5 +155,24 @@ class HintDeliveryTest {
     public void deliver(NodeId target, KeyedRow row, Consumer<HintDelivery.Outcome> ended) {
       throw new AssertionError("a hint for a node went to a region");
     }
+  }
+
+  @Test
+  void copyThatIsSlowToCatchUpGetsNoWholeEntry() throws InterruptedException {
+    Key key = TestPeers.key("large");
+    Entry entry = TestPeers.written(2, 5, "v");
+    peers.replica.merges().merge(key, entry, Completions.always(() -> {}));
+    peers
+        .replica
+        .recent()
+        .add(key, Objects.requireNonNull(EntryDelta.between(entry, entry)), 1 << 20);
+    assertThat(hints.add(TARGET.actor(), key, null)).isTrue();
+
+    for (int round = 0; round < 2; round++) {
+      replay.tick();
+      assertThat(peers.awaitSent().message()).isInstanceOf(ReadMessages.Read.class);
+      peers.pass(2000);
+    }
+    assertThat(hints.count(TARGET.actor())).isEqualTo(1);
   }
 }

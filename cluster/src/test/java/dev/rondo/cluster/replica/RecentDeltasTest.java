@@ -72,4 +72,17 @@ class RecentDeltasTest {
     assertThat(recent.since(KEY, versions.get(18).clock(), present)).isNotNull();
     assertThat(recent.since(KEY, versions.get(2).clock(), present)).isNull();
   }
+
+  @Test
+  void changesBeforeTheTailComeOnlyInParts() {
+    RecentDeltas recent = new RecentDeltas(1 << 20);
+    List<Entry> versions = versions(600);
+    record(recent, versions.subList(1, 601));
+    VectorClock present = versions.get(600).clock();
+    assertThat(recent.isFarBehind(KEY, versions.get(550).clock())).isFalse();
+    assertThat(recent.isFarBehind(KEY, versions.get(1).clock())).isTrue();
+    assertThat(recent.since(KEY, versions.get(1).clock(), present)).isNull();
+    assertThat(recent.partsSince(KEY, versions.get(1).clock(), present)).hasSize(2);
+    assertThat(recent.partsSince(KEY, versions.get(0).clock(), present)).isEmpty();
+  }
 }

@@ -10,16 +10,23 @@ import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.Done;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.entry.EntryDeltaCodec;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.Scores;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,10 +50,14 @@ final class ReplicaClientTest {
   void open() {
     peers = new TestPeers(InFlightLimits.DEFAULT);
     client = new ReplicaClient(peers, peers.replica, peers.requests, peers.timers);
+    mergeHere(ENTRY);
+  }
+
+  private void mergeHere(Entry entry) {
     CompletableFuture<Done> merged = new CompletableFuture<>();
     client.mergeHere(
         KEY,
-        ENTRY,
+        entry,
         peers.timers.deadlineIn(1000),
         Completions.of(merged::complete, merged::completeExceptionally));
     assertThat(merged.join()).isEqualTo(Done.DONE);
@@ -125,5 +136,77 @@ final class ReplicaClientTest {
     ReadMessages.ReadChanges question = (ReadMessages.ReadChanges) peers.sent.remove(0).message();
     peers.requests.replied(REPLICA, new ReadMessages.ReadReply(question.id(), Status.OK, missing));
     assertThat(fetched.join()).isEqualTo(Done.DONE);
+  }
+
+  @Test
+  void copyThatIsFarBehindGetsEachChangeOnceAndInParts() throws InterruptedException {
+    Entry behind = changeLargeSortedSet();
+    writeOwn(OLD_LEASE);
+    writeOwn(NEW_LEASE);
+
+    List<Integer> sizes = new ArrayList<>();
+    while (results.size() < 2) {
+      TestPeers.Sent sent = peers.awaitSent();
+      if (!(sent.message() instanceof WriteMessages.Write write)) {
+        peers.answerRead(sent, behind);
+        continue;
+      }
+      if (EntryDeltaCodec.isDelta(write.row())) {
+        EntryDelta part = EntryDeltaCodec.decode(write.row());
+        assertThat(part.fits(behind)).isTrue();
+        behind = part.mergeInto(behind);
+        sizes.add(part.changed().size());
+      }
+      peers.answerWrite(sent, write.lease() == OLD_LEASE ? Status.SUPERSEDED : Status.OK);
+    }
+
+    assertThat(sizes).containsExactly(512, 512, 176);
+    assertThat(behind.clock()).isEqualTo(ownVersion());
+    assertThat(results).containsExactlyInAnyOrder(OLD_LEASE + " SUPERSEDED", NEW_LEASE + " YES");
+  }
+
+  @Test
+  void catchUpOutlastsTheWriteThatBeganIt() throws InterruptedException {
+    Entry behind = changeLargeSortedSet();
+    writeOwn(NEW_LEASE);
+    peers.answerRead(peers.awaitSent(), behind);
+    peers.answerRead(peers.awaitSent(), behind);
+    TestPeers.Sent first = peers.awaitSent();
+
+    peers.pass(1000);
+    assertThat(results).containsExactly(NEW_LEASE + " FAILED");
+    peers.answerWrite(first, Status.OK);
+
+    assertThat(peers.awaitSent().message()).isInstanceOf(WriteMessages.Write.class);
+  }
+
+  /** Makes the key a sorted set, adds a member 1,200 times, and returns the version before that. */
+  private Entry changeLargeSortedSet() {
+    Entry first = withMembers(ENTRY, 1000, 3000);
+    Entry present = first;
+    for (int member = 3000; member < 4200; member++) {
+      Entry next = withMembers(present, member, member + 1);
+      peers
+          .replica
+          .recent()
+          .add(KEY, Objects.requireNonNull(EntryDelta.between(present, next)), 1 << 20);
+      present = next;
+    }
+    mergeHere(present);
+    return first;
+  }
+
+  private static Entry withMembers(Entry before, int from, int to) {
+    ElementEdits edits = new ElementEdits();
+    IntStream.range(from, to).forEach(i -> edits.put(Scores.encode(i), Scores.encode(i)));
+    Dot dot = new Dot(TestPeers.SELF.actor(), to, to);
+    return new Entry(
+        DataType.SORTED_SET,
+        before.clock().advance(TestPeers.SELF.actor(), to),
+        Entry.NO_EXPIRY,
+        0,
+        before.elements() instanceof MapElements map
+            ? map.edit(edits, dot)
+            : MapElements.of(edits, dot));
   }
 }

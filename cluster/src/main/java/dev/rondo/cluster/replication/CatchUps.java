@@ -1,0 +1,89 @@
+package dev.rondo.cluster.replication;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Loop;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.transport.Message.ReadKind;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.VectorClock;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings copies of large collections up to date that have missed many changes. Each write to such a
+ * key finds that out, and reading the changes for each would starve this node. So they share one
+ * transfer, which outlasts their deadlines and names no lease, like a hint. Thread-safe.
+ */
+final class CatchUps {
+  /** For each request. The other node has often just started, and is slow. */
+  private static final long TIMEOUT_MILLIS = 10_000;
+
+  private final ReplicaClient client;
+  private final Timers timers;
+  private final CoalescedResends transfers;
+
+  CatchUps(ReplicaClient client, Timers timers) {
+    this.client = client;
+    this.timers = timers;
+    this.transfers = new CoalescedResends(timers);
+  }
+
+  /** Completes when the copy has what this node has at the call, or fails at the deadline. */
+  void await(NodeId node, Key key, long deadlineNanos, Completion<Done> done) {
+    transfers.write(
+        new Destination(node, deadlineNanos),
+        key,
+        end -> transfer(node, key, end),
+        Written.to(done));
+  }
+
+  private void transfer(NodeId node, Key key, Consumer<Written> result) {
+    Completion<Done> done =
+        Completions.of(sent -> result.accept(Written.YES), cause -> result.accept(Written.FAILED));
+    Runnable sendWhole = () -> client.writeWhole(destination(node), key, result);
+    Completion<List<byte[]>> send =
+        Completions.then(
+            done,
+            parts -> {
+              if (parts.isEmpty()) {
+                sendWhole.run();
+              } else {
+                Loop.forEach(
+                    parts,
+                    1,
+                    (part, sent) ->
+                        client.send(destination(node), key, part, sendWhole, Written.to(sent)),
+                    done);
+              }
+            });
+    client.read(
+        node,
+        key,
+        ReadKind.VERSION,
+        timers.deadlineIn(TIMEOUT_MILLIS),
+        Completions.then(done, theirs -> findParts(key, Entry.clockOf(theirs.orElse(null)), send)));
+  }
+
+  private void findParts(Key key, VectorClock seen, Completion<List<byte[]>> done) {
+    Replica local = client.local();
+    local.stored(
+        key,
+        false,
+        Completions.<@Nullable Entry>then(
+            done,
+            mine -> {
+              VectorClock present = Entry.clockOf(mine);
+              local.store().execute(() -> local.recent().partsSince(key, seen, present), done);
+            }));
+  }
+
+  private Destination destination(NodeId node) {
+    return new Destination(node, timers.deadlineIn(TIMEOUT_MILLIS));
+  }
+}
