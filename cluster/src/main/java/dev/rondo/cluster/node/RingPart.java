@@ -47,7 +47,7 @@ final class RingPart {
     World world = node.world;
     long startedNanos = world.nanoClock().getAsLong();
     NodeSettings settings = node.settings;
-    Plans plans = new Plans(self, rings);
+    Plans plans = new Plans(self, rings, world.store());
     this.sender = new SlotSender(node.state, node.local);
     ClusterMerge merge =
         new ClusterMerge(

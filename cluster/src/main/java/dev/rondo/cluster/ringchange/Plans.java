@@ -1,5 +1,6 @@
 package dev.rondo.cluster.ringchange;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MemberState;
@@ -13,8 +14,10 @@ import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.Substitution;
 import dev.rondo.cluster.ring.TokenAllocator;
 import dev.rondo.cluster.ring.Topology;
+import dev.rondo.storage.store.Store;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -32,8 +35,14 @@ public final class Plans {
   private final NodeId self;
   private final RingHolder rings;
   private final TokenAllocator allocator;
+  private final Store store;
+  private final AtomicBoolean isAllocating = new AtomicBoolean();
 
-  public Plans(NodeId self, RingHolder rings) {
+  /**
+   * @param store lends a thread
+   */
+  public Plans(NodeId self, RingHolder rings, Store store) {
+    this.store = store;
     this.self = self;
     this.rings = rings;
     this.allocator = new TokenAllocator(self);
@@ -61,19 +70,38 @@ public final class Plans {
   /**
    * Adds new nodes to the ring, if a plan can start. Those that a ring that {@linkplain
    * Ring#keepsTogether keeps all slots together} has no room for continue waiting.
+   *
+   * <p>A new ring takes a second to compute on a busy machine. On the caller's thread, that would
+   * stop the heartbeats.
    */
   void join(MembershipView view, List<RingNode> fresh) {
     Topology topology = rings.topology();
-    if (topology == null || obstacle(view, topology, List.of()).isPresent()) {
+    if (topology == null
+        || obstacle(view, topology, List.of()).isPresent()
+        || isAllocating.getAndSet(true)) {
       return;
     }
-    Ring target = topology.ring();
+    store.execute(
+        () -> joined(topology.ring(), fresh),
+        Completions.after(
+            () -> isAllocating.set(false),
+            Completions.of(
+                target -> beginJoin(topology, target),
+                cause -> LOG.warn("the ring for a join cannot be computed", cause))));
+  }
+
+  private Ring joined(Ring ring, List<RingNode> fresh) {
+    Ring target = ring;
     for (RingNode node : fresh) {
       if (target.hasRoomFor(node)) {
         target = allocator.join(target, node);
       }
     }
-    if (!target.equals(topology.ring())) {
+    return target;
+  }
+
+  private synchronized void beginJoin(Topology topology, Ring target) {
+    if (topology.equals(rings.topology()) && !target.equals(topology.ring())) {
       begin(topology, Kind.JOIN, target, List.of());
     }
   }
