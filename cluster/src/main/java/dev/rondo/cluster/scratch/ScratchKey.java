@@ -224,9 +224,15 @@ final class ScratchKey {
         : new Change.Delete();
   }
 
-  /** An edit of an expired key replaces it, because it may be live by another node's clock. */
+  /**
+   * An edit of an expired key replaces it, because it may be live by another node's clock. The
+   * tombstone of a write has the type STRING, and keeps an expiry that has not ended the key.
+   */
   private boolean mayMergeWithFlushed() {
-    return isUndoable && (tombstone == null || tombstone.expireAtMillis() == Entry.NO_EXPIRY);
+    return isUndoable
+        && (tombstone == null
+            || tombstone.expireAtMillis() == Entry.NO_EXPIRY
+            || (tombstone.type() == DataType.STRING && nowMillis <= tombstone.expireAtMillis()));
   }
 
   /** Removes elements that do not exist, so that the undo of a flush does not restore them. */

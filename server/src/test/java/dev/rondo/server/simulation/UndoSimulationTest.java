@@ -348,6 +348,26 @@ final class UndoSimulationTest {
   }
 
   @Test
+  void transactionAddsToAnEmptiedHashThatHadATtl() {
+    play(
+        scene -> {
+          scene.run(
+              "HSET cart old 1",
+              "FLUSHALL",
+              "HSET cart gone 1",
+              "EXPIRE cart 3600",
+              "HDEL cart gone");
+          List<String> lines =
+              List.of("MULTI", "HSET cart new 2", "SET a 1", "SET b 1", "SET c 1", "EXEC");
+          assertThat(scene.cluster.ask(scene.b, Level.Named.QUORUM, lines).isDone()).isTrue();
+
+          scene.undo();
+
+          assertThat(scene.run("HMGET cart old gone new")).isEqualTo("1, (nil), 2");
+        });
+  }
+
+  @Test
   void restartWithAFastClockDiscardsNoFlushedData() {
     Seeds.run(
         Seeds.count(1, 5),
