@@ -6,6 +6,7 @@ import dev.rondo.cluster.recovery.Gate;
 import dev.rondo.cluster.recovery.Recovery;
 import dev.rondo.cluster.recovery.TwinCheck;
 import dev.rondo.cluster.relay.RelayService;
+import dev.rondo.cluster.transport.ForwardMessages;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
@@ -54,6 +55,12 @@ final class NodeInbox implements Inbox {
       LOG.debug("dropped a message of node {}: this node takes no part", from);
     } else if (!core.admission.accepts(from, message)) {
       LOG.debug("dropped a message of node {}, which is not admitted", from);
+      if (message instanceof ForwardMessages.ForwardBatch batch) {
+        // A new member serves before all have heard of it. It may retry commands that have not run.
+        replyTo.send(
+            ForwardMessages.ForwardReply.refusal(
+                batch.id(), Message.Status.NOT_READY, "another node does not know this one yet"));
+      }
     } else if (message instanceof Message.Request request
         && (Gate.stops(recovery, request) || core.rings.isFenced(from, request))) {
       replyTo.send(new WriteMessages.WriteReply(request.id(), Message.Status.NOT_READY));

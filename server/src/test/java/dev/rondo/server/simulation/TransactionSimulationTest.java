@@ -103,11 +103,14 @@ final class TransactionSimulationTest {
         });
   }
 
-  /** The new node receives the reads before it has the ring that keeps their keys together. */
+  /**
+   * The new node receives the reads before it has the ring that keeps their keys together. With
+   * some seeds, the leaseholder has not heard of it when they are forwarded.
+   */
   @Test
   void readThatWaitsForTheRingIsOneSnapshot() {
     Seeds.run(
-        Seeds.count(3),
+        Seeds.count(6, 20),
         simulation -> {
           SimCluster cluster = together(simulation);
           simulation.runFor(Duration.ofSeconds(2));
