@@ -33,9 +33,12 @@ class KeyspaceEventsInClusterTest {
     try (EventCollector one = EventCollector.on(cluster.node(0), "*");
         EventCollector other = EventCollector.on(cluster.node(1), "*");
         RawClient client = cluster.node(0).connect()) {
-      for (int i = 0; i < KEYS; i++) {
-        client.call("SET", "k" + i, "v", "PX", "" + Effort.of(4_000, 8_000));
-      }
+      // in a pipeline, because an expiry just before the failover may be published twice
+      String ttl = "" + Effort.of(4_000, 8_000);
+      assertThat(
+              client.callAll(
+                  IntStream.range(0, KEYS).mapToObj(i -> List.of("SET", "k" + i, "v", "PX", ttl))))
+          .containsOnly(Reply.line("+OK"));
       cluster.node(2).kill9();
       assertToldOnce("k", one, other);
       cluster.node(2).restart();
