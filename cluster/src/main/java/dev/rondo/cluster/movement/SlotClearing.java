@@ -3,12 +3,12 @@ package dev.rondo.cluster.movement;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.peer.Pacing;
 import dev.rondo.cluster.ring.SlotRun;
 import dev.rondo.storage.store.Store;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,8 +19,15 @@ final class SlotClearing {
   private static final Logger LOG = LoggerFactory.getLogger(SlotClearing.class);
   private static final int RETRY_MILLIS = 1000;
 
+  /** Fewer rows are dropped without a pause, because a new node waits for its empty slots. */
+  private static final int MANY_ROWS = 10_000;
+
+  /** The slots between two pauses. */
+  private static final int SMALL_STEP_SLOTS = 8;
+
   private final Store store;
   private final Scheduler scheduler;
+  private final Pacing pacing;
 
   /** The runs to drop; the first one is being dropped. */
   @GuardedBy("this")
@@ -33,7 +40,8 @@ final class SlotClearing {
   /** Whether the queue is empty; read with every write. */
   private volatile boolean done = true;
 
-  SlotClearing(Store store, Scheduler scheduler) {
+  SlotClearing(Store store, Scheduler scheduler, Pacing pacing) {
+    this.pacing = pacing;
     this.store = store;
     this.scheduler = scheduler;
   }
@@ -70,12 +78,20 @@ final class SlotClearing {
     return false;
   }
 
-  private synchronized @Nullable SlotRun first() {
-    return runs.peek();
+  private synchronized SlotRun first() {
+    return runs.getFirst();
   }
 
-  private synchronized void dropped(long rows) {
-    runs.remove();
+  private synchronized boolean hasDroppedMany() {
+    return droppedRows >= MANY_ROWS;
+  }
+
+  /** Returns whether slots are left. */
+  private synchronized boolean dropped(int lastSlot, long rows) {
+    SlotRun run = runs.remove();
+    if (lastSlot < run.last()) {
+      runs.addFirst(new SlotRun(lastSlot + 1, run.last()));
+    }
     droppedRows += rows;
     if (runs.isEmpty()) {
       if (droppedRows > 0) {
@@ -84,20 +100,28 @@ final class SlotClearing {
       droppedRows = 0;
       done = true;
     }
+    return !done;
   }
 
   private void dropFirst() {
     SlotRun run = first();
-    if (run == null) {
-      return;
-    }
+
+    boolean yields = hasDroppedMany() && pacing.yields();
+    int lastSlot = yields ? Math.min(run.last(), run.first() + SMALL_STEP_SLOTS - 1) : run.last();
+    long beganMillis = pacing.timers().monotonicMillis();
     store.dropSlots(
         run.first(),
-        run.last(),
+        lastSlot,
         Completions.of(
             rows -> {
-              dropped(rows);
-              dropFirst();
+              if (!dropped(lastSlot, rows)) {
+                return;
+              }
+              if (yields) {
+                pacing.next(beganMillis, this::dropFirst);
+              } else {
+                dropFirst();
+              }
             },
             cause -> {
               LOG.warn("rows of slots {} to {} cannot be dropped", run.first(), run.last(), cause);
