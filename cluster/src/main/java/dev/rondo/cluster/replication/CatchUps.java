@@ -4,16 +4,13 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
-import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.VectorClock;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Brings copies of large collections up to date that have missed many changes. Each write to such a
@@ -25,11 +22,13 @@ final class CatchUps {
   private static final long TIMEOUT_MILLIS = 10_000;
 
   private final ReplicaClient client;
+  private final MissedChanges missed;
   private final Timers timers;
   private final CoalescedResends transfers;
 
-  CatchUps(ReplicaClient client, Timers timers) {
+  CatchUps(ReplicaClient client, MissedChanges missed, Timers timers) {
     this.client = client;
+    this.missed = missed;
     this.timers = timers;
     this.transfers = new CoalescedResends(timers);
   }
@@ -44,8 +43,7 @@ final class CatchUps {
   }
 
   private void transfer(NodeId node, Key key, Consumer<Written> result) {
-    Completion<Done> done =
-        Completions.of(sent -> result.accept(Written.YES), cause -> result.accept(Written.FAILED));
+    Completion<Done> done = Written.from(result);
     Runnable sendWhole = () -> client.writeWhole(destination(node), key, result);
     Completion<List<byte[]>> send =
         Completions.then(
@@ -67,20 +65,8 @@ final class CatchUps {
         key,
         ReadKind.VERSION,
         timers.deadlineIn(TIMEOUT_MILLIS),
-        Completions.then(done, theirs -> findParts(key, Entry.clockOf(theirs.orElse(null)), send)));
-  }
-
-  private void findParts(Key key, VectorClock seen, Completion<List<byte[]>> done) {
-    Replica local = client.local();
-    local.stored(
-        key,
-        false,
-        Completions.<@Nullable Entry>then(
-            done,
-            mine -> {
-              VectorClock present = Entry.clockOf(mine);
-              local.store().execute(() -> local.recent().partsSince(key, seen, present), done);
-            }));
+        Completions.then(
+            done, theirs -> missed.partsSince(key, Entry.clockOf(theirs.orElse(null)), send)));
   }
 
   private Destination destination(NodeId node) {

@@ -8,7 +8,9 @@ import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.EntryDeltaCodec;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Finds out what another copy misses that this node has. Thread-safe. */
@@ -27,21 +29,39 @@ final class MissedChanges {
    *     whole entry, encoded; empty when nothing is missing
    */
   void since(Key key, VectorClock seen, Completion<Optional<byte[]>> done) {
+    withVersion(
+        key,
+        done,
+        present -> {
+          EntryDelta missed = local.recent().since(key, seen, present);
+          if (seen.covers(present)) {
+            done.success(Optional.empty());
+          } else if (missed != null) {
+            done.success(Optional.of(EntryDeltaCodec.encode(missed)));
+          } else {
+            local.encoding().encoded(key, done);
+          }
+        });
+  }
+
+  /**
+   * Finds the changes that a copy lacks if it is far behind, on a thread of the store.
+   *
+   * @param done receives encoded deltas, the oldest first; none if the changes are not known
+   */
+  void partsSince(Key key, VectorClock seen, Completion<List<byte[]>> done) {
+    withVersion(
+        key,
+        done,
+        present ->
+            local.store().execute(() -> local.recent().partsSince(key, seen, present), done));
+  }
+
+  /** Passes this node's version of a key to {@code next}, or fails {@code done}. */
+  private void withVersion(Key key, Completion<?> done, Consumer<VectorClock> next) {
     local.stored(
         key,
         false,
-        Completions.<@Nullable Entry>then(
-            done,
-            mine -> {
-              VectorClock present = mine == null ? VectorClock.EMPTY : mine.clock();
-              EntryDelta missed = local.recent().since(key, seen, present);
-              if (seen.covers(present)) {
-                done.success(Optional.empty());
-              } else if (missed != null) {
-                done.success(Optional.of(EntryDeltaCodec.encode(missed)));
-              } else {
-                local.encoding().encoded(key, done);
-              }
-            }));
+        Completions.<@Nullable Entry>then(done, mine -> next.accept(Entry.clockOf(mine))));
   }
 }

@@ -62,7 +62,7 @@ public final class ReplicaClient {
     this.timers = timers;
     this.shared = new CoalescedResends(timers);
     this.fetches = new CoalescedResends(timers);
-    this.catchUps = new CatchUps(this, timers);
+    this.catchUps = new CatchUps(this, missed, timers);
   }
 
   public Replica local() {
@@ -171,9 +171,7 @@ public final class ReplicaClient {
       send(to, key, entry.bytes(), () -> writeOwn(to, key, result), result);
       return;
     }
-    Completion<Done> here =
-        Completions.of(
-            changed -> result.accept(Written.YES), cause -> result.accept(Written.FAILED));
+    Completion<Done> here = Written.from(result);
 
     local.runBySize(
         entry.bytes().length,
@@ -256,13 +254,7 @@ public final class ReplicaClient {
     fetches.write(
         new Destination(node, deadlineNanos),
         key,
-        end ->
-            fetchNow(
-                node,
-                key,
-                deadlineNanos,
-                Completions.of(
-                    merged -> end.accept(Written.YES), cause -> end.accept(Written.FAILED))),
+        end -> fetchNow(node, key, deadlineNanos, Written.from(end)),
         Written.to(done));
   }
 

@@ -1,6 +1,7 @@
 package dev.rondo.cluster.replication;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;
@@ -41,6 +42,11 @@ public enum Written {
           OK_LEASED ->
           FAILED;
     };
+  }
+
+  /** Reports the outcome of a task as that of a write. */
+  static Completion<Done> from(Consumer<Written> result) {
+    return Completions.of(done -> result.accept(YES), cause -> result.accept(FAILED));
   }
 
   /** Passes on whether the copy has it. */
