@@ -201,7 +201,8 @@ final class BackupRun {
               + " one snapshot, and no old backup is deleted");
       parts = snapshot.writeIndependently(List.of());
     }
-    BackupSummary summary = summaryOf(parts, expected);
+    // Only a snapshot is committed, and the parts of older releases do not name their node.
+    BackupSummary summary = summaryOf(outcome == Outcome.TAKEN ? parts : Map.of(), expected);
     boolean hasAllKeys =
         !parts.isEmpty()
             && snapshot.failures().isEmpty()
