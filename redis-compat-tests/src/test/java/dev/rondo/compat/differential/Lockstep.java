@@ -208,7 +208,7 @@ final class Lockstep implements AutoCloseable {
       }
     }
     mayHaveGrown |= step.commands().stream().anyMatch(Lockstep::mayGrowUnnoticed);
-    if (isRefused(last, link, actual)
+    if (hasOtherEffects(last, link, actual)
         || isAbortedByGrowth(last, expected, actual)
         || normalization.version().hasDiverged(expected)) {
       refused = true;
@@ -245,9 +245,11 @@ final class Lockstep implements AutoCloseable {
     return mayHaveGrown && command.name().equals("EXEC") && actual.isNull() && !expected.isNull();
   }
 
-  /** Whether the subject refused a transaction that it may refuse. */
-  private boolean isRefused(Command command, Link link, Reply actual) {
-    return link.inMulti && command.name().equals("EXEC") && normalization.mayBeRefusal(actual);
+  /** Whether the subject may have refused a transaction, or run it with other functions. */
+  private boolean hasOtherEffects(Command command, Link link, Reply actual) {
+    return link.inMulti
+        && command.name().equals("EXEC")
+        && (normalization.mayBeRefusal(actual) || normalization.mayUseOldLibraries(link.queued));
   }
 
   private boolean isDifferent(Command command, Link link, Reply expected, Reply actual) {

@@ -277,6 +277,23 @@ final class Normalization {
         && subject.string().matches("EXECABORT .*: FLUSH(DB|ALL) in a transaction .*");
   }
 
+  /**
+   * Whether a transaction calls a function with keys after it has changed the libraries. A cluster
+   * then uses those from before the transaction; see COMPATIBILITY.md.
+   */
+  boolean mayUseOldLibraries(List<Command> queued) {
+    return ofCluster
+        && queued.stream()
+            .dropWhile(command -> !changesLibraries(command))
+            .anyMatch(
+                command -> command.name().startsWith("FCALL") && !command.word(2).equals("0"));
+  }
+
+  private static boolean changesLibraries(Command command) {
+    return command.name().equals("FUNCTION")
+        && command.word(1).matches("LOAD|DELETE|FLUSH|RESTORE");
+  }
+
   /** Whether the subject may show later what the reference shows now; asking again is harmless. */
   boolean mayLag(Command command) {
     return ofCluster && LATE_ON_A_CLUSTER.contains(command.name());

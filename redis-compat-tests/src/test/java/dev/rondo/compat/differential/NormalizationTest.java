@@ -128,6 +128,18 @@ class NormalizationTest {
   }
 
   @Test
+  void onlyAClusterMayCallAnOldFunctionWithKeysAfterAChange() {
+    Command load = command("FUNCTION LOAD code");
+    Command call = command("FCALL put 1 k");
+    Normalization cluster = Normalization.OF_CLUSTER;
+    assertThat(cluster.mayUseOldLibraries(List.of(load, call))).isTrue();
+    assertThat(cluster.mayUseOldLibraries(List.of(call, load))).isFalse();
+    assertThat(cluster.mayUseOldLibraries(List.of(load, command("FCALL put 0")))).isFalse();
+    assertThat(cluster.mayUseOldLibraries(List.of(command("FUNCTION LIST"), call))).isFalse();
+    assertThat(ONE_NODE.mayUseOldLibraries(List.of(load, call))).isFalse();
+  }
+
+  @Test
   void redis8MayHaveMoreDigitsOfACoordinateAlsoInAScript() {
     Normalization of8 = ONE_NODE.against(8.8);
     Reply exact = array(Reply.bulk("2.682209014892578e-6"));
