@@ -12,9 +12,11 @@ import java.util.Locale;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Cluster clients learn of a new node, although they get no MOVED. */
 @Tag("slow")
+@Isolated("no request may fail, so the load of another class must not starve its nodes")
 class NewNodeTest {
   @Test
   void clusterClientsSendRequestsToANodeThatHasJoined() throws IOException {
