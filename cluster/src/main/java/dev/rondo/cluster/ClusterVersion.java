@@ -7,10 +7,10 @@ package dev.rondo.cluster;
  */
 public final class ClusterVersion {
   /** The version of this release. */
-  public static final int CURRENT = 11;
+  public static final int CURRENT = 12;
 
   /** The version of the previous release. Older nodes are refused. */
-  public static final int PREVIOUS = 10;
+  public static final int PREVIOUS = 11;
 
   /** The version of all rings from before release 0.1.0. */
   public static final int OLDEST = 8;

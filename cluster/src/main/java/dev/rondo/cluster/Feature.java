@@ -6,19 +6,8 @@ package dev.rondo.cluster;
  * learn of a new version at different moments, so receivers always accept the new form.
  */
 public enum Feature {
-  /** Consecutive commands of a client are forwarded as one request of their own kind. */
-  BATCHES(11),
-  /** LOCAL levels use the leases of their region, and their writes cross the WAN once. */
-  REGIONS(11),
-
-  /** Messages and keyspace events go only to the nodes whose leased filter they pass. */
-  CHANNEL_FILTERS(11),
-  /** Changes of users have version vectors, so that concurrent ones undo no revocation. */
-  USER_VERSIONS(11),
-  /** Data directories have on-disk format 10. */
-  DISK_FORMAT_10(11),
-  /** Leaseholders report the age of the rows that they read, which can save their validation. */
-  ROW_AGES(11),
+  /** The ring names the donors, so that the cluster remembers them across restarts. */
+  DONORS_IN_RING(12),
   ;
 
   private final int version;

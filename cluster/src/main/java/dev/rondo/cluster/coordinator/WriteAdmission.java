@@ -187,7 +187,7 @@ public final class WriteAdmission {
               ? ClusterException.unavailable("this node is not a replica of the key any more")
               : new MovedException(coordinator));
     }
-    // until an upgrade is complete, a region has a coordinator for LOCAL levels, but no leases
+    // a LOCAL write that began before the ring had regions has a coordinator, but no lease
     return replicasOfLevel.size() < replicas.size()
         ? new Decision.Run(null)
         : decideByLeases(request);

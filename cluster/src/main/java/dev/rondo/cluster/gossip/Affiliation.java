@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The cluster that a node belongs to.
  *
- * @param cluster its id; null for a node without a ring, and for one of the previous release
+ * @param cluster its id; null for a node without a ring
  * @param isDonor whether the node has rows from outside the cluster that it has not handed over
  */
 public record Affiliation(@Nullable NodeId cluster, boolean isDonor) {

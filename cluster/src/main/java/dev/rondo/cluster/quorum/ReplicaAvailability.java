@@ -1,7 +1,6 @@
 package dev.rondo.cluster.quorum;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.ClusterState;
@@ -59,9 +58,6 @@ public final class ReplicaAvailability {
 
   /** Why a level is refused whichever nodes can be reached; null if it is not. */
   public @Nullable ClusterException refusal(Level level) {
-    if (level == Level.Named.LOCAL_SERIAL && !state.has(Feature.REGIONS)) {
-      return ClusterException.unavailable("LOCAL_SERIAL is refused until all nodes are upgraded");
-    }
     return level.isSerial() && state.isProvisional()
         ? ClusterException.unavailable(
             "SERIAL is refused until a majority of the seeds has joined this cluster")

@@ -1,6 +1,5 @@
 package dev.rondo.cluster.region;
 
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
@@ -13,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ring null before the node has one
  * @param own null if the ring has no node of this node's region
- * @param all empty unless there are several, and the cluster version lets them have leases
+ * @param all empty unless there are several
  */
 public record Regions(
     @Nullable Ring ring, @Nullable Region own, List<Region> others, List<Region> all) {
@@ -34,7 +33,7 @@ public record Regions(
 
   /** Whether the regions of a ring have their own leases. */
   public static boolean existIn(Ring ring) {
-    return Feature.REGIONS.isIn(ring.identity().version()) && names(ring).size() > 1;
+    return names(ring).size() > 1;
   }
 
   private static List<String> names(Ring ring) {

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.ringchange;
 
+import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Member;
@@ -192,7 +193,9 @@ public final class Plans {
         fresh.id(),
         lost.id());
     Substitution substitution = new Substitution(topology.epoch() + 1, lost.id(), fresh.id());
-    rings.propose(topology.with(topology.identity().with(List.of(substitution)), self));
+    // every member speaks that version, and the oldest formats of rings have no substitutions
+    ClusterIdentity identity = topology.identity().upgradedTo(ClusterVersion.PREVIOUS);
+    rings.propose(topology.with(identity.with(List.of(substitution)), self));
   }
 
   /**

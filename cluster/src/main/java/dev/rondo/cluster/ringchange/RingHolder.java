@@ -2,7 +2,6 @@ package dev.rondo.cluster.ringchange;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.ClusterVersion;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.StateFile;
 import dev.rondo.cluster.gossip.SharedState;
@@ -64,7 +63,7 @@ public final class RingHolder implements SharedState {
       value = valueOf(topology, saved);
       if (topology.identity().version() < ClusterVersion.PREVIOUS) {
         LOG.warn(
-            "this cluster is older than the previous release, 0.2.0, so it cannot take a rolling upgrade. Stop all its nodes, and start them with this version");
+            "this cluster is older than the previous release, 0.3.0, so it cannot take a rolling upgrade. Stop all its nodes, and start them with this version");
       }
     }
   }
@@ -127,8 +126,8 @@ public final class RingHolder implements SharedState {
   }
 
   /**
-   * Sets what raises the on-disk format. It has returned before any caller sees a cluster version
-   * with {@link Feature#DISK_FORMAT_10}, and may run repeatedly.
+   * Sets what raises the on-disk format. It has returned before any caller sees {@link
+   * ClusterVersion#CURRENT}, and may run repeatedly.
    */
   public synchronized void upgradesFormatWith(Runnable upgrade) {
     upgradeFormat = upgrade;
@@ -137,7 +136,7 @@ public final class RingHolder implements SharedState {
 
   @GuardedBy("this")
   private void upgradeFormatFor(int clusterVersion) {
-    if (Feature.DISK_FORMAT_10.isIn(clusterVersion)) {
+    if (clusterVersion >= ClusterVersion.CURRENT) {
       upgradeFormat.run();
     }
   }

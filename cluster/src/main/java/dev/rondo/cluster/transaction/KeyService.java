@@ -3,7 +3,6 @@ package dev.rondo.cluster.transaction;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.coordinator.CoordinatedWrites;
@@ -214,8 +213,8 @@ final class KeyService {
     @SuppressWarnings("GuardedBy") // the function runs inside the lock
     private synchronized Rows result(boolean isSnapshot) {
       List<Held> found = Lists.map(read.keys(), key -> Objects.requireNonNull(rows.get(key)));
-      boolean reportsAge = !read.asWriter() && state.has(Feature.ROW_AGES);
-      return new Rows(found, isLeased, isSnapshot, reportsAge ? ageNanos(read.keys(), found) : 0);
+      return new Rows(
+          found, isLeased, isSnapshot, read.asWriter() ? 0 : ageNanos(read.keys(), found));
     }
   }
 

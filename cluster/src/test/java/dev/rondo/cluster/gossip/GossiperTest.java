@@ -150,7 +150,7 @@ final class GossiperTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 8})
+  @ValueSource(ints = {0, 8, 10})
   void refusesANodeThatIsOlderThanThePreviousReleaseUntilItIsUpgraded(int version) {
     recordArrival(0, ofProtocol(2, 1, version));
     assertThat(gossiper.refuses(new NodeId(2))).isTrue();

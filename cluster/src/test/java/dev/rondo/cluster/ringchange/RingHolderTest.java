@@ -88,10 +88,10 @@ final class RingHolderTest {
     holder.propose(OLD);
     assertThat(versionsAtUpgrade).isEmpty();
 
-    holder.propose(Topology.of(OLD).with(OLD.identity().upgradedTo(11), SELF));
+    holder.propose(Topology.of(OLD).with(UPGRADED, SELF));
     RingHolder restarted = new RingHolder(SELF, saved);
     restarted.upgradesFormatWith(() -> versionsAtUpgrade.add(restarted.clusterVersion()));
 
-    assertThat(versionsAtUpgrade).containsExactly(ClusterVersion.PREVIOUS, 11);
+    assertThat(versionsAtUpgrade).containsExactly(ClusterVersion.PREVIOUS, ClusterVersion.CURRENT);
   }
 }

@@ -32,8 +32,8 @@ class RollingUpgradeTest {
   private static final int HEAVY_FIELDS = 3000;
   private static final int FIELDS_AT_ONCE = 100;
   private static final String REFUSAL =
-      "Upgrade all nodes to release 0.2.0 first, or stop the whole cluster";
-  private static final String COMPLETE = "the upgrade is complete: the cluster has version 11";
+      "Upgrade all nodes to release 0.3.0 first, or stop the whole cluster";
+  private static final String COMPLETE = "the upgrade is complete: the cluster has version 12";
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   @TempDir Path backups;

@@ -8,16 +8,16 @@ import java.util.List;
 
 /**
  * The jars of an earlier version. They never change, so they are built once from the repository's
- * history, and kept in {@code ~/.cache/rondo}. A system property such as {@code rondo.lib.d289f31e}
+ * history, and kept in {@code ~/.cache/rondo}. A system property such as {@code rondo.lib.b1369443}
  * names another directory that has them.
  */
 public enum Release {
   /** The oldest version whose data must open. */
   FIRST("f181f16"),
   /** The last version whose cluster has to be stopped for an upgrade. */
-  BEFORE_PREVIOUS("b733965d"),
+  BEFORE_PREVIOUS("d289f31e"),
   /** The version that this one talks to. */
-  PREVIOUS("d289f31e");
+  PREVIOUS("b1369443");
 
   private static final Duration LIMIT = Duration.ofMinutes(15);
 

@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -73,18 +72,12 @@ public final class SharedUsers implements Users.Journal, Sharing {
 
   /**
    * @param background writes to the disk
-   * @param hasVersions whether all nodes can read the versions of users
    */
-  public SharedUsers(
-      Users users,
-      Metadata metadata,
-      Executor background,
-      Exchange exchange,
-      BooleanSupplier hasVersions) {
+  public SharedUsers(Users users, Metadata metadata, Executor background, Exchange exchange) {
     this.users = users;
     this.metadata = metadata;
     this.history = new CredentialHistory(metadata);
-    this.versions = new UserVersions(metadata, hasVersions, this::decode);
+    this.versions = new UserVersions(metadata, this::decode);
     this.background = background;
     this.exchange = exchange;
     this.self = HexFormat.of().toHexDigits(metadata.node());

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +28,6 @@ final class UserVersions {
   private static final String DERIVED = "versions";
 
   private final Metadata metadata;
-  private final BooleanSupplier isEnabled;
   private final BiFunction<String, String, User> decoder;
 
   /**
@@ -38,22 +36,15 @@ final class UserVersions {
   private Items applied = Items.EMPTY;
 
   /**
-   * @param isEnabled whether all nodes can read versions
    * @param decoder makes a user from its name and rules
    */
-  UserVersions(
-      Metadata metadata, BooleanSupplier isEnabled, BiFunction<String, String, User> decoder) {
+  UserVersions(Metadata metadata, BiFunction<String, String, User> decoder) {
     this.metadata = metadata;
-    this.isEnabled = isEnabled;
     this.decoder = decoder;
   }
 
   /** Records a change of this node; the rules are null for a deletion. */
   void put(String name, @Nullable String rules, Set<String> revoked) {
-    if (!isEnabled.getAsBoolean() && applied.in(Namespace.USER_VERSIONS).isEmpty()) {
-      metadata.put(Namespace.USERS, name, rules);
-      return;
-    }
     Stamp stamp = metadata.nextStamp(Namespace.USERS, name);
     Items change =
         version(name, stamp, decode(applied, name), revoked, rules)
@@ -86,7 +77,7 @@ final class UserVersions {
   private Items corrections(Items all, String name, Item item) {
     Items added = Items.EMPTY;
     String text = item.text();
-    if (item.user() == null) { // its node did not know yet that the upgrade was complete
+    if (item.user() == null) { // stored without a version, as release 0.2.0 did
       Set<String> everything =
           UserVersion.subjects(
               Stream.empty(), RESET, text == null ? null : decoder.apply(name, text));

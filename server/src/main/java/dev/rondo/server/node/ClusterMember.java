@@ -1,7 +1,6 @@
 package dev.rondo.server.node;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.forward.Forwarder;
@@ -159,12 +158,7 @@ final class ClusterMember implements OtherNodes {
     node.afterRingChange(metadata::joined);
     this.exchange = new MetadataExchange(peers, base.background(), metadata);
     this.sharedUsers =
-        new SharedUsers(
-            clients.users().users(),
-            metadata,
-            base.background(),
-            exchange,
-            () -> state.has(Feature.USER_VERSIONS));
+        new SharedUsers(clients.users().users(), metadata, base.background(), exchange);
     this.settings =
         new ClusterWideSettings(config, node, metadata, exchange, sharedUsers, scheduler);
     this.expiries = new MemberExpiries(node, replica, config, clock);

@@ -1,6 +1,5 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.server.command.access.AccessControl;
@@ -53,7 +52,7 @@ public final class Batches {
           if (members.size() == 1) {
             Batching.NONE.run(members, separately);
           } else {
-            RoutedBatch batch = new RoutedBatch(members, true);
+            RoutedBatch batch = new RoutedBatch(members);
             batch.runHere(batch.target(separately));
           }
         }
@@ -96,7 +95,7 @@ public final class Batches {
     Consistency levels = first.consistency();
     Traits traits = Traits.of(levels, commands);
     boolean isLeased = state.isLeased(levels.write());
-    if (traits.runsScripts() ? needsOneSlot.getAsBoolean() : !state.has(Feature.BATCHES)) {
+    if (traits.runsScripts() && needsOneSlot.getAsBoolean()) {
       return 1;
     }
     // a transaction reads at the level of writes

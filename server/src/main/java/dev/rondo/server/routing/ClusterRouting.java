@@ -1,6 +1,5 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
@@ -57,7 +56,7 @@ public final class ClusterRouting implements CommandRouting, Batching {
     this.uses = new UseReports(peers);
     this.router = new Router(peers.state(), needsOneSlot, uses);
     this.local = local;
-    this.timedOut = new TimedOutSlots(peers::nanoTime, () -> peers.state().has(Feature.REGIONS));
+    this.timedOut = new TimedOutSlots(peers::nanoTime);
     this.batches = new Batches(peers.state(), needsOneSlot, timedOut);
   }
 
@@ -110,7 +109,7 @@ public final class ClusterRouting implements CommandRouting, Batching {
     if (members.size() == 1) {
       startAfterEffects(callOf(members.get(0)), members.get(0).target());
     } else {
-      RoutedBatch batch = new RoutedBatch(members, peers.state().has(Feature.BATCHES));
+      RoutedBatch batch = new RoutedBatch(members);
       startAfterEffects(batch, batch.target(separately));
     }
   }

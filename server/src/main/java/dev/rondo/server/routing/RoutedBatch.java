@@ -43,19 +43,14 @@ final class RoutedBatch extends RoutedCall {
   private final List<CheckedCommand> members;
   private final QueuedTransaction transaction;
   private final List<Key> keys;
-  private final boolean isKnownToAll;
 
-  /**
-   * @param isKnownToAll whether all nodes accept a {@link ForwardRequest.Batch}
-   */
-  RoutedBatch(List<CheckedCommand> members, boolean isKnownToAll) {
+  RoutedBatch(List<CheckedCommand> members) {
     super(
         members.get(0).dispatcher(),
         members.get(0).command(),
         members.get(0).session(),
         members.get(0).consistency());
     this.members = members;
-    this.isKnownToAll = isKnownToAll;
     List<Queued> queue = new ArrayList<>(members.size());
     members.forEach(member -> member.commands().forEach(each -> queue.add(new Queued(each, null))));
     this.transaction = new QueuedTransaction(session.database(), queue, WatchedKeys.NONE);
@@ -104,9 +99,7 @@ final class RoutedBatch extends RoutedCall {
   ForwardRequest forwarded() {
     List<byte[][]> commands =
         Lists.map(commands(), each -> each.spec().forwarded(each.arguments()));
-    return isKnownToAll
-        ? new ForwardRequest.Batch(caller(), commands)
-        : new ForwardRequest.Transaction(caller(), commands, WatchedKeys.NONE);
+    return new ForwardRequest.Batch(caller(), commands);
   }
 
   @Override

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -21,15 +20,13 @@ final class TimedOutSlots {
   private static final long REMEMBERED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final LongSupplier nanoClock;
-  private final BooleanSupplier hasLocalSerial;
 
   /** When each is forgotten. */
   private final Map<Integer, Long> slots = new ConcurrentHashMap<>();
 
   private volatile long lastEndNanos;
 
-  TimedOutSlots(LongSupplier nanoClock, BooleanSupplier hasLocalSerial) {
-    this.hasLocalSerial = hasLocalSerial;
+  TimedOutSlots(LongSupplier nanoClock) {
     this.nanoClock = nanoClock;
   }
 
@@ -42,8 +39,7 @@ final class TimedOutSlots {
   /** The levels at which a command runs. */
   Consistency levelsOf(Command command, int database, Consistency chosen) {
     boolean isLocal = chosen.read() == Level.Named.LOCAL_QUORUM;
-    if (slots.isEmpty()
-        || !(isLocal ? hasLocalSerial.getAsBoolean() : chosen.read() == Level.Named.QUORUM)) {
+    if (slots.isEmpty() || !(isLocal || chosen.read() == Level.Named.QUORUM)) {
       return chosen;
     }
     long nowNanos = nanoClock.getAsLong();

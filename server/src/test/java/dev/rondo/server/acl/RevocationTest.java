@@ -30,12 +30,10 @@ final class RevocationTest {
   private static final class Node {
     final Users users = new Users(() -> "", () -> false);
     final Metadata metadata;
-    boolean isUpgraded = true;
 
     Node(long number, long time) {
       metadata = new Metadata(new MemoryDisk(), new AtomicLong(time)::incrementAndGet, number);
-      SharedUsers shared =
-          new SharedUsers(users, metadata, Runnable::run, Exchange.ALONE, () -> isUpgraded);
+      SharedUsers shared = new SharedUsers(users, metadata, Runnable::run, Exchange.ALONE);
       shared.start(false, false);
       shared.confirm();
     }
@@ -132,11 +130,13 @@ final class RevocationTest {
   }
 
   @Test
-  void aNodeThatLearnsLateOfTheUpgradeRevivesNothing() throws RuleException {
+  void aChangeWithoutAVersionRevivesNothing() throws RuleException {
     Node late = new Node(1, 0);
-    late.isUpgraded = false;
-    Node other = new Node(2, 0).pull(late.run(START)).run("<old");
-    assertThat(late.run("-set; -set").metadata.items(Namespace.USER_VERSIONS)).isEmpty();
+    late.metadata.put(Namespace.USERS, "u", START);
+    Node other = new Node(2, 0).pull(late).run("<old");
+    for (int i = 0; i < 20; i++) { // the stamp must be later than that of the revocation
+      late.metadata.put(Namespace.USERS, "u", START + " -set".repeat(i + 1));
+    }
     assertThat(other.pull(late).rights()).contains("get").doesNotContain("old", "set");
   }
 

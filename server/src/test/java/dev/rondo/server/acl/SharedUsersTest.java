@@ -1,6 +1,5 @@
 package dev.rondo.server.acl;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.metadata.Exchange;
@@ -18,7 +17,6 @@ final class SharedUsersTest {
   private static final String[] FIRST_FILE = {"shop on >first", "former on >first"};
 
   private final AtomicLong time = new AtomicLong();
-  private boolean isUpgraded = true;
   private final Node one = new Node(1);
   private final Node two = new Node(2);
 
@@ -41,7 +39,7 @@ final class SharedUsersTest {
       metadata = new Metadata(disk, time::incrementAndGet, number);
       users = new Users(() -> requirepass, () -> false);
       load(lines);
-      shared = new SharedUsers(users, metadata, Runnable::run, Exchange.ALONE, () -> isUpgraded);
+      shared = new SharedUsers(users, metadata, Runnable::run, Exchange.ALONE);
       shared.start(false, wasMember);
       users.listener(this);
     }
@@ -101,23 +99,6 @@ final class SharedUsersTest {
     exchange();
     assertThat(one.passwords(name)).containsExactly(passwords);
     assertThat(two.passwords(name)).containsExactly(passwords);
-  }
-
-  @Test
-  void duringAnUpgradeTheLatestCommandWinsAndReachesClients() throws RuleException {
-    isUpgraded = false;
-    startSecondNode();
-    Account client = requireNonNull(one.users.find("shop"));
-    one.set("shop", "resetpass >second");
-    two.set("shop", "resetpass >third ~* &* +@all");
-    two.users.delete(List.of("former"));
-    assertValid("shop", "third");
-    assertValid("former");
-    assertThat(client.isUnrestricted()).isTrue();
-    one.start("first", FIRST_FILE);
-    assertValid("shop", "third");
-    assertValid("former");
-    assertThat(one.shared.outdated()).containsExactly("former", "shop");
   }
 
   @Test

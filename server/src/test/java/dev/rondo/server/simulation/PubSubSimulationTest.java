@@ -2,7 +2,6 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
@@ -216,19 +215,6 @@ final class PubSubSimulationTest {
           assertThat(s.chatter(300))
               .hasSameElementsAs(
                   s.cluster.in("west").stream().map(each -> each.machine.address()).toList());
-        });
-  }
-
-  @Test
-  void allNodesGetEverythingDuringAnUpgrade() {
-    Seeds.run(
-        1,
-        simulation -> {
-          SimCluster mixed =
-              SimCluster.of(simulation, 3).seeds(3).sloppy(false).fixedShares().build();
-          mixed.member(2).protocolVersion = ClusterVersion.PREVIOUS;
-          Scene s = started(mixed);
-          assertThat(s.chatter(300)).hasSize(2);
         });
   }
 }

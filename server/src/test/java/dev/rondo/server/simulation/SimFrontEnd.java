@@ -120,7 +120,7 @@ final class SimFrontEnd implements ForwardHandler {
             blocked);
     this.metadata = new Metadata(disk, replica::nextHybridTime, state.self().actor());
     this.exchange = new MetadataExchange(peers, Runnable::run, metadata);
-    this.sharedUsers = new SharedUsers(users, metadata, Runnable::run, exchange, () -> true);
+    this.sharedUsers = new SharedUsers(users, metadata, Runnable::run, exchange);
     node.beforeJoining(ring -> metadata.yieldToCluster(ring.epoch(), node.ring() != null));
     node.afterRingChange(metadata::joined);
     RemoteTracking tracking =

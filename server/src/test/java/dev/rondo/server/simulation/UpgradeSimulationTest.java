@@ -86,7 +86,6 @@ final class UpgradeSimulationTest {
         });
   }
 
-  /** The LOCAL levels get their leases at that moment. */
   @Test
   void noLocalRequestFailsWhenTheUpgradeOfTwoRegionsEnds() {
     Seeds.run(

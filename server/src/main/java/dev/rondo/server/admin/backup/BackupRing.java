@@ -1,6 +1,5 @@
 package dev.rondo.server.admin.backup;
 
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.ring.Ring;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param replicas the distinct replica sets of the slots; empty if it has no ring yet
  * @param dataCentres of the ring's nodes, by id
  * @param donors the nodes with rows that no replica has yet
- * @param allowsRegional whether all nodes can tell a regional backup from a whole one
+ * @param allowsRegional false for a single node, and in a cluster that is being upgraded from 0.2.0
  */
 public record BackupRing(
     String node,
@@ -50,7 +49,7 @@ public record BackupRing(
         List.copyOf(replicas),
         dataCentres,
         ids(state.donors()),
-        state.has(Feature.REGIONS));
+        true);
   }
 
   private static List<String> ids(List<NodeId> nodes) {

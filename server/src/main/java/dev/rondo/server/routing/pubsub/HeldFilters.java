@@ -2,7 +2,6 @@ package dev.rondo.server.routing.pubsub;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.server.routing.peer.ChannelFilter;
 import dev.rondo.server.routing.peer.ForwardReplyCodec;
@@ -44,9 +43,7 @@ final class HeldFilters {
       lease = leases.computeIfAbsent(node, absent -> new Lease(now));
     }
     // a SUBSCRIBE must not wait for another region
-    if (lease.countMessage(now)
-        && peers.state().has(Feature.CHANNEL_FILTERS)
-        && peers.state().isNear(node)) {
+    if (lease.countMessage(now) && peers.state().isNear(node)) {
       renew(node, lease, now);
     }
     return lease.filterAt(now);
