@@ -1,10 +1,12 @@
 package dev.rondo.cluster;
 
+import dev.rondo.storage.WriteOutcome;
+
 /**
- * Why a request failed; {@link #kind} says whether it may have had an effect. It has no stack
+ * Why a request failed; {@link #outcome} says whether it may have had an effect. It has no stack
  * trace, because each write that waits for a lease makes one every few milliseconds.
  */
-public class ClusterException extends RuntimeException {
+public class ClusterException extends RuntimeException implements WriteOutcome.Carrier {
   private static final long serialVersionUID = 1L;
 
   /** The kinds of failure. */
@@ -33,6 +35,14 @@ public class ClusterException extends RuntimeException {
     return kind;
   }
 
+  @Override
+  public final WriteOutcome outcome() {
+    return switch (kind) {
+      case TOO_FEW_REPLICAS, UNAVAILABLE, OVERLOADED -> WriteOutcome.NOT_APPLIED;
+      case TIMEOUT -> WriteOutcome.UNKNOWN;
+    };
+  }
+
   /** A failure of kind {@link Kind#UNAVAILABLE}. */
   public static ClusterException unavailable(String message) {
     return new ClusterException(Kind.UNAVAILABLE, message);
@@ -51,5 +61,19 @@ public class ClusterException extends RuntimeException {
   /** A failure of kind {@link Kind#TIMEOUT}. */
   public static ClusterException timeout(String message) {
     return new ClusterException(Kind.TIMEOUT, message);
+  }
+
+  /** The failure of a write that may have been applied, whatever the outcome of its last step. */
+  public static ClusterException unknownOutcome(String what, Throwable step) {
+    return timeout(what + ": " + step.getMessage());
+  }
+
+  /**
+   * The failure of a write at a step that precedes its effects, where a timeout leaves no doubt.
+   */
+  public static Throwable beforeEffects(Throwable step) {
+    return step instanceof ClusterException e && e.kind == Kind.TIMEOUT
+        ? unavailable(String.valueOf(step.getMessage()))
+        : step;
   }
 }

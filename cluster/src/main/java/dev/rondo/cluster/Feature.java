@@ -8,6 +8,9 @@ package dev.rondo.cluster;
 public enum Feature {
   /** The ring names the donors, so that the cluster remembers them across restarts. */
   DONORS_IN_RING(12),
+
+  /** The error of a forwarded command says whether its write may have been applied. */
+  WRITE_OUTCOMES(12),
   ;
 
   private final int version;

@@ -4,7 +4,7 @@ import dev.rondo.storage.key.Key;
 import org.jspecify.annotations.Nullable;
 
 /** A failure of a store; {@link #kind} says what a caller can do about it. */
-public final class StoreException extends RuntimeException {
+public final class StoreException extends RuntimeException implements WriteOutcome.Carrier {
   private static final long serialVersionUID = 1L;
 
   /** The kinds of failure. */
@@ -43,6 +43,14 @@ public final class StoreException extends RuntimeException {
   /** The kind of this failure. */
   public Kind kind() {
     return kind;
+  }
+
+  @Override
+  public WriteOutcome outcome() {
+    return switch (kind) {
+      case UNREADABLE, DISK_FULL, TOO_LARGE, OVERLOADED -> WriteOutcome.NOT_APPLIED;
+      case LOCKED, CORRUPT, IO, CLOSED -> WriteOutcome.UNKNOWN;
+    };
   }
 
   /** The row that is {@link Kind#UNREADABLE}; null with other kinds. */

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.transaction;
 
+import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.keyspace.Fence;
@@ -88,7 +89,9 @@ final class ClusterTransaction implements OpenTransaction {
     }
     retries.beginReading();
     Completion<Done> read =
-        Completions.of(rows -> hasRead(next, done), cause -> retry(cause, () -> begin(done), done));
+        Completions.of(
+            rows -> hasRead(next, done),
+            cause -> retry(ClusterException.beforeEffects(cause), () -> begin(done), done));
     next.inputs.fetch(
         retries.first(),
         Completions.then(read, locked -> next.inputs.fetch(retries.known(), read)));
@@ -183,7 +186,7 @@ final class ClusterTransaction implements OpenTransaction {
             cause -> retry(cause, () -> done.success(Outcome.RUN_AGAIN), done));
     RuntimeException obstacle = attempt.inputs.obstacle();
     if (obstacle != null) {
-      ended.failure(obstacle);
+      ended.failure(ClusterException.beforeEffects(obstacle));
       return;
     }
     try {

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.transaction;
 
+import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
@@ -12,6 +13,7 @@ import dev.rondo.cluster.transaction.LeaseholderRequest.LockOwner;
 import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
+import dev.rondo.storage.WriteOutcome;
 import dev.rondo.storage.version.WriteIntent;
 import java.util.List;
 import java.util.Set;
@@ -90,10 +92,11 @@ final class Commit {
    *
    * @param fence must be open after the last intent. A client that gets TIMEOUT later finds the
    *     intents
-   * @param done fails with an {@link UnknownOutcomeException} unless nothing was done
    */
   void decide(Fence fence, Completion<Done> done) {
-    Completion<Done> awaited = Completions.of(all -> enter(done), cause -> abort(cause, done));
+    Completion<Done> awaited =
+        Completions.of(
+            all -> enter(done), cause -> abort(ClusterException.beforeEffects(cause), done));
     Completion<Done> valid = Completions.then(awaited, all -> fence.await(awaited));
     // only after all intents: a reader could see a later write of a validated key, and then a
     // key without its intent
@@ -140,7 +143,7 @@ final class Commit {
               }
             },
             cause -> {
-              if (UnknownOutcomeException.didNothing(cause)) {
+              if (WriteOutcome.of(cause) == WriteOutcome.NOT_APPLIED) {
                 abort(cause, done);
               } else {
                 findOut(cause, done);
@@ -150,7 +153,7 @@ final class Commit {
 
   /** If the record is missing, a resolver may have finished it. So it never runs again. */
   private void findOut(Throwable cause, Completion<Done> done) {
-    Throwable unknown = new UnknownOutcomeException("the transaction may have run", cause);
+    Throwable unknown = ClusterException.unknownOutcome("the transaction may have run", cause);
     resolver.decide(
         intent,
         Completions.of(
@@ -191,7 +194,7 @@ final class Commit {
               resolver.finish(intent, entry);
               if (needsMoreThanAMajority()) {
                 done.failure(
-                    new UnknownOutcomeException("the transaction has too few copies", cause));
+                    ClusterException.unknownOutcome("the transaction has too few copies", cause));
               } else {
                 done.success(Done.DONE);
               }

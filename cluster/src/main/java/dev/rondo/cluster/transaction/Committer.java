@@ -92,7 +92,7 @@ final class Committer {
       return;
     }
     List<UsedKey> read = Lists.map(result.view().usedKeys(), UsedKey::asRead);
-    result.time().whenDue(read, used -> validate(result, used, done));
+    result.time().whenDue(read, used -> validate(result, used, beforeEffects(done)));
   }
 
   private void validate(Result result, List<UsedKey> used, Completion<Done> done) {
@@ -113,10 +113,10 @@ final class Committer {
     }
   }
 
-  /** Makes the changes. Fails with an {@link UnknownOutcomeException} unless nothing was done. */
+  /** Makes the changes. */
   void commit(Result result, Fence fence, Completion<Done> done) {
     // abandoned work sets no intents, at which readers would wait
-    fence.await(Completions.then(done, isOpen -> write(result, fence, done)));
+    fence.await(Completions.then(beforeEffects(done), isOpen -> write(result, fence, done)));
   }
 
   private void write(Result result, Fence fence, Completion<Done> done) {
@@ -229,7 +229,7 @@ final class Committer {
                 onlyRead, key -> leasesOf(result, List.of(key), level) == CommitMode.Leases.HELD),
             false,
             Completions.then(
-                done,
+                beforeEffects(done),
                 valid -> {
                   if (spec.kind() == KeyLocks.Kind.CLONE) {
                     // the source of COPY is read from a snapshot, so its writers need not wait
@@ -237,6 +237,11 @@ final class Committer {
                   }
                   writes.oneByOne(changed, source, result.view(), done);
                 }));
+  }
+
+  private static Completion<Done> beforeEffects(Completion<Done> done) {
+    return Completions.of(
+        done::success, cause -> done.failure(ClusterException.beforeEffects(cause)));
   }
 
   private DirectWrites directWrites(Result result, Level level) {

@@ -12,6 +12,7 @@ import dev.rondo.cluster.scratch.ScratchView;
 import dev.rondo.cluster.transaction.LeaseholderRequest.LockOwner;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
+import dev.rondo.storage.WriteOutcome;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
@@ -21,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The end of an attempt without write intents: for one key, for weak writes, and for a large
- * collection that a key adopts. It fails with an {@link UnknownOutcomeException} unless nothing was
- * done.
+ * collection that a key adopts.
  */
 final class DirectWrites {
   private final Deadlines deadlines;
@@ -61,14 +61,16 @@ final class DirectWrites {
         Completions.of(
             done::success,
             cause -> {
-              if (changes
-                  && cause instanceof ClusterException
-                  && !UnknownOutcomeException.didNothing(cause)) {
+              if (!changes) {
+                done.failure(ClusterException.beforeEffects(cause));
+              } else if (cause instanceof ClusterException e
+                  && e.outcome() == WriteOutcome.UNKNOWN) {
                 deadlines.whenFenced(
                     cause,
                     () ->
                         done.failure(
-                            new UnknownOutcomeException("the write may have been applied", cause)));
+                            ClusterException.unknownOutcome(
+                                "the write may have been applied", cause)));
               } else {
                 done.failure(cause);
               }
@@ -88,7 +90,8 @@ final class DirectWrites {
         Completions.of(
             done::success,
             cause ->
-                done.failure(new UnknownOutcomeException("the command may be half done", cause)));
+                done.failure(
+                    ClusterException.unknownOutcome("the command may be half done", cause)));
     Loop.forEach(
         others,
         KeyGroups.KEYS_AT_ONCE,
@@ -134,7 +137,9 @@ final class DirectWrites {
         Completions.of(
             done::success,
             cause -> {
-              if (UnknownOutcomeException.didNothing(cause) && deadlines.hasTime(deadlineNanos)) {
+              if (cause instanceof ClusterException e
+                  && e.outcome() == WriteOutcome.NOT_APPLIED
+                  && deadlines.hasTime(deadlineNanos)) {
                 deadlines.afterPause(() -> send(key, write, deadlineNanos, done));
               } else {
                 done.failure(cause);

@@ -6,6 +6,7 @@ import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.KeyLocks;
 import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.WriteOutcome;
 import dev.rondo.storage.key.Key;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -122,7 +123,7 @@ final class Retries {
     if (cause instanceof ConflictException conflict) {
       afterConflict(conflict, again, done);
     } else if (!(cause instanceof ClusterException failure)
-        || cause instanceof UnknownOutcomeException
+        || failure.outcome() == WriteOutcome.UNKNOWN
         || cause instanceof Fence.ClosedException
         || failure.kind() == ClusterException.Kind.OVERLOADED
         || failure.kind() == ClusterException.Kind.TOO_FEW_REPLICAS) {
@@ -132,7 +133,7 @@ final class Retries {
       counts.retries.increment();
       deadlines.afterPause(again);
     } else {
-      // also after a leaseholder's timeout: nothing was changed
+      // without its subclass, on which a caller would act again
       done.failure(ClusterException.unavailable(String.valueOf(failure.getMessage())));
     }
   }

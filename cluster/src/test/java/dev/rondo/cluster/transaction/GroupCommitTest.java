@@ -114,7 +114,7 @@ final class GroupCommitTest implements GroupCommit.Runner {
   @Test
   void groupThatMayHaveCommittedDoesNotRunAgain() {
     beginGroupWith(view -> "c");
-    open.remove().failure(new UnknownOutcomeException("no answer", new IllegalStateException()));
+    open.remove().failure(ClusterException.timeout("no answer"));
     assertThat(open).isEmpty();
     assertThat(replies).containsExactly("a", "failed", "failed");
   }

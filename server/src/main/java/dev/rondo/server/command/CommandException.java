@@ -1,6 +1,7 @@
 package dev.rondo.server.command;
 
 import dev.rondo.cluster.keyspace.RefusedException;
+import dev.rondo.storage.WriteOutcome;
 import java.util.Locale;
 
 /**
@@ -10,20 +11,33 @@ import java.util.Locale;
 public final class CommandException extends RefusedException {
   private static final long serialVersionUID = 1L;
 
+  private final WriteOutcome outcome;
   private final boolean isLimit;
 
+  /** A refusal: the command has changed nothing. */
   public CommandException(String reply) {
-    this(reply, false);
+    this(reply, WriteOutcome.NOT_APPLIED);
   }
 
-  private CommandException(String reply, boolean isLimit) {
+  /** An error that reports another failure, or that follows an effect of its command. */
+  public CommandException(String reply, WriteOutcome outcome) {
+    this(reply, outcome, false);
+  }
+
+  private CommandException(String reply, WriteOutcome outcome, boolean isLimit) {
     super(reply);
+    this.outcome = outcome;
     this.isLimit = isLimit;
+  }
+
+  @Override
+  public WriteOutcome outcome() {
+    return outcome;
   }
 
   /** An error for a limit that Redis does not have. It aborts a MULTI or script as a whole. */
   public static CommandException limit(String reply) {
-    return new CommandException(reply, true);
+    return new CommandException(reply, WriteOutcome.NOT_APPLIED, true);
   }
 
   /** Whether it was made by {@link #limit}. */

@@ -1,5 +1,6 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.Forwarder;
@@ -8,7 +9,6 @@ import dev.rondo.cluster.forward.UnansweredException;
 import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.replies.FailureKind;
@@ -20,6 +20,7 @@ import dev.rondo.server.routing.peer.ForwardRetries;
 import dev.rondo.server.routing.peer.Peers;
 import dev.rondo.server.session.ClientConnection;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.WriteOutcome;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -162,7 +163,7 @@ final class Attempts implements ReplyTarget {
   /** An attempt has ended without a reply. */
   private void failed(Throwable cause) {
     ForwardRetries rule = retries();
-    call.mayHaveRun |= call.writes() && FailureKind.of(cause) != FailureKind.NOT_RUN;
+    call.mayHaveRun |= call.writes() && WriteOutcome.of(cause) == WriteOutcome.UNKNOWN;
     long openMillis = call.writes() ? UnansweredException.openMillisAfter(cause) : 0;
     if (openMillis > 0) {
       fencedMillis = Math.max(fencedMillis, rule.elapsedMillis() + openMillis + 1);
@@ -172,7 +173,7 @@ final class Attempts implements ReplyTarget {
       wasRedirected = true;
       loop.executeLater(() -> forward(moved.coordinator()));
     } else if (!retry(cause) && !requeue(cause)) {
-      call.refuse(new CommandException(ErrorReplies.textOf(cause)), this);
+      call.refuse(ErrorReplies.replyOf(cause), this);
     }
   }
 
@@ -216,12 +217,12 @@ final class Attempts implements ReplyTarget {
   public void deliverFailure(Throwable cause, Reply reply) {
     if (cause instanceof MovedException && call.mayMove()) {
       failed(cause);
-    } else if (call.mayHaveRun && FailureKind.of(cause) != FailureKind.MAY_HAVE_RUN) {
+    } else if (call.mayHaveRun && FailureKind.of(cause) != FailureKind.TIMEOUT) {
       // the error is that of one attempt: the client must not believe that nothing was done
-      CommandException uncertain =
-          new CommandException("TIMEOUT the command may have run, and could not be repeated");
-      deliverTimeout(uncertain, out -> out.error(Bytes.of(uncertain.reply())));
-    } else if (call.writes() && FailureKind.of(cause) == FailureKind.MAY_HAVE_RUN) {
+      ClusterException unknown =
+          ClusterException.timeout("the command may have run, and could not be repeated");
+      deliverTimeout(unknown, out -> out.error(ErrorReplies.textOf(unknown)));
+    } else if (call.writes() && FailureKind.of(cause) == FailureKind.TIMEOUT) {
       deliverTimeout(cause, reply);
     } else {
       client.deliverFailure(cause, reply);

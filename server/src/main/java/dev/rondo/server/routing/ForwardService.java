@@ -2,6 +2,7 @@ package dev.rondo.server.routing;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.keyspace.Fence;
@@ -17,6 +18,7 @@ import dev.rondo.resp.RequestLimits;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.acl.ForeignAccounts;
+import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.dispatch.DataLimit;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.dispatch.RequestOutcome;
@@ -39,6 +41,7 @@ import dev.rondo.server.routing.peer.ForwardRequest.LongRead;
 import dev.rondo.server.routing.peer.ForwardRequest.NextPart;
 import dev.rondo.server.routing.peer.ForwardRequest.NoLoop;
 import dev.rondo.server.routing.peer.ForwardRequest.Transaction;
+import dev.rondo.server.routing.peer.ForwardedErrors;
 import dev.rondo.server.routing.peer.Peers;
 import dev.rondo.server.routing.peer.RequestChecks;
 import dev.rondo.server.routing.peer.RequestHandlers;
@@ -48,6 +51,7 @@ import dev.rondo.server.routing.tracking.RemoteTracking;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.WriteOutcome;
 import dev.rondo.storage.key.Key;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -313,6 +317,10 @@ public final class ForwardService implements ForwardHandler {
 
       @Override
       public void deliver(Reply reply) {
+        answer(reply, WriteOutcome.UNKNOWN); // a script may return an error after its writes
+      }
+
+      private void answer(Reply reply, WriteOutcome ofError) {
         byte[] encoded;
         try {
           encoded = encode(reply, session);
@@ -321,7 +329,8 @@ public final class ForwardService implements ForwardHandler {
           done.failure(e);
           return;
         }
-        done.success(encoded);
+        boolean hasOutcome = ForwardedErrors.isError(encoded) && state.has(Feature.WRITE_OUTCOMES);
+        done.success(hasOutcome ? ForwardedErrors.encode(encoded, ofError) : encoded);
       }
 
       @Override
@@ -334,7 +343,7 @@ public final class ForwardService implements ForwardHandler {
         if (isWorthRetrying(cause, caller)) {
           done.failure(cause);
         } else {
-          deliver(reply);
+          answer(reply, WriteOutcome.of(cause));
         }
       }
     };
@@ -407,7 +416,7 @@ public final class ForwardService implements ForwardHandler {
       long maxReplyBytes,
       Completion<byte[]> done) {
     if (transaction.has(CommandFlag.DENYOOM) && coordinating.checks().refusesData(session)) {
-      done.success(ForwardReplyCodec.failed(ErrorReplies.execAbort(DataLimit.REFUSAL)));
+      done.success(failed(new CommandException(ErrorReplies.execAbort(DataLimit.REFUSAL))));
       return;
     }
     Keyspace keyspace = coordinating.keyspace();
@@ -425,9 +434,13 @@ public final class ForwardService implements ForwardHandler {
               if (isWorthRetrying(cause, caller)) {
                 done.failure(cause);
               } else {
-                done.success(ForwardReplyCodec.failed(ErrorReplies.textOf(cause)));
+                done.success(failed(cause));
               }
             }));
+  }
+
+  private byte[] failed(Throwable cause) {
+    return ForwardReplyCodec.failed(ErrorReplies.replyOf(cause), state.has(Feature.WRITE_OUTCOMES));
   }
 
   private static byte[] encode(Replies replies) {

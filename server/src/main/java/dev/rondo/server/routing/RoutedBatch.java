@@ -1,5 +1,6 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.keyspace.RetryGuard;
@@ -19,6 +20,7 @@ import dev.rondo.server.routing.peer.ForwardRequest;
 import dev.rondo.server.routing.peer.TransactionReply;
 import dev.rondo.server.session.TransactionState;
 import dev.rondo.server.session.WatchedKeys;
+import dev.rondo.storage.WriteOutcome;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,10 +29,6 @@ import java.util.List;
 final class RoutedBatch extends RoutedCall {
   /** Longer replies come from single commands, which wait for the client to read. */
   static final long MAX_REPLY_BYTES = 1 << 20;
-
-  /** The errors after which a transaction has changed nothing. */
-  private static final List<String> REFUSALS =
-      List.of("EXECABORT ", "BUSY ", "CLUSTERDOWN ", "MISCONF ");
 
   /** The reply of each command. */
   private record Replies(List<byte[]> encoded) implements Reply {
@@ -130,12 +128,10 @@ final class RoutedBatch extends RoutedCall {
             .ranElsewhere(commands.get(i).command(), session, done.replies().get(i));
       }
       target.deliver(new Replies(done.replies()));
+    } else if (reply instanceof TransactionReply.Failed failed) {
+      refuse(failed.error(), target);
     } else {
-      String error =
-          reply instanceof TransactionReply.Failed failed
-              ? failed.error()
-              : "TIMEOUT another node answered for other commands";
-      refuse(new CommandException(error), target);
+      refuse(ClusterException.timeout("another node answered for other commands"), target);
     }
   }
 
@@ -155,9 +151,10 @@ final class RoutedBatch extends RoutedCall {
 
       @Override
       public void deliverFailure(Throwable cause, Reply reply) {
-        String error = ErrorReplies.textOf(cause);
-        boolean hasNoEffect = !writes() || REFUSALS.stream().anyMatch(error::startsWith);
-        session.connection().execute(hasNoEffect ? separately : () -> refuseEach(error));
+        boolean hasNoEffect = !writes() || WriteOutcome.of(cause) == WriteOutcome.NOT_APPLIED;
+        session
+            .connection()
+            .execute(hasNoEffect ? separately : () -> refuseEach(ErrorReplies.replyOf(cause)));
       }
     };
   }
@@ -182,10 +179,10 @@ final class RoutedBatch extends RoutedCall {
     }
   }
 
-  private void refuseEach(String error) {
+  private void refuseEach(CommandException error) {
     for (CheckedCommand member : members) {
-      dispatcher.reports().failedElsewhere(member.command(), session, error);
-      dispatcher.refuse(member.command(), new CommandException(error), member.target());
+      dispatcher.reports().failedElsewhere(member.command(), session, error.reply());
+      dispatcher.refuse(member.command(), error, member.target());
     }
   }
 }

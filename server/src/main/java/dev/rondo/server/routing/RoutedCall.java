@@ -6,7 +6,6 @@ import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.replies.ErrorReplies;
@@ -15,6 +14,7 @@ import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.routing.peer.ForwardRequest;
+import dev.rondo.server.routing.peer.ForwardedErrors;
 import dev.rondo.server.routing.peer.Peers;
 import dev.rondo.server.session.Session;
 import dev.rondo.storage.Done;
@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A client's command with what its {@link Attempts} need to run it on any node. */
 sealed class RoutedCall permits RoutedBatch, RoutedTransaction {
-
-  private static final String END_OF_LINE = "\r\n";
 
   final Dispatcher dispatcher;
   final Command command;
@@ -153,7 +151,7 @@ sealed class RoutedCall permits RoutedBatch, RoutedTransaction {
           byte[] encoded = buffer.takeBytes();
           buffer.release();
           Answers.<Done>gather(
-              isError(encoded) ? List.of() : peers.state().liveOthers(),
+              ForwardedErrors.isError(encoded) ? List.of() : peers.state().liveOthers(),
               (node, done) -> peers.insist(node, forwarded(), Peers.NOTHING, () -> true, done),
               answers -> deliver(encoded, out -> out.encoded(encoded), target));
         });
@@ -162,9 +160,10 @@ sealed class RoutedCall permits RoutedBatch, RoutedTransaction {
   /**
    * Delivers the reply that another node has encoded; an empty one means that nothing was found.
    */
-  void answer(byte[] encoded, ReplyTarget target) {
+  void answer(byte[] answer, ReplyTarget target) {
+    byte[] encoded = ForwardedErrors.replyIn(answer);
     deliver(
-        encoded,
+        answer,
         new Reply() {
           @Override
           public void writeTo(ReplyWriter out) {
@@ -184,20 +183,15 @@ sealed class RoutedCall permits RoutedBatch, RoutedTransaction {
         target);
   }
 
-  private static void deliver(byte[] encoded, Reply reply, ReplyTarget target) {
-    if (encoded.length == 0) {
+  private static void deliver(byte[] answer, Reply reply, ReplyTarget target) {
+    CommandException failure = ForwardedErrors.failureIn(answer);
+    if (failure != null) {
+      target.deliverFailure(failure, reply);
+    } else if (answer.length == 0) {
       target.deliverNothing(reply);
-    } else if (isError(encoded)) {
-      String line = Bytes.text(encoded);
-      target.deliverFailure(
-          new CommandException(line.substring(1, line.length() - END_OF_LINE.length())), reply);
     } else {
       target.deliver(reply);
     }
-  }
-
-  private static boolean isError(byte[] encoded) {
-    return encoded.length > 0 && encoded[0] == '-';
   }
 
   void refuse(Throwable cause, ReplyTarget target) {

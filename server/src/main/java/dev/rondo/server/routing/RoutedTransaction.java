@@ -1,5 +1,6 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Bytes;
@@ -19,6 +20,7 @@ import dev.rondo.server.routing.peer.ForwardRequest;
 import dev.rondo.server.routing.peer.TransactionReply;
 import dev.rondo.server.session.TransactionState;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.WriteOutcome;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -152,7 +154,7 @@ final class RoutedTransaction extends RoutedCall {
     if (reply instanceof TransactionReply.Done done) {
       complete(done.replies(), target);
     } else if (reply instanceof TransactionReply.Failed failed) {
-      refuse(new CommandException(failed.error()), target);
+      refuse(failed.error(), target);
     } else {
       deliver(ReplyWriter::nilArray, target);
     }
@@ -161,7 +163,7 @@ final class RoutedTransaction extends RoutedCall {
   private void complete(List<byte[]> replies, ReplyTarget target) {
     List<Command> commands = remote();
     if (replies.size() != commands.size()) {
-      refuse(new CommandException("TIMEOUT another node answered for other commands"), target);
+      refuse(ClusterException.timeout("another node answered for other commands"), target);
       return;
     }
     List<byte[]> own = new ArrayList<>(replies.size());
@@ -189,7 +191,11 @@ final class RoutedTransaction extends RoutedCall {
     Completion<Optional<Replies>> done =
         Completions.of(
             local -> deliver(hasRun, local.orElseThrow().split(), replies, target),
-            cause -> refuse(new CommandException(ErrorReplies.textOf(cause)), target));
+            // the first part has been committed
+            cause ->
+                refuse(
+                    new CommandException(ErrorReplies.textOf(cause), WriteOutcome.UNKNOWN),
+                    target));
     session
         .connection()
         .execute(

@@ -11,8 +11,10 @@ import dev.rondo.server.command.Bytes;
 import dev.rondo.server.routing.peer.ForwardCodec;
 import dev.rondo.server.routing.peer.ForwardRequest;
 import dev.rondo.server.routing.peer.ForwardRequest.Caller;
+import dev.rondo.server.routing.peer.ForwardedErrors;
 import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.WriteOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -132,8 +134,9 @@ final class ForwardServiceTest {
 
   @Test
   void argumentsAreCountedAgain() {
-    assertThat(Bytes.text(run(command(0, "set k")).join()))
-        .isEqualTo("-ERR wrong number of arguments for 'set' command\r\n");
+    assertThat(ForwardedErrors.failureIn(run(command(0, "set k")).join()))
+        .hasMessage("ERR wrong number of arguments for 'set' command")
+        .returns(WriteOutcome.NOT_APPLIED, WriteOutcome::of);
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.peer.Requests;
@@ -18,6 +19,7 @@ import dev.rondo.cluster.request.ReplicatedKeyspace;
 import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.cluster.transaction.Transactions;
 import dev.rondo.cluster.vectorclock.Deletions;
+import dev.rondo.resp.InlineArguments;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.command.Bytes;
@@ -25,12 +27,14 @@ import dev.rondo.server.command.CommandHarness.SettableClock;
 import dev.rondo.server.command.access.AccessControl;
 import dev.rondo.server.command.consistency.ConsistencyCommands;
 import dev.rondo.server.command.dispatch.Audit;
+import dev.rondo.server.command.dispatch.CheckedCommand;
 import dev.rondo.server.command.dispatch.CommandChecks;
 import dev.rondo.server.command.dispatch.CommandReports;
 import dev.rondo.server.command.dispatch.DataLimit;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.dispatch.MinReplicas;
 import dev.rondo.server.command.replies.Reply;
+import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.keyspace.blocking.AwaitedKeys;
@@ -58,7 +62,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** One node of {@link FrontEnds}, with the session of one client. */
 public final class FrontEnd implements AutoCloseable {
@@ -229,6 +236,32 @@ public final class FrontEnd implements AutoCloseable {
 
   public String runAs(Session client, String line) {
     return DirectClient.run(dispatcher, client, line);
+  }
+
+  /**
+   * Runs lines as a batch of a pipeline.
+   *
+   * @return their replies; null if they have to run separately
+   */
+  @Nullable List<String> runBatch(String... lines) {
+    CompletableFuture<List<String>> result = new CompletableFuture<>();
+    List<String> replies = new ArrayList<>();
+    ReplyTarget target =
+        reply -> {
+          replies.add(DirectClient.encode(reply, session));
+          if (replies.size() == lines.length) {
+            result.complete(replies);
+          }
+        };
+    routing.run(
+        Stream.of(lines)
+            .map(line -> table().command(InlineArguments.split(Bytes.of(line))))
+            .map(
+                each ->
+                    new CheckedCommand(dispatcher, each, null, session, Consistency.QUORUM, target))
+            .toList(),
+        () -> result.complete(null));
+    return result.orTimeout(60, TimeUnit.SECONDS).join();
   }
 
   CompletableFuture<Reply> start(Session client, String line) {

@@ -9,7 +9,10 @@ import dev.rondo.server.command.keys.KeyCommands;
 import dev.rondo.server.command.lists.ListCommands;
 import dev.rondo.server.command.pubsub.PubSubCommands;
 import dev.rondo.server.command.strings.StringCommands;
+import dev.rondo.server.command.table.CommandFlag;
+import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.KeySpec;
 import dev.rondo.server.command.transactions.TransactionCommands;
 import dev.rondo.server.session.Sessions;
 import dev.rondo.server.session.Subscriptions;
@@ -57,6 +60,10 @@ final class FrontEndCommands {
                 cluster::after,
                 new NoLog())
             .rows());
+    rows.add(
+        CommandSpec.named("fail", 2, CommandGroup.STRING, call -> call.fail(cluster.failure))
+            .flags(CommandFlag.WRITE)
+            .keys(KeySpec.one("RW", "update")));
     return rows;
   }
 

@@ -37,6 +37,9 @@ public final class FrontEnds implements Scheduler, AutoCloseable {
 
   ConsistencyPolicy policy = ConsistencyPolicy.of(Consistency.QUORUM);
 
+  /** What the write {@code FAIL key} fails with. */
+  RuntimeException failure = new IllegalStateException("the test has set no failure");
+
   /** One for all nodes, which call each other directly. */
   final Iterations iterations = new ImmediateIterations();
 

@@ -158,7 +158,7 @@ final class Payments {
 
   /** Where a script's thread would wait, the work stops. It begins again on the same view. */
   private static final class Script<T> implements OpenTransaction.Host {
-    private static final class Waits extends RuntimeException {
+    private static final class Waits extends Error {
       private static final long serialVersionUID = 1L;
     }
 

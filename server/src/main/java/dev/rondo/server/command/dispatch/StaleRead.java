@@ -36,7 +36,7 @@ record StaleRead(
   @Override
   public void deliverFailure(Throwable cause, Reply reply) {
     FailureKind kind = FailureKind.of(cause);
-    if ((kind == FailureKind.NOT_RUN || kind == FailureKind.MAY_HAVE_RUN) && missesMajority()) {
+    if ((kind == FailureKind.UNAVAILABLE || kind == FailureKind.TIMEOUT) && missesMajority()) {
       session.connection().executeLater(() -> dispatcher.route(command, session, lower, client));
     } else {
       client.deliverFailure(cause, reply);

@@ -15,6 +15,7 @@ import dev.rondo.server.command.table.KeySpec;
 import dev.rondo.server.redis.rdb.RdbPayload;
 import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.WriteOutcome;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
@@ -159,7 +160,7 @@ public final class MigrateCommand {
     private int port() {
       String port = options.port();
       if (!port.matches("\\d{1,5}") || Integer.parseInt(port) > MAX_PORT) {
-        throw new CommandException("IOERR error or timeout connecting to the client");
+        throw unfinished("IOERR error or timeout connecting to the client");
       }
       return Integer.parseInt(port);
     }
@@ -194,12 +195,17 @@ public final class MigrateCommand {
                     if (changed.isEmpty() || error != null) {
                       reply(error);
                     } else if (number == MAX_ROUNDS) {
-                      throw new CommandException(
+                      throw unfinished(
                           "BUSY a key was changed after every transfer, and is on both servers");
                     } else {
                       round(changed, true, number + 1);
                     }
                   }));
+    }
+
+    /** An error after which the target may have some of the keys. */
+    private static CommandException unfinished(String reply) {
+      return new CommandException(reply, WriteOutcome.UNKNOWN);
     }
 
     /** Deletes the keys that are unchanged since they were sent, and returns the others. */
@@ -220,7 +226,7 @@ public final class MigrateCommand {
       if (error == null) {
         call.replyOk();
       } else {
-        call.fail(new CommandException("ERR Target instance replied with error: " + error));
+        call.fail(unfinished("ERR Target instance replied with error: " + error));
       }
     }
 
@@ -239,7 +245,7 @@ public final class MigrateCommand {
         @Override
         public void failure(Throwable cause) {
           if (cause instanceof IOException) {
-            call.fail(new CommandException("IOERR error or timeout " + cause.getMessage()));
+            call.fail(unfinished("IOERR error or timeout " + cause.getMessage()));
           } else {
             call.fail(cause);
           }

@@ -6,6 +6,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.redis.syntax.InvalidValueException;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.WriteOutcome;
 import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +42,11 @@ public final class ErrorReplies {
   }
 
   private ErrorReplies() {}
+
+  /** A failure as an error reply with the same outcome. */
+  public static CommandException replyOf(Throwable failure) {
+    return new CommandException(textOf(failure), WriteOutcome.of(failure));
+  }
 
   /**
    * The reply's text, code first. An unexpected failure is a programming error: it is logged, and

@@ -3,14 +3,18 @@ package dev.rondo.server.command.replies;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.WriteOutcome;
 
-/** What a failure means for a client that may wait or repeat. */
+/**
+ * Why a command has failed, as its error code tells the client. Only the {@link WriteOutcome} says
+ * whether a write may run again.
+ */
 public enum FailureKind {
-  /** The cluster refused the command, which has changed nothing. */
-  NOT_RUN,
+  /** The cluster cannot serve the command at the moment. */
+  UNAVAILABLE,
 
-  /** The command may have run. */
-  MAY_HAVE_RUN,
+  /** Another node did not answer in time. */
+  TIMEOUT,
 
   /** A key holds another type. */
   WRONG_TYPE,
@@ -21,21 +25,21 @@ public enum FailureKind {
   public static FailureKind of(Throwable failure) {
     if (failure instanceof ClusterException e) {
       return switch (e.kind()) {
-        case UNAVAILABLE, OVERLOADED -> NOT_RUN;
-        case TIMEOUT -> MAY_HAVE_RUN;
+        case UNAVAILABLE, OVERLOADED -> UNAVAILABLE;
+        case TIMEOUT -> TIMEOUT;
         case TOO_FEW_REPLICAS -> OTHER;
       };
     }
     if (failure instanceof CommandException e) {
       return switch (e.code()) {
-        case "CLUSTERDOWN", "BUSY", "CROSSSLOT" -> NOT_RUN;
-        case "TIMEOUT" -> MAY_HAVE_RUN;
+        case "CLUSTERDOWN", "BUSY", "CROSSSLOT" -> UNAVAILABLE;
+        case "TIMEOUT" -> TIMEOUT;
         case "WRONGTYPE" -> WRONG_TYPE;
         default -> OTHER;
       };
     }
     return failure instanceof StoreException e && e.kind() == StoreException.Kind.OVERLOADED
-        ? NOT_RUN
+        ? UNAVAILABLE
         : OTHER;
   }
 }

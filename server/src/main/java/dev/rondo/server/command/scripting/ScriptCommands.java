@@ -26,6 +26,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Checks the commands that a script calls, and runs them in the script's transaction. One instance
@@ -243,12 +244,18 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
 
   @Override
   public void log(int level, String message) {
-    switch (level) {
-      case WARNING -> LOG.warn("{}", message);
-      case NOTICE -> LOG.info("{}", message);
-      case VERBOSE -> LOG.debug("{}", message);
-      default -> LOG.trace("{}", message);
+    Level ofLogger =
+        switch (level) {
+          case WARNING -> Level.WARN;
+          case NOTICE -> Level.INFO;
+          case VERBOSE -> Level.DEBUG;
+          default -> Level.TRACE;
+        };
+    if (execution.isInline() && LOG.isEnabledForLevel(ofLogger)) {
+      execution.requireThread(); // an inline run may be discarded later, but its line would stay
+      throw LuaFailure.of(ABORTED);
     }
+    LOG.atLevel(ofLogger).log("{}", message);
   }
 
   @Override

@@ -15,6 +15,7 @@ import dev.rondo.server.command.waiting.Waiting;
 import dev.rondo.server.keyspace.blocking.BlockedClient.End;
 import dev.rondo.server.keyspace.blocking.BlockedClient.State;
 import dev.rondo.server.session.Session;
+import dev.rondo.storage.WriteOutcome;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -162,7 +163,7 @@ public final class BlockedClients implements Blocking, PutListener {
 
           @Override
           public void deliverFailure(Throwable cause, Reply reply) {
-            if (endsTheWait(client, FailureKind.of(cause))) {
+            if (endsTheWait(client, cause)) {
               answered(client, reply);
             } else {
               foundNothing(client);
@@ -178,12 +179,15 @@ public final class BlockedClients implements Blocking, PutListener {
 
   /**
    * Whether a failure is returned to the client. A client that is already blocked keeps waiting if
-   * nothing was done, and if one of its keys has another type.
+   * nothing was done, and either the cluster is unavailable or one of its keys has another type.
    */
-  private synchronized boolean endsTheWait(BlockedClient client, FailureKind kind) {
+  private synchronized boolean endsTheWait(BlockedClient client, Throwable cause) {
+    FailureKind kind = FailureKind.of(cause);
     boolean noNews =
         client.repeating && !client.call.triesAfterTypeChange() && kind == FailureKind.WRONG_TYPE;
-    return !client.blocked || !(kind == FailureKind.NOT_RUN || noNews);
+    return !client.blocked
+        || WriteOutcome.of(cause) == WriteOutcome.UNKNOWN
+        || !(kind == FailureKind.UNAVAILABLE || noNews);
   }
 
   private void answered(BlockedClient client, Reply reply) {

@@ -1,12 +1,14 @@
 package dev.rondo.server.redis.syntax;
 
+import dev.rondo.storage.WriteOutcome;
+
 /**
  * A client's argument, or the value it is applied to, breaks a rule of the command. The message is
  * the whole Redis error text, such as {@code ERR value is not a valid float}.
  *
  * <p>It is an answer to a client rather than a fault of the program, so it carries no stack trace.
  */
-public final class InvalidValueException extends RuntimeException {
+public final class InvalidValueException extends RuntimeException implements WriteOutcome.Carrier {
   private static final long serialVersionUID = 1L;
 
   static final String NOT_AN_INTEGER = "ERR value is not an integer or out of range";
@@ -27,5 +29,10 @@ public final class InvalidValueException extends RuntimeException {
   @Override
   public String getMessage() {
     return redisError;
+  }
+
+  @Override
+  public WriteOutcome outcome() {
+    return WriteOutcome.NOT_APPLIED;
   }
 }

@@ -36,7 +36,8 @@ public final class DoctorQuestion {
     forwarder.forward(
         node,
         ForwardCodec.encode(new ForwardRequest.Command(DOCTOR, command)),
-        Completions.then(done, reply -> received(new String(reply, UTF_8), done)));
+        Completions.then(
+            done, reply -> received(new String(ForwardedErrors.replyIn(reply), UTF_8), done)));
   }
 
   private static void received(String reply, Completion<String> done) {

@@ -1,10 +1,12 @@
 package dev.rondo.server.routing.peer;
 
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.server.command.Bytes;
+import dev.rondo.server.command.CommandException;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.Entry;
@@ -57,22 +59,31 @@ public final class ForwardReplyCodec {
     return out.list(lengths, out::varint).raw(replies).done();
   }
 
-  public static byte[] failed(String error) {
-    byte[] text = error.getBytes(StandardCharsets.ISO_8859_1);
+  /**
+   * A transaction that failed.
+   *
+   * @param withOutcome whether the cluster has {@link Feature#WRITE_OUTCOMES}
+   */
+  public static byte[] failed(CommandException error, boolean withOutcome) {
+    int status = withOutcome ? ForwardedErrors.statusOf(error.outcome()) : FAILED;
+    byte[] text = error.reply().getBytes(StandardCharsets.ISO_8859_1);
     int length = Math.min(text.length, MAX_ERROR_BYTES);
-    return begin().u8(FAILED).varint(length).raw(text, length).done();
+    return begin().u8(status).varint(length).raw(text, length).done();
   }
 
   static TransactionReply decodeTransaction(byte[] bytes) {
-    return decode(
-        bytes,
-        in ->
-            switch (in.u8()) {
-              case TOUCHED -> new TransactionReply.Touched();
-              case DONE -> new TransactionReply.Done(replies(in));
-              case FAILED -> new TransactionReply.Failed(Bytes.text(in.bytes(MAX_ERROR_BYTES)));
-              default -> throw new MalformedMessageException("unknown outcome");
-            });
+    return decode(bytes, in -> transaction(in.u8(), in));
+  }
+
+  private static TransactionReply transaction(int status, FieldReader in) {
+    return switch (status) {
+      case TOUCHED -> new TransactionReply.Touched();
+      case DONE -> new TransactionReply.Done(replies(in));
+      case FAILED, ForwardedErrors.NOT_APPLIED, ForwardedErrors.UNKNOWN ->
+          new TransactionReply.Failed(
+              ForwardedErrors.failureOf(status, Bytes.text(in.bytes(MAX_ERROR_BYTES))));
+      default -> throw new MalformedMessageException("unknown outcome");
+    };
   }
 
   private static List<byte[]> replies(FieldReader in) {

@@ -1,6 +1,9 @@
 package dev.rondo.server.routing.peer;
 
+import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.transport.MalformedMessageException;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.replies.ErrorReplies;
 import java.util.List;
 
 /** The result of a transaction that ran on another node. */
@@ -11,19 +14,17 @@ public sealed interface TransactionReply {
   /** It ran: the reply of each command in RESP. */
   record Done(List<byte[]> replies) implements TransactionReply {}
 
-  /**
-   * It was refused, or its result is not known.
-   *
-   * @param error the message, starting with its error code
-   */
-  record Failed(String error) implements TransactionReply {}
+  /** It was refused, or its result is not known. */
+  record Failed(CommandException error) implements TransactionReply {}
 
   /** Bytes that cannot be decoded leave the outcome unknown. */
   static TransactionReply decode(byte[] encoded) {
     try {
       return ForwardReplyCodec.decodeTransaction(encoded);
     } catch (MalformedMessageException e) {
-      return new Failed("TIMEOUT the reply of another node cannot be decoded: " + e.getMessage());
+      return new Failed(
+          ErrorReplies.replyOf(
+              ClusterException.unknownOutcome("the reply of another node cannot be decoded", e)));
     }
   }
 }

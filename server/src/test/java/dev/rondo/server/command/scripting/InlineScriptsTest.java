@@ -2,10 +2,14 @@ package dev.rondo.server.command.scripting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** Which scripts run without a thread. Only those on a thread open a transaction of their own. */
 final class InlineScriptsTest {
@@ -36,6 +40,24 @@ final class InlineScriptsTest {
         .startsWith("-ERR value is not an integer or out of range script:");
     assertThat(node.opened).isEmpty();
     assertThat(node.harness.run("get", "k")).isEqualTo("$1\r\nx\r\n");
+  }
+
+  @Test
+  void lineOfADiscardedRunIsLoggedOnce() {
+    Logger logger = (Logger) LoggerFactory.getLogger("dev.rondo.script");
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    logger.addAppender(log);
+    try {
+      var unused =
+          secondCall(
+              "pcall(redis.log, redis.LOG_WARNING, ARGV[1]) redis.call('get', 'undeclared')");
+    } finally {
+      logger.detachAppender(log);
+    }
+    assertThat(log.list)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .containsExactly("first", "second");
   }
 
   @ParameterizedTest

@@ -10,6 +10,7 @@ import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.command.Bytes;
+import dev.rondo.server.command.CommandException;
 import dev.rondo.server.keyspace.blocking.WaitTarget;
 import dev.rondo.server.keyspace.events.KeyNotification;
 import dev.rondo.server.routing.NoLoopForwarder;
@@ -18,6 +19,7 @@ import dev.rondo.server.session.OwnChange;
 import dev.rondo.server.session.SubscriptionKind;
 import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.WriteOutcome;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
@@ -193,7 +195,18 @@ final class ForwardCodecTest {
     assertThat(hex(ForwardReplyCodec.touched())).isEqualTo("0100");
     assertThat(hex(ForwardReplyCodec.done(Bytes.of("+OK\r\n:1\r\n"), List.of(5L, 4L))))
         .isEqualTo("0101" + "02" + "0504" + "2b4f4b0d0a" + "3a310d0a");
-    assertThat(hex(ForwardReplyCodec.failed("ERR x"))).isEqualTo("0102" + "05" + "4552522078");
+    CommandException refusal = new CommandException("ERR x");
+    CommandException unknown = new CommandException("ERR x", WriteOutcome.UNKNOWN);
+    assertThat(hex(ForwardReplyCodec.failed(refusal, false)))
+        .isEqualTo("0102" + "05" + "4552522078");
+    assertThat(hex(ForwardReplyCodec.failed(refusal, true)))
+        .isEqualTo("0103" + "05" + "4552522078");
+    assertThat(hex(ForwardReplyCodec.failed(unknown, true)))
+        .isEqualTo("0104" + "05" + "4552522078");
+    assertThat(hex(ForwardedErrors.encode(Bytes.of("-E\r\n"), WriteOutcome.NOT_APPLIED)))
+        .isEqualTo("03" + "2d450d0a");
+    assertThat(hex(ForwardedErrors.encode(Bytes.of("-E\r\n"), WriteOutcome.UNKNOWN)))
+        .isEqualTo("04" + "2d450d0a");
     assertThat(hex(ForwardReplyCodec.number(258))).isEqualTo("01" + "0000000000000102");
     assertThat(hex(ForwardReplyCodec.chunk(new ScanChunk(0x200000000L, List.of()))))
         .isEqualTo("01" + "0000000200000000" + "00");
@@ -289,8 +302,9 @@ final class ForwardCodecTest {
     byte[] bytes = ForwardReplyCodec.done(Bytes.of("+OK\r\n:1\r\n"), List.of(5L, 4L));
     TransactionReply.Done done = (TransactionReply.Done) ForwardReplyCodec.decodeTransaction(bytes);
     assertThat(done.replies()).containsExactly(Bytes.of("+OK\r\n"), Bytes.of(":1\r\n"));
-    assertThat(ForwardReplyCodec.decodeTransaction(ForwardReplyCodec.failed("ERR x")))
-        .isEqualTo(new TransactionReply.Failed("ERR x"));
+    byte[] failed = ForwardReplyCodec.failed(new CommandException("ERR x"), false);
+    assertThat(((TransactionReply.Failed) ForwardReplyCodec.decodeTransaction(failed)).error())
+        .hasMessage("ERR x");
   }
 
   @ParameterizedTest

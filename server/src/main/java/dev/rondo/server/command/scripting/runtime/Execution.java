@@ -5,6 +5,7 @@ import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.scratch.ScratchMemory;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.WriteOutcome;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -41,9 +42,12 @@ public final class Execution {
       this.reason = reason;
     }
 
-    /** The failure of a transaction that was cancelled as a whole. */
+    /**
+     * The failure of a transaction that was cancelled as a whole. It promises no outcome, so that a
+     * pipeline's batch does not run the cancelled script again.
+     */
     CommandException failure() {
-      return new CommandException("ERR " + reason);
+      return new CommandException("ERR " + reason, WriteOutcome.UNKNOWN);
     }
   }
 

@@ -1,0 +1,73 @@
+package dev.rondo.server.routing.peer;
+
+import dev.rondo.cluster.Feature;
+import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.server.command.Bytes;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.storage.WriteOutcome;
+import java.util.Arrays;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An error reply with its {@link WriteOutcome}, as it travels between nodes: {@code
+ * server/FORWARD.md}. Pure.
+ */
+public final class ForwardedErrors {
+  // No RESP begins with these bytes, and no other transaction reply has them as its status.
+  static final int NOT_APPLIED = 3;
+  static final int UNKNOWN = 4;
+
+  /**
+   * The codes that release 0.3.0 gives only to a command without effect. MISCONF is not one of
+   * them, because it also stands for a failed disk.
+   */
+  private static final Set<String> NOT_APPLIED_IN_PREVIOUS_RELEASE =
+      Set.of("BUSY", "CLUSTERDOWN", "CROSSSLOT", "EXECABORT", "WRONGTYPE");
+
+  private static final String END_OF_LINE = "\r\n";
+
+  private ForwardedErrors() {}
+
+  /** The answer to a command whose reply is an error; needs {@link Feature#WRITE_OUTCOMES}. */
+  public static byte[] encode(byte[] reply, WriteOutcome outcome) {
+    return new FieldWriter().u8(statusOf(outcome)).raw(reply).done();
+  }
+
+  /** The RESP in the answer to a command. */
+  public static byte[] replyIn(byte[] answer) {
+    return hasOutcome(answer) ? Arrays.copyOfRange(answer, 1, answer.length) : answer;
+  }
+
+  /** The failure in the answer to a command; null if its reply is no error. */
+  public static @Nullable CommandException failureIn(byte[] answer) {
+    byte[] reply = replyIn(answer);
+    if (!isError(reply)) {
+      return null;
+    }
+    String line = Bytes.text(reply);
+    return failureOf(answer[0], line.substring(1, line.length() - END_OF_LINE.length()));
+  }
+
+  /** Whether RESP is an error reply. */
+  public static boolean isError(byte[] reply) {
+    return reply.length > 0 && reply[0] == '-';
+  }
+
+  private static boolean hasOutcome(byte[] answer) {
+    return answer.length > 0 && (answer[0] == NOT_APPLIED || answer[0] == UNKNOWN);
+  }
+
+  static int statusOf(WriteOutcome outcome) {
+    return outcome == WriteOutcome.NOT_APPLIED ? NOT_APPLIED : UNKNOWN;
+  }
+
+  /** Any status without an outcome was sent before the end of an upgrade. */
+  static CommandException failureOf(int status, String error) {
+    CommandException refusal = new CommandException(error);
+    boolean isRefusal =
+        status == NOT_APPLIED
+            || (status != UNKNOWN && NOT_APPLIED_IN_PREVIOUS_RELEASE.contains(refusal.code()));
+    return isRefusal ? refusal : new CommandException(error, WriteOutcome.UNKNOWN);
+  }
+}
