@@ -1,7 +1,7 @@
 package dev.rondo.cluster.antientropy;
 
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ public record PullRule(List<Long> flushedUpTo, long outdatedUpTo) {
     boolean pulls =
         theirs != null
             && theirs.version().lastChange() > flushed
-            && theirs.clock().latest() > outdatedUpTo
+            && theirs.version().latest() > outdatedUpTo
             && isMissing(discards ? null : mine, theirs, sides);
     if (discards) {
       return pulls ? RepairAction.REPLACE : RepairAction.DISCARD;
@@ -33,15 +33,15 @@ public record PullRule(List<Long> flushedUpTo, long outdatedUpTo) {
 
   /** The other node had this version when it settled, and no row of it has seen it any more. */
   private static boolean wasPurged(Entry mine, @Nullable Entry theirs, RepairAction.Sides sides) {
-    VectorClock seen = Entry.clockOf(theirs);
-    return mine.clock().latest() <= sides.theirSettledUpTo()
+    RowVersion seen = Entry.versionOf(theirs);
+    return mine.version().latest() <= sides.theirSettledUpTo()
         && sides.mySettledUpTo() < sides.theirSettledUpTo()
-        && !seen.covers(mine.clock());
+        && !seen.covers(mine.version());
   }
 
   private static boolean isMissing(@Nullable Entry mine, Entry theirs, RepairAction.Sides sides) {
     if (mine == null) {
-      return theirs.clock().latest() > sides.mySettledUpTo()
+      return theirs.version().latest() > sides.mySettledUpTo()
           || theirs.isLive(sides.nowMillis())
           || theirs.hasIntent();
     }

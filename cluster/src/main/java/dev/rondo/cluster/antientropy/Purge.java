@@ -168,7 +168,7 @@ final class Purge {
 
   private boolean mayGo(Key key, Entry entry) {
     long settledUpTo = store.settledUpTo(key.slot());
-    return entry.clock().latest() <= settledUpTo
+    return entry.version().latest() <= settledUpTo
         && !entry.hasIntent()
         && !mayHaveJustExpired(entry, settledUpTo)
         && !undoWindow.isOpen(key.database()); // an undo must not restore what was deleted since
@@ -194,13 +194,13 @@ final class Purge {
     dropIf(
         store,
         key,
-        stored -> stored.clock().latest() <= upTo && store.settledUpTo(key.slot()) < upTo,
+        stored -> stored.version().latest() <= upTo && store.settledUpTo(key.slot()) < upTo,
         done);
   }
 
   /** Drops this node's row of a key, unless it has seen a later event. */
   static void discard(Store store, Key key, long upTo, Completion<Boolean> done) {
-    dropIf(store, key, stored -> stored.clock().latest() <= upTo, done);
+    dropIf(store, key, stored -> stored.version().latest() <= upTo, done);
   }
 
   private static void dropIf(

@@ -47,7 +47,7 @@ enum RepairAction {
       return ofMissing(
           mine, sides.theirSettledUpTo, sides.mySettledUpTo, sides.nowMillis, PUSH, DROP_MINE);
     }
-    return switch (mine.clock().compare(theirs.clock())) {
+    return switch (mine.version().compare(theirs.version())) {
       case BEFORE -> PULL;
       case AFTER -> PUSH;
       case CONCURRENT -> BOTH;
@@ -69,7 +69,7 @@ enum RepairAction {
       long nowMillis,
       RepairAction copy,
       RepairAction drop) {
-    if (there == null || there.clock().latest() > missingSideUpTo) {
+    if (there == null || there.version().latest() > missingSideUpTo) {
       return copy;
     }
     if (thereUpTo < missingSideUpTo) {

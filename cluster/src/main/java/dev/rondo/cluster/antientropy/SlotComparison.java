@@ -194,7 +194,9 @@ final class SlotComparison {
       return;
     }
     boolean isRecent =
-        Entry.clockOf(mine).differsOnlyAfter(goal.promisedUpTo(), Entry.clockOf(theirs));
+        Entry.versionOf(mine)
+            .clock()
+            .differsOnlyAfter(goal.promisedUpTo(), Entry.versionOf(theirs).clock());
     if (isRecent && !goal.repairsAll()) {
       return;
     }
@@ -214,7 +216,7 @@ final class SlotComparison {
             verdict,
             sides.mySettledUpTo(),
             sides.theirSettledUpTo(),
-            Entry.clockOf(mine).latest()));
+            Entry.versionOf(mine).latest()));
   }
 
   private static boolean isUnreadable(@Nullable Entry entry) {
@@ -229,7 +231,7 @@ final class SlotComparison {
 
   private boolean isFresh(@Nullable Entry entry) {
     return entry != null
-        && parts.local().hybridClock().now().millisSince(entry.clock().latest())
+        && parts.local().hybridClock().now().millisSince(entry.version().latest())
             < parts.settings().recheckMillis();
   }
 

@@ -50,13 +50,15 @@ final class OfferedClone implements CloneOffer.RangeReading {
   OfferedClone(Replica local, CloneOffer.RangeReading original, Entry version) {
     this.local = local;
     this.original = original;
-    this.event = version.clock().latest();
+    this.event = version.version().latest();
     long actor = local.writes().actors().cloning();
     this.ranges =
         new ClonedRanges(
             version.type(),
             new Dot(
-                actor, version.clock().counterOf(actor), version.elements().latestHybridTime()));
+                actor,
+                version.version().clock().counterOf(actor),
+                version.elements().latestHybridTime()));
   }
 
   /** The hybrid time of the write that made it. */

@@ -27,7 +27,7 @@ import dev.rondo.storage.Done;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -109,7 +109,7 @@ public final class CoordinatedWrites {
                     present,
                     lease,
                     null,
-                    write -> write.basis().size() > 0 || write.isWriteBack(),
+                    write -> !write.basis().isEmpty() || write.isWriteBack(),
                     ended);
             local.writes().writeBack(key, permit(present, lease), applied);
           }
@@ -269,7 +269,7 @@ public final class CoordinatedWrites {
             request, Map.of(key, applied.basis()), lease, false, result.apply(applied), reply);
         return;
       }
-      open.applied(written.clock());
+      open.applied(written.version());
       WriteRecord record = WriteRecord.of(replication.rowOf(key, written, applied.delta()));
       replication.replicate(
           new AppliedWrite<>(
@@ -343,7 +343,7 @@ public final class CoordinatedWrites {
               if (entry == null) {
                 each.end(false);
               } else {
-                each.applied(entry.clock());
+                each.applied(entry.version());
               }
             });
         replicateAll(request, lease, applied, open, failedCommits, done);
@@ -402,7 +402,7 @@ public final class CoordinatedWrites {
    */
   private <T extends @Nullable Object> void answerConfirmed(
       WriteAdmission.Request request,
-      Map<Key, VectorClock> read,
+      Map<Key, RowVersion> read,
       @Nullable Lease lease,
       boolean hasWritten,
       T result,
@@ -437,7 +437,7 @@ public final class CoordinatedWrites {
   private void awaitMajority(
       WriteAdmission.Request request,
       Key key,
-      VectorClock version,
+      RowVersion version,
       Lease lease,
       Completion<Done> done) {
     switch (unconfirmed.verdict(

@@ -9,7 +9,7 @@ import dev.rondo.cluster.read.MissingRows;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 
 /**
  * What a write may do while this node holds the lease of its slots.
@@ -61,23 +61,22 @@ record LeasePermit(
   }
 
   @Override
-  public boolean needsWriteBack(Key key, VectorClock clock) {
+  public boolean needsWriteBack(Key key, RowVersion version) {
     if (!isLeased) {
       return false;
     }
-    if (!allows(key, Math.max(clock.latest(), node.local.nextHybridTime()))) {
-      node.local.observe(clock.latest()); // so that the next lease allows it
+    if (!allows(key, Math.max(version.latest(), node.local.nextHybridTime()))) {
+      node.local.observe(version.latest()); // so that the next lease allows it
       throw new LeaseEndedException();
     }
-    if (clock.size() == 0 || clock.version().isForeignTo(node.state.leasedActor())) {
+    if (version.isEmpty() || version.isForeignTo(node.state.leasedActor())) {
       boolean isSerialRead =
           request.mode() == WriteAdmission.Mode.READ && request.level().isSerial();
       return node.missingRows.needTombstone(key.slot(), isSerialRead);
     }
     long term = Math.min(node.leases.term(key.slot()), lease.number());
-    return !clock
-            .version()
-            .isOfTerm(node.state.leasedActor(), node.leases.lowestFinalBallot(key.slot(), term))
+    return !version.isOfTerm(
+            node.state.leasedActor(), node.leases.lowestFinalBallot(key.slot(), term))
         || node.unconfirmed.isDoubtful(key);
   }
 

@@ -12,7 +12,7 @@ import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.MapElements;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -58,8 +58,8 @@ public record WeakRewrite(
 
   /** Later writes of this node have built on the leased one; another leaseholder's have not. */
   private Entry requireOwn(@Nullable Entry current) {
-    VectorClock version = Entry.clockOf(current);
-    if (current == null || version.counterOf(actor) > lease.lastTime()) {
+    RowVersion version = Entry.versionOf(current);
+    if (current == null || version.clock().counterOf(actor) > lease.lastTime()) {
       throw ClusterException.unavailable("the key was written by another node, or is gone");
     }
     return current;

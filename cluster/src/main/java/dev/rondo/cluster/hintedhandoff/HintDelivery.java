@@ -22,7 +22,7 @@ import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Hint;
 import dev.rondo.storage.store.HintStore;
-import dev.rondo.storage.version.ReservedActors;
+import dev.rondo.storage.version.LeaseActors;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -123,7 +123,7 @@ public final class HintDelivery {
 
   /** Whether a target of hints is a region, and not a node. */
   public static boolean isRegion(NodeId target) {
-    return ReservedActors.isLease(target.actor());
+    return LeaseActors.isLease(target.actor());
   }
 
   private boolean isReachable(NodeId target) {

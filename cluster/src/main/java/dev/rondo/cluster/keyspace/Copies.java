@@ -1,6 +1,6 @@
 package dev.rondo.cluster.keyspace;
 
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 
 /**
  * How many nodes have a version of a key.
@@ -9,7 +9,7 @@ import dev.rondo.storage.version.VectorClock;
  *     answered to know the newest version
  * @param version the version that was looked for; empty when it is not known
  */
-public record Copies(int count, VectorClock version) {
+public record Copies(int count, RowVersion version) {
   /** The count is not known. */
-  public static final Copies UNKNOWN = new Copies(0, VectorClock.EMPTY);
+  public static final Copies UNKNOWN = new Copies(0, RowVersion.EMPTY);
 }

@@ -5,7 +5,7 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanChunk;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -85,7 +85,7 @@ public abstract class DelegatingKeyspace implements Keyspace {
   public void copies(
       Key key,
       Level writeCopies,
-      @Nullable VectorClock version,
+      @Nullable RowVersion version,
       int wanted,
       long timeoutMillis,
       Completion<Copies> done) {

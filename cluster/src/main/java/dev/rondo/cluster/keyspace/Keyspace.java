@@ -8,7 +8,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.StoreTransaction;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -193,11 +193,11 @@ public interface Keyspace {
   default void copies(
       Key key,
       Level writeCopies,
-      @Nullable VectorClock version,
+      @Nullable RowVersion version,
       int wanted,
       long timeoutMillis,
       Completion<Copies> done) {
-    done.success(new Copies(1, VectorClock.EMPTY));
+    done.success(new Copies(1, RowVersion.EMPTY));
   }
 
   /** Publishes an event of a key that does not come from a change. */

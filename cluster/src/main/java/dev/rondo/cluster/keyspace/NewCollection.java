@@ -6,7 +6,7 @@ import dev.rondo.storage.entry.TreeBuilder;
 import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.store.Draft;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.Optional;
 
 /**
@@ -18,13 +18,13 @@ public final class NewCollection implements AutoCloseable {
 
   private final Draft draft;
   private final DataType type;
-  private final VectorClock clock;
+  private final RowVersion version;
   private final TreeBuilder builder;
 
   public NewCollection(Draft draft, DataType type, Dot dot) {
     this.draft = draft;
     this.type = type;
-    this.clock = VectorClock.EMPTY.advance(dot.actor(), dot.counter());
+    this.version = RowVersion.EMPTY.advance(dot.actor(), dot.counter());
     this.builder = new TreeBuilder(type, dot, BUFFER_BYTES, draft::store);
   }
 
@@ -40,7 +40,7 @@ public final class NewCollection implements AutoCloseable {
   public Optional<Entry> finish() {
     Optional<TreeElements> tree = builder.finish();
     draft.seal();
-    return tree.map(elements -> new Entry(type, clock, Entry.NO_EXPIRY, 0, elements));
+    return tree.map(elements -> new Entry(type, version, Entry.NO_EXPIRY, 0, elements));
   }
 
   /** Deletes the elements, unless the key has adopted them. */

@@ -67,7 +67,7 @@ public record RetryGuard(long since, boolean isLater, boolean isBatch, LongSuppl
     // a command that finds nothing to do would reply 0, although its first attempt may have done it
     if (before == null
         || after == null
-        || before.clock().equals(after.clock())
+        || before.version().equals(after.version())
         || !areEqual(before, after, now)) {
       throw mayHaveBeenApplied();
     }

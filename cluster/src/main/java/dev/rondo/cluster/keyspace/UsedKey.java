@@ -3,6 +3,7 @@ package dev.rondo.cluster.keyspace;
 import dev.rondo.cluster.Lists;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.VectorClock;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
@@ -52,7 +53,7 @@ public record UsedKey(
   /** Whether the transaction would see the same in a stored row. */
   public boolean isCurrent(@Nullable Entry stored, long nowMillis) {
     return nowMillis <= validUntilMillis
-        && Entry.clockOf(stored).changes().equals(version)
+        && Entry.versionOf(stored).changes().equals(version)
         && (validUntilMillis == Entry.NO_EXPIRY || (stored != null && !stored.isTombstone()));
   }
 
@@ -76,9 +77,9 @@ public record UsedKey(
     return bytes.sum();
   }
 
-  /** The same for a row with this clock: the effects spare weak writes that were not seen. */
-  public UsedKey rebasedOn(VectorClock clock) {
-    if (clock.changes().equals(version)) {
+  /** This key for a row with a later version: the effects spare weak writes that were not seen. */
+  public UsedKey rebasedOn(RowVersion present) {
+    if (present.changes().equals(version)) {
       return this;
     }
     List<Change.Effect> concurrent =

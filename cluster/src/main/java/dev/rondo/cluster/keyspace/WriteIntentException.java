@@ -5,7 +5,7 @@ import dev.rondo.cluster.ring.Plan.Kind;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.WriteIntent;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +38,8 @@ public final class WriteIntentException extends ClusterException {
    * given regions.
    */
   public static @Nullable WriteIntentException at(
-      Key key, VectorClock clock, IntPredicate regions) {
-    WriteIntent intent = clock.version().intent(regions);
+      Key key, RowVersion version, IntPredicate regions) {
+    WriteIntent intent = version.intent(regions);
     return intent == null ? null : new WriteIntentException(key, intent);
   }
 

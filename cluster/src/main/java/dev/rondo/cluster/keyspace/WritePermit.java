@@ -1,7 +1,7 @@
 package dev.rondo.cluster.keyspace;
 
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 
 /** This node's right to create versions: the slot's lease, if it holds one. */
 public interface WritePermit {
@@ -53,7 +53,7 @@ public interface WritePermit {
    *
    * @throws LeaseEndedException if another node may have written the key meanwhile
    */
-  default boolean needsWriteBack(Key key, VectorClock version) {
+  default boolean needsWriteBack(Key key, RowVersion version) {
     return false;
   }
 

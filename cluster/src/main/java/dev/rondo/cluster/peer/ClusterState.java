@@ -5,8 +5,8 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.transport.NodeAddress;
-import dev.rondo.storage.version.ReservedActors;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.LeaseActors;
+import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.WriteIntent;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -55,9 +55,7 @@ public interface ClusterState {
 
   /** The actor of all leased writes in vector clocks. */
   default long leasedActor() {
-    return region() == 0
-        ? ReservedActors.lease(leaseName())
-        : ReservedActors.leaseOfRegion(region());
+    return region() == 0 ? LeaseActors.ofCluster(leaseName()) : LeaseActors.ofRegion(region());
   }
 
   /** The number of the region that this scope is; 0 for the whole cluster. */
@@ -86,8 +84,8 @@ public interface ClusterState {
   }
 
   /** The write intent of a row that this scope {@link #decides}; null for none. */
-  default @Nullable WriteIntent intentOf(VectorClock version) {
-    return version.size() < 2 ? null : version.version().intent(this::decides);
+  default @Nullable WriteIntent intentOf(RowVersion version) {
+    return version.intent() == null ? null : version.intent(this::decides);
   }
 
   /** Whether this region has restarted, and serves no client until it has the others' writes. */

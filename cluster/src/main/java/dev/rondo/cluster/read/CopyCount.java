@@ -12,7 +12,7 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +42,7 @@ public final class CopyCount {
   private final Map<NodeId, Optional<Entry>> answers = new HashMap<>();
 
   @GuardedBy("this")
-  private @Nullable VectorClock version;
+  private @Nullable RowVersion version;
 
   @GuardedBy("this")
   private boolean finished;
@@ -60,7 +60,7 @@ public final class CopyCount {
       Key key,
       List<NodeId> replicasOfLevel,
       int writeCopies,
-      @Nullable VectorClock version,
+      @Nullable RowVersion version,
       int wanted,
       Predicate<Entry> isExpired,
       Completion<Copies> done) {
@@ -115,7 +115,7 @@ public final class CopyCount {
 
   @GuardedBy("this")
   private Copies count() {
-    VectorClock target = version;
+    RowVersion target = version;
     if (target == null) {
       if (!knowsNewest()) {
         return Copies.UNKNOWN;
@@ -150,15 +150,15 @@ public final class CopyCount {
   }
 
   @GuardedBy("this")
-  private VectorClock newest() {
-    VectorClock merged = VectorClock.EMPTY;
+  private RowVersion newest() {
+    RowVersion merged = RowVersion.EMPTY;
     for (Optional<Entry> each : answers.values()) {
       merged = merged.merge(clockOf(each));
     }
     return merged;
   }
 
-  private static VectorClock clockOf(Optional<Entry> stored) {
-    return stored.map(Entry::clock).orElse(VectorClock.EMPTY);
+  private static RowVersion clockOf(Optional<Entry> stored) {
+    return stored.map(Entry::version).orElse(RowVersion.EMPTY);
   }
 }

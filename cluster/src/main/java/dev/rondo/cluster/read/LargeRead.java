@@ -12,7 +12,7 @@ import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.StoreTransaction;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -27,7 +27,7 @@ final class LargeRead {
   private final ReplicaClient client;
   private final Replica local;
   private final Key key;
-  private final Map<NodeId, VectorClock> others;
+  private final Map<NodeId, RowVersion> others;
   private final TermCheck check;
   private final long deadlineNanos;
   private final Completion<@Nullable Entry> done;
@@ -38,7 +38,7 @@ final class LargeRead {
   LargeRead(
       ReplicaClient client,
       Key key,
-      Map<NodeId, VectorClock> others,
+      Map<NodeId, RowVersion> others,
       TermCheck check,
       long deadlineNanos,
       Completion<@Nullable Entry> done) {
@@ -56,7 +56,7 @@ final class LargeRead {
   }
 
   private void fetch(@Nullable Entry mine) {
-    List<NodeId> ahead = those(theirs -> !Entry.clockOf(mine).covers(theirs));
+    List<NodeId> ahead = those(theirs -> !Entry.versionOf(mine).covers(theirs));
     AllOf.each(
         ahead,
         (node, fetched) -> client.fetchMissed(node, key, deadlineNanos, fetched),
@@ -76,7 +76,7 @@ final class LargeRead {
               held.close();
               done.failure(cause);
             });
-    List<NodeId> stale = those(theirs -> !theirs.covers(Entry.clockOf(held.entry())));
+    List<NodeId> stale = those(theirs -> !theirs.covers(Entry.versionOf(held.entry())));
     // the reader may need pages from the disk
     Completion<Done> confirmed =
         Completions.then(answer, allowed -> local.store().execute(() -> Done.DONE, answer));
@@ -87,7 +87,7 @@ final class LargeRead {
         Completions.then(answer, repaired -> check.confirmRepaired(held.entry(), confirmed)));
   }
 
-  private List<NodeId> those(Predicate<VectorClock> condition) {
+  private List<NodeId> those(Predicate<RowVersion> condition) {
     return others.entrySet().stream()
         .filter(other -> condition.test(other.getValue()))
         .map(Map.Entry::getKey)

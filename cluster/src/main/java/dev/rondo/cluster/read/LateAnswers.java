@@ -7,7 +7,7 @@ import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,8 +40,8 @@ final class LateAnswers {
   }
 
   void answered(NodeId node, @Nullable Entry stored) {
-    VectorClock known = result == null ? VectorClock.EMPTY : result.clock();
-    VectorClock has = Entry.clockOf(stored);
+    RowVersion known = result == null ? RowVersion.EMPTY : result.version();
+    RowVersion has = Entry.versionOf(stored);
     if (known.covers(has)) {
       if (result != null && !has.equals(known)) {
         write(node, result);
@@ -63,7 +63,7 @@ final class LateAnswers {
       return; // left to hints and anti-entropy
     }
     Entry merged = result == null ? stored : result.merge(stored);
-    if (!merged.clock().equals(stored.clock())) {
+    if (!merged.version().equals(stored.version())) {
       write(from, merged);
     }
     heard.forEach(node -> write(node, merged));

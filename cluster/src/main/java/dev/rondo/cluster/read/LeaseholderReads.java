@@ -121,7 +121,7 @@ public final class LeaseholderReads {
       if (leases.held(request.slot()) == null) {
         done.failure(new LeaseEndedException());
       } else if (stored != null
-          && state.intentOf(stored.clock()) != null
+          && state.intentOf(stored.version()) != null
           && !hasIntentSinceStart(stored)) {
         atIntent(stored);
       } else if (stored == null ? !isAbsenceCertain() : !isFinal(stored)) {
@@ -140,10 +140,10 @@ public final class LeaseholderReads {
         return;
       }
       firstIntent =
-          firstIntent == null && isOfTerm(stored) ? state.intentOf(stored.clock()) : firstIntent;
+          firstIntent == null && isOfTerm(stored) ? state.intentOf(stored.version()) : firstIntent;
       retries--; // the deadline ends this
       intents.await(
-          WriteIntentException.at(request.key(), stored.clock(), state::decides),
+          WriteIntentException.at(request.key(), stored.version(), state::decides),
           request.deadlineNanos(),
           Completions.then(done, ended -> start()));
     }
@@ -154,7 +154,7 @@ public final class LeaseholderReads {
      */
     private boolean hasIntentSinceStart(Entry stored) {
       return firstIntent != null
-          && !firstIntent.equals(state.intentOf(stored.clock()))
+          && !firstIntent.equals(state.intentOf(stored.version()))
           && stored.firstEndMillis() >= local.nowMillis();
     }
 
@@ -183,7 +183,7 @@ public final class LeaseholderReads {
           stored != null && (stored.isTemporary() || stored.isExpired(local.nowMillis()));
       switch (unconfirmed.verdict(
           request.key(),
-          Entry.clockOf(stored),
+          Entry.versionOf(stored),
           request.deadlineNanos(),
           readsAgain ? this::start : () -> awaitMajority(stored),
           () -> done.failure(ClusterException.unconfirmed()))) {

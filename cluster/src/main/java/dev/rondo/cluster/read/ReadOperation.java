@@ -15,7 +15,7 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -177,7 +177,7 @@ final class ReadOperation implements ReadProgress.Facts, ReadProgress.Actions {
   }
 
   @Override
-  public void readLarge(Map<NodeId, VectorClock> others) {
+  public void readLarge(Map<NodeId, RowVersion> others) {
     Completion<@Nullable Entry> read = this.<@Nullable Entry>step(progress::succeed);
     new LargeRead(client, key, others, check, deadlineNanos, read).start();
   }

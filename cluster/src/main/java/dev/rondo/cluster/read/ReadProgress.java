@@ -7,7 +7,7 @@ import dev.rondo.cluster.quorum.Quorum;
 import dev.rondo.cluster.quorum.Requirement;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +71,7 @@ final class ReadProgress extends StateMachine<ReadProgress.Actions> {
     void readHere();
 
     /** A step that leads to {@link #succeed}; see {@link LargeRead}. */
-    void readLarge(Map<NodeId, VectorClock> others);
+    void readLarge(Map<NodeId, RowVersion> others);
 
     /** See {@link LateAnswers}. */
     void compare(NodeId late, @Nullable Entry stored, List<NodeId> heard, @Nullable Entry result);
@@ -103,8 +103,8 @@ final class ReadProgress extends StateMachine<ReadProgress.Actions> {
       return stored == null || stored.isLoaded();
     }
 
-    VectorClock clock() {
-      return Entry.clockOf(stored);
+    RowVersion version() {
+      return Entry.versionOf(stored);
     }
   }
 
@@ -237,7 +237,7 @@ final class ReadProgress extends StateMachine<ReadProgress.Actions> {
   private void takeOffer() {
     Entry offer =
         answers.values().stream()
-            .filter(one -> those(other -> !one.clock().covers(other.clock())).isEmpty())
+            .filter(one -> those(other -> !one.version().covers(other.version())).isEmpty())
             .findFirst()
             .map(Answer::stored)
             .orElse(null);
@@ -267,20 +267,21 @@ final class ReadProgress extends StateMachine<ReadProgress.Actions> {
   private void reconcile() {
     Entry merged = mergeOfLoaded();
     List<NodeId> unread =
-        those(one -> !one.isLoaded() && (merged == null || !merged.clock().covers(one.clock())));
+        those(
+            one -> !one.isLoaded() && (merged == null || !merged.version().covers(one.version())));
     if (merged == null || !unread.isEmpty()) {
       phase = Phase.FETCHING;
       act(driver -> driver.fetch(unread, contents));
     } else {
       phase = Phase.REPAIRING;
-      List<NodeId> stale = those(one -> !one.clock().equals(merged.clock()));
+      List<NodeId> stale = those(one -> !one.version().equals(merged.version()));
       act(driver -> driver.repair(stale, merged));
     }
   }
 
   private void readLarge() {
-    Map<NodeId, VectorClock> others = new TreeMap<>();
-    answers.forEach((node, answer) -> others.put(node, answer.clock()));
+    Map<NodeId, RowVersion> others = new TreeMap<>();
+    answers.forEach((node, answer) -> others.put(node, answer.version()));
     others.remove(state.self());
     phase = Phase.READING_LARGE;
     act(driver -> driver.readLarge(others));
@@ -289,7 +290,7 @@ final class ReadProgress extends StateMachine<ReadProgress.Actions> {
   /** This node's entry is the result if it still has the version on which all agreed. */
   void foundHere(@Nullable Entry stored) {
     Entry agreed = anyAnswer();
-    if (stored != null && agreed != null && stored.clock().equals(agreed.clock())) {
+    if (stored != null && agreed != null && stored.version().equals(agreed.version())) {
       end(driver -> driver.reply(stored));
     } else if (isLarge) {
       readLarge();
@@ -347,13 +348,13 @@ final class ReadProgress extends StateMachine<ReadProgress.Actions> {
 
   /** Whether all versions are equal, and the contents are at hand if they are needed. */
   private boolean allAgree() {
-    VectorClock clock = null;
+    RowVersion version = null;
     boolean isSufficient = !wantsElements;
     for (Answer answer : answers.values()) {
-      if (clock != null && !clock.equals(answer.clock())) {
+      if (version != null && !version.equals(answer.version())) {
         return false;
       }
-      clock = answer.clock();
+      version = answer.version();
       isSufficient |= answer.isLoaded() || answer.isHere();
     }
     return isSufficient;

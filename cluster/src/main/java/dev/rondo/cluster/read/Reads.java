@@ -348,7 +348,7 @@ public final class Reads {
       return Completions.<@Nullable Entry>then(
           done,
           stored -> {
-            if (stored != null && state.intentOf(stored.clock()) != null) {
+            if (stored != null && state.intentOf(stored.version()) != null) {
               askLeaseholder();
             } else {
               success(stored);
@@ -409,7 +409,7 @@ public final class Reads {
                   success(stored);
                 } else {
                   hasLeaseholderAnswered = true;
-                  termCheck().confirmed(Entry.clockOf(stored));
+                  termCheck().confirmed(Entry.versionOf(stored));
                   attemptLater();
                 }
               },

@@ -13,7 +13,7 @@ import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -75,7 +75,7 @@ final class TermCheck {
 
   /** What the leaseholder has answered since the read began; null for nothing. */
   @GuardedBy("this")
-  private @Nullable VectorClock confirmed;
+  private @Nullable RowVersion confirmed;
 
   TermCheck(ClusterState state, SlotLeases leases, ReplicaClient client, Reads.Request request) {
     this.state = state;
@@ -104,7 +104,7 @@ final class TermCheck {
   }
 
   /** The leaseholder has answered with a version, but without the contents that are needed. */
-  synchronized void confirmed(VectorClock version) {
+  synchronized void confirmed(RowVersion version) {
     confirmed = version;
   }
 
@@ -120,7 +120,7 @@ final class TermCheck {
   }
 
   private synchronized boolean isCertain(@Nullable Entry version) {
-    if (version == null || scope == Scope.NONE || Objects.equals(version.clock(), confirmed)) {
+    if (version == null || scope == Scope.NONE || Objects.equals(version.version(), confirmed)) {
       return true;
     }
     if (hasIntent(version) || scope == Scope.WITH_INTENT) {
@@ -138,7 +138,7 @@ final class TermCheck {
   }
 
   private boolean hasIntent(Entry version) {
-    return state.intentOf(version.clock()) != null;
+    return state.intentOf(version.version()) != null;
   }
 
   private boolean isLive(Entry version) {

@@ -5,7 +5,7 @@ import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.storage.bytes.Murmur3;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.version.ReservedActors;
+import dev.rondo.storage.version.LeaseActors;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -48,7 +48,7 @@ public final class Region {
 
   /** The id under which hints for the whole region are kept. No node has it. */
   public NodeId hintTarget() {
-    return new NodeId(ReservedActors.leaseOfRegion(number));
+    return new NodeId(LeaseActors.ofRegion(number));
   }
 
   public List<NodeId> nodes() {

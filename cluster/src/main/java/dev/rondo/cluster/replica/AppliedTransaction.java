@@ -4,7 +4,7 @@ import dev.rondo.cluster.keyspace.RefusedException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +26,6 @@ public record AppliedTransaction<T extends @Nullable Object>(
     Map<Key, Entry> written,
     Map<Key, EntryDelta> deltas,
     Map<Integer, Long> flushed,
-    Map<Key, VectorClock> read,
+    Map<Key, RowVersion> read,
     boolean hasEffect,
     @Nullable RefusedException refusal) {}

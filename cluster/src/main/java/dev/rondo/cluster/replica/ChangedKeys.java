@@ -5,7 +5,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.StoreTransaction;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,7 +21,7 @@ final class ChangedKeys {
   /** As in {@link AppliedTransaction#flushed}. */
   private final Map<Integer, Long> flushed = new LinkedHashMap<>();
 
-  private final Map<Key, VectorClock> read = new LinkedHashMap<>();
+  private final Map<Key, RowVersion> read = new LinkedHashMap<>();
 
   private final ChangeGuard guard;
   private boolean hasEffect;

@@ -28,7 +28,7 @@ final class DeltaMerge extends RowWrite<Boolean> {
   /** A touch needs no contents, unless another region has written the key meanwhile. */
   @Override
   public boolean needsElements() {
-    return !delta.changed().isEmpty() || delta.clock().isRegional();
+    return !delta.changed().isEmpty() || delta.version().isRegional();
   }
 
   @Override
@@ -49,7 +49,7 @@ final class DeltaMerge extends RowWrite<Boolean> {
   @Override
   @Nullable Outcome<Boolean> computeOutcomeFromHead(Entry head) {
     if (delta.changed().isEmpty()) {
-      return head.clock().equals(delta.seen()) ? computeOutcome(head) : null;
+      return head.version().equals(delta.seen()) ? computeOutcome(head) : null;
     }
     Entry merged =
         isNothingNew(head) || !delta.fits(head) ? null : HeadFields.afterMerge(head, delta);
@@ -57,8 +57,8 @@ final class DeltaMerge extends RowWrite<Boolean> {
   }
 
   private boolean isNothingNew(@Nullable Entry stored) {
-    return delta.clock().version().isFlushedBy(store.flushedUpTo(database))
-        || (stored != null && stored.clock().covers(delta.clock()));
+    return delta.version().isFlushedBy(store.flushedUpTo(database))
+        || (stored != null && stored.version().covers(delta.version()));
   }
 
   /** Whether the row has seen everything that the writer had seen. */

@@ -7,7 +7,7 @@ import dev.rondo.cluster.vectorclock.Versioning;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.HybridClock;
-import dev.rondo.storage.version.ReservedActors;
+import dev.rondo.storage.version.LeaseActors;
 import dev.rondo.storage.version.VectorClock;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -27,7 +27,8 @@ public final class DetachedRow {
    */
   public static Entry updated(Key key, Entry row, Update<Boolean> update, long nowMillis) {
     HybridClock clock = new HybridClock(InstantSource.fixed(Instant.ofEpochMilli(nowMillis)));
-    Versioning versioning = new Versioning(leaseOf(row.clock()), clock, Deletions.KEEP_TOMBSTONE);
+    Versioning versioning =
+        new Versioning(leaseOf(row.version().clock()), clock, Deletions.KEEP_TOMBSTONE);
     RowWrite<Boolean> write =
         new VersionedUpdate<>(
             versioning, key, update, nowMillis, false, false, WritePermit.WITHOUT_LEASE, null);
@@ -37,7 +38,7 @@ public final class DetachedRow {
   private static long leaseOf(VectorClock clock) {
     return IntStream.range(0, clock.size())
         .mapToObj(clock::actor)
-        .filter(ReservedActors::isLease)
+        .filter(LeaseActors::isLease)
         .max(Comparator.comparingLong(clock::counterOf))
         .orElseThrow();
   }

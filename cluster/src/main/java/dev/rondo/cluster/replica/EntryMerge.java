@@ -47,7 +47,7 @@ record EntryMerge(
 
   private boolean wasPurged() {
     long settledUpTo = store.settledUpTo(key.slot());
-    return incoming.clock().latest() <= settledUpTo && settledUpTo > liveUpTo;
+    return incoming.version().latest() <= settledUpTo && settledUpTo > liveUpTo;
   }
 
   /** Whether a fast clock made a tombstone of an entry that has not expired. */
@@ -67,7 +67,7 @@ record EntryMerge(
     if (stored == null) {
       return wasPurged() ? Outcome.keep(Result.UNCHANGED) : Outcome.put(Result.CHANGED, incoming);
     }
-    return switch (stored.clock().compare(incoming.clock())) {
+    return switch (stored.version().compare(incoming.version())) {
       case EQUAL ->
           endedTooEarly(stored)
               ? Outcome.put(Result.CHANGED, incoming)

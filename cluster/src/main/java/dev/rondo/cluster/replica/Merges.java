@@ -9,7 +9,7 @@ import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.Store;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -206,7 +206,7 @@ public final class Merges {
                     mergeRanges(
                         key,
                         RangeSource.of(incoming),
-                        incoming.clock(),
+                        incoming.version(),
                         settledUpTo,
                         withDeadline.apply(done));
               }
@@ -220,7 +220,7 @@ public final class Merges {
    * @param wanted what that copy is known to have seen
    */
   public void mergeRanges(
-      Key key, RangeSource source, VectorClock wanted, long settledUpTo, Completion<Boolean> done) {
+      Key key, RangeSource source, RowVersion wanted, long settledUpTo, Completion<Boolean> done) {
 
     queue.run(
         new RangeMergeQueue.Line(key, source.isFar()),

@@ -15,7 +15,7 @@ import dev.rondo.storage.entry.UnloadedElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.HybridInstant;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +40,7 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
       return newContents(
           stored,
           current,
-          Entry.clockOf(stored),
+          Entry.versionOf(stored),
           put.expireAtMillis(),
           put.type(),
           dot -> MapElements.of(put.edits(), dot));
@@ -52,7 +52,7 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
           : newContents(
               stored,
               current,
-              Entry.clockOf(stored),
+              Entry.versionOf(stored),
               adopt.expireAtMillis(),
               adopt.source().type(),
               dot -> UnloadedElements.ofCopy(adopt.source(), dot.hybridTime()));
@@ -64,7 +64,7 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
   }
 
   Entry tombstone(Entry stored) {
-    VectorClock next = versioning.advance(stored.clock(), timeAfter(stored), nowMillis);
+    RowVersion next = versioning.advance(stored.version(), timeAfter(stored), nowMillis);
     return new Entry(
         DataType.STRING, next, stored.expireAtMillis(), stored.expiryHybridTime(), Elements.NONE);
   }
@@ -76,7 +76,7 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
       return null;
     }
     long time = timeAfter(stored);
-    VectorClock next = versioning.advance(Entry.clockOf(stored), time, nowMillis);
+    RowVersion next = versioning.advance(Entry.versionOf(stored), time, nowMillis);
     Elements value = SingleElement.of(dotOf(next, time), put.value());
     return replacing(stored, current, DataType.STRING, next, time, put.expireAtMillis(), value);
   }
@@ -85,7 +85,7 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
   private @Nullable Entry newContents(
       @Nullable Entry stored,
       @Nullable Entry current,
-      VectorClock seen,
+      RowVersion seen,
       long expireAtMillis,
       DataType type,
       Function<Dot, Elements> make) {
@@ -94,7 +94,7 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
     }
 
     long time = timeAfter(stored);
-    VectorClock next = versioning.advance(seen, time, nowMillis);
+    RowVersion next = versioning.advance(seen, time, nowMillis);
     Elements elements = make.apply(dotOf(next, time));
     if (elements.isEmpty()) {
       return null;
@@ -109,7 +109,7 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
       @Nullable Entry stored,
       @Nullable Entry current,
       DataType type,
-      VectorClock next,
+      RowVersion next,
       long time,
       long expireAtMillis,
       Elements elements) {
@@ -126,7 +126,7 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
   /** The elements keep their times, so the time of the expiry distinguishes the new version. */
   private Entry moved(@Nullable Entry stored, @Nullable Entry current, Change.Adopt adopt) {
     Entry source = adopt.source();
-    VectorClock seen = stored == null ? source.clock() : stored.clock().merge(source.clock());
+    RowVersion seen = stored == null ? source.version() : stored.version().merge(source.version());
     versioning.clock().observe(source.latestHybridTime());
     long time = timeAfter(stored);
     long created =
@@ -148,13 +148,13 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
       return newContents(
           stored,
           current,
-          Entry.clockOf(stored),
+          Entry.versionOf(stored),
           Entry.NO_EXPIRY,
           edit.type(),
           dot -> MapElements.of(edit.edits(), dot));
     }
     long time = timeAfter(current);
-    VectorClock next = versioning.advance(Entry.clockOf(current), time, nowMillis);
+    RowVersion next = versioning.advance(Entry.versionOf(current), time, nowMillis);
     Elements left = elements.edit(edit.edits(), dotOf(next, time));
     if (left instanceof MapElements larger && larger.weightBytes() > elements.weightBytes()) {
       requireFitsFrame(larger);
@@ -167,14 +167,14 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
         ? edited
         : new Entry(
             edited.type(),
-            edited.clock(),
+            edited.version(),
             expireAtMillis,
             edited.latestHybridTime(),
             edited.createdMillis(),
             edited.elements());
   }
 
-  static Entry withContents(Entry current, VectorClock next, Elements contents) {
+  static Entry withContents(Entry current, RowVersion next, Elements contents) {
     return new Entry(
         current.type(),
         next,
@@ -192,8 +192,8 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
     }
   }
 
-  Dot dotOf(VectorClock clock, long hybridTime) {
-    return new Dot(versioning.actor(), clock.counterOf(versioning.actor()), hybridTime);
+  Dot dotOf(RowVersion version, long hybridTime) {
+    return new Dot(versioning.actor(), version.clock().counterOf(versioning.actor()), hybridTime);
   }
 
   private Entry withExpiry(@Nullable Entry current, Change.Expire expire) {
@@ -203,7 +203,7 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
     long time = timeAfter(current);
     return new Entry(
         current.type(),
-        versioning.advance(current.clock(), time, nowMillis),
+        versioning.advance(current.version(), time, nowMillis),
         expire.expireAtMillis(),
         time,
         current.createdMillis(),
@@ -211,7 +211,7 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
   }
 
   long timeAfter(@Nullable Entry seen) {
-    long after = seen == null ? 0 : Math.max(seen.latestHybridTime(), seen.clock().latest());
+    long after = seen == null ? 0 : Math.max(seen.latestHybridTime(), seen.version().latest());
     // Not from nowMillis: a lease must hold at the present time, and a transaction may run ahead.
     long time = versioning.clock().nextAfter(after);
     if (!permit.allows(key, time)) {

@@ -12,7 +12,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Draft;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.Store;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -56,10 +56,10 @@ final class RangeMerge {
   private Entry built = ABSENT;
 
   /** What the row must have seen at the end. */
-  private VectorClock wanted = VectorClock.EMPTY;
+  private RowVersion wanted = RowVersion.EMPTY;
 
   /** The row's version in the last round. */
-  private VectorClock compared = VectorClock.EMPTY;
+  private RowVersion compared = RowVersion.EMPTY;
 
   /**
    * @param liveUpTo as in {@link EntryMerge}
@@ -77,14 +77,14 @@ final class RangeMerge {
   }
 
   /** Merges a copy that has seen some writes, unless this node's has seen them, too. */
-  void start(RangeSource other, VectorClock seen) {
+  void start(RangeSource other, RowVersion seen) {
     wanted = seen;
     compare(other, 1);
   }
 
   /** A tombstone with the version of a live entry was made by a fast clock. */
-  private static boolean hasAll(Entry mine, VectorClock wanted) {
-    return mine.clock().covers(wanted) && !(mine.isTombstone() && mine.clock().equals(wanted));
+  private static boolean hasAll(Entry mine, RowVersion wanted) {
+    return mine.version().covers(wanted) && !(mine.isTombstone() && mine.version().equals(wanted));
   }
 
   /** Merges other copies without this node's, and gives the result to a mutation of the row. */
@@ -108,7 +108,7 @@ final class RangeMerge {
         false,
         this.<@Nullable Entry>then(
             stored -> {
-              VectorClock version = Entry.clockOf(stored);
+              RowVersion version = Entry.versionOf(stored);
               boolean isNearer = wanted.covers(version) && !compared.covers(version);
               compared = version;
               if (stored != null && hasAll(stored, wanted)) {
@@ -126,9 +126,9 @@ final class RangeMerge {
     long myBytes = mine.elements().weightBytes();
     long theirBytes = theirs.elements().weightBytes();
     boolean needsMine =
-        !theirs.clock().covers(mine.clock())
+        !theirs.version().covers(mine.version())
             || (!other.isNew() && mine.type() == theirs.type() && theirBytes > myBytes / SHRUNK);
-    if (hasAll(mine, theirs.clock())) {
+    if (hasAll(mine, theirs.version())) {
       finish(false);
     } else if (!RangeDifference.isNeeded(mine, theirs)) {
       install(theirs.merge(mine), again);
@@ -260,7 +260,7 @@ final class RangeMerge {
     open(
         copy,
         theirs -> {
-          if (hasAll(built, theirs.clock())) {
+          if (hasAll(built, theirs.version())) {
             next.accept(0);
           } else if (RangeDifference.isNeeded(built, theirs)) {
             walk(

@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.EntryDeltaCodec;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -124,7 +124,7 @@ public final class RecentDeltas {
 
   /** The latest changes of a key, and whether earlier ones are known. */
   private record Changes(Deque<byte[]> deltas, boolean hasEarlier) {
-    boolean beginAfter(VectorClock seen) {
+    boolean beginAfter(RowVersion seen) {
       return deltas.isEmpty() || !seen.covers(EntryDeltaCodec.decode(deltas.getFirst()).seen());
     }
   }
@@ -149,7 +149,7 @@ public final class RecentDeltas {
   }
 
   /** Whether a copy misses known changes before the tail, so that it needs {@link #partsSince}. */
-  public boolean isFarBehind(Key key, VectorClock seen) {
+  public boolean isFarBehind(Key key, RowVersion seen) {
     Changes tail = changesOf(key, TAIL_BYTES);
     return tail.hasEarlier() && tail.beginAfter(seen);
   }
@@ -161,7 +161,7 @@ public final class RecentDeltas {
    * @param upTo the present version of this node
    * @return null when some of them are not in the tail
    */
-  public @Nullable EntryDelta since(Key key, VectorClock seen, VectorClock upTo) {
+  public @Nullable EntryDelta since(Key key, RowVersion seen, RowVersion upTo) {
     List<EntryDelta> missed = between(changesOf(key, TAIL_BYTES).deltas(), seen, upTo);
     return missed.isEmpty() ? null : EntryDelta.joined(missed);
   }
@@ -172,7 +172,7 @@ public final class RecentDeltas {
    *
    * @return empty when some of them are not known
    */
-  public List<byte[]> partsSince(Key key, VectorClock seen, VectorClock upTo) {
+  public List<byte[]> partsSince(Key key, RowVersion seen, RowVersion upTo) {
     Changes all = changesOf(key, Long.MAX_VALUE);
     List<EntryDelta> missed = all.beginAfter(seen) ? List.of() : between(all.deltas(), seen, upTo);
     List<byte[]> parts = new ArrayList<>();
@@ -189,16 +189,15 @@ public final class RecentDeltas {
     return parts;
   }
 
-  private static List<EntryDelta> between(
-      Deque<byte[]> unread, VectorClock seen, VectorClock upTo) {
-    Map<VectorClock, EntryDelta> byClock = new HashMap<>();
+  private static List<EntryDelta> between(Deque<byte[]> unread, RowVersion seen, RowVersion upTo) {
+    Map<RowVersion, EntryDelta> byClock = new HashMap<>();
     // backwards from the present version: each delta was made from the version before
     Deque<EntryDelta> missed = new ArrayDeque<>();
-    VectorClock version = upTo;
+    RowVersion version = upTo;
     while (!seen.covers(version)) {
       while (!byClock.containsKey(version) && !unread.isEmpty()) {
         EntryDelta each = EntryDeltaCodec.decode(unread.removeLast());
-        byClock.putIfAbsent(each.clock(), each);
+        byClock.putIfAbsent(each.version(), each);
       }
       EntryDelta last = byClock.get(version);
       if (last == null) {

@@ -5,8 +5,8 @@ import dev.rondo.cluster.vectorclock.GenerationRules;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HashFields;
+import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.UndoNotes;
-import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,21 +20,21 @@ final class Removals {
    *
    * @param stored the row before the effect
    */
-  static VectorClock noted(
-      VectorClock clock, Change.Effect effect, @Nullable Entry stored, long nowMillis) {
-    UndoNotes notes = new UndoNotes(clock);
+  static RowVersion noted(
+      RowVersion version, Change.Effect effect, @Nullable Entry stored, long nowMillis) {
+    UndoNotes notes = version.undo();
     if (effect instanceof Change.Concurrent late) {
-      return noted(clock, late.effect(), stored, nowMillis);
+      return noted(version, late.effect(), stored, nowMillis);
     }
     if (effect instanceof Change.Keep keep && keep.missed() != null) {
-      return noted(clock, keep.missed(), stored, nowMillis);
+      return noted(version, keep.missed(), stored, nowMillis);
     }
     if (effect instanceof Change.Edit edit) {
       boolean hasExpired = stored != null && nowMillis > stored.expireAtMillis();
-      return (hasExpired || !isMergeable(edit.type()) ? notes.replaced() : edited(notes, edit))
-          .clock();
+      return version.with(
+          hasExpired || !isMergeable(edit.type()) ? notes.replaced() : edited(notes, edit));
     }
-    return replaces(effect, nowMillis) ? notes.replaced().clock() : clock;
+    return replaces(effect, nowMillis) ? version.with(notes.replaced()) : version;
   }
 
   /** The elements of the other types have positions, which later writes have used again. */

@@ -190,7 +190,7 @@ final class RowRecovery {
     /** Whether the entry was flushed, or purged by another replica: see {@link EntryMerge}. */
     private boolean isDead(Entry merged) {
       return merged.version().isFlushedBy(store.flushedUpTo(key.database()))
-          || (!everywhere && merged.clock().latest() <= store.settledUpTo(key.slot()));
+          || (!everywhere && merged.version().latest() <= store.settledUpTo(key.slot()));
     }
   }
 }

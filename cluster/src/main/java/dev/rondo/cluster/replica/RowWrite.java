@@ -7,7 +7,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -116,8 +116,8 @@ public abstract class RowWrite<T extends @Nullable Object> implements Mutation<T
   }
 
   /** The version of the entry that it was applied to; empty if there was none. */
-  public final VectorClock basis() {
-    return Entry.clockOf(before);
+  public final RowVersion basis() {
+    return Entry.versionOf(before);
   }
 
   /** The new entry, which may be a tombstone; null if nothing changed or the row was purged. */

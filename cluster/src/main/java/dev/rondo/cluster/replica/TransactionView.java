@@ -15,7 +15,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.StoreTransaction;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -169,7 +169,7 @@ final class TransactionView implements Transaction.View {
     }
   }
 
-  private void checkIntent(Key key, VectorClock version) {
+  private void checkIntent(Key key, RowVersion version) {
     if (obstacle == null && waitsForIntents) {
       obstacle = WriteIntentException.at(key, version, permit::decides);
     }
@@ -189,7 +189,7 @@ final class TransactionView implements Transaction.View {
   public @Nullable Entry stored(Key key) {
     check(key, false);
     Entry stored = rows.read(key);
-    checkIntent(key, Entry.clockOf(stored));
+    checkIntent(key, Entry.versionOf(stored));
     if (replica.expiryDoubt().concerns(stored, nowMillis)) {
       obstacle = new ExpiryDoubt.DisputedException();
     }

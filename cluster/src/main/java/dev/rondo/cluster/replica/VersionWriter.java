@@ -66,11 +66,11 @@ public final class VersionWriter {
   }
 
   private Outcome<Done> renewed(@Nullable Entry stored, long since) {
-    if (stored == null || stored.clock().counterOf(versioning.actor()) > since) {
+    if (stored == null || stored.version().clock().counterOf(versioning.actor()) > since) {
       return Outcome.keep(Done.DONE);
     }
-    long time = versioning.clock().nextAfter(stored.clock().latest());
-    return Outcome.put(Done.DONE, stored.with(stored.clock().advance(versioning.actor(), time)));
+    long time = versioning.clock().nextAfter(stored.version().latest());
+    return Outcome.put(Done.DONE, stored.with(stored.version().advance(versioning.actor(), time)));
   }
 
   private <T extends @Nullable Object> void start(

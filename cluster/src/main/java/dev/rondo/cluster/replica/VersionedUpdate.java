@@ -18,8 +18,8 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HeadFields;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.ReservedActors;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.LeaseActors;
+import dev.rondo.storage.version.RowVersion;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -120,7 +120,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   /** Notes what the effect removes, even if the key or the element is absent since a flush. */
   private Outcome<T> withNotes(@Nullable Entry stored, Change.Effect effect, Outcome<T> outcome) {
     Entry written = outcome.entry();
-    VectorClock seen = Entry.clockOf(written == null ? stored : written);
+    RowVersion seen = Entry.versionOf(written == null ? stored : written);
     addsNotes = !Removals.noted(seen, effect, stored, nowMillis).equals(seen);
     if (!addsNotes) {
       return outcome;
@@ -130,7 +130,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
       effective = true;
       onlyNotes = true;
     }
-    VectorClock noted = Removals.noted(written.clock(), effect, stored, nowMillis);
+    RowVersion noted = Removals.noted(written.version(), effect, stored, nowMillis);
     return Outcome.put(outcome.result(), written.with(noted));
   }
 
@@ -164,7 +164,9 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
 
   private void requireNoIntent(@Nullable Entry stored) {
     WriteIntentException blocked =
-        stopsAtIntent ? WriteIntentException.at(key, Entry.clockOf(stored), permit::decides) : null;
+        stopsAtIntent
+            ? WriteIntentException.at(key, Entry.versionOf(stored), permit::decides)
+            : null;
     if (blocked != null) {
       throw blocked;
     }
@@ -221,7 +223,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
       return null;
     }
     long time = entries.timeAfter(head);
-    VectorClock next = versioning.advance(Entry.clockOf(head), time, nowMillis);
+    RowVersion next = versioning.advance(Entry.versionOf(head), time, nowMillis);
     Elements edited = HeadFields.edit(head, view, edit.edits(), entries.dotOf(next, time));
     if (edited == null) {
       return null;
@@ -247,10 +249,10 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
       return;
     }
     long ballot = written.version().ballot(versioning.actor());
-    if (ballot <= Entry.clockOf(stored).latest() || ballot < permit.since()) {
+    if (ballot <= Entry.versionOf(stored).latest() || ballot < permit.since()) {
       Invariants.violated(
           "the ballot of %s does not exceed the row's %s and the term %d",
-          written.clock(), Entry.clockOf(stored), permit.since());
+          written.version(), Entry.versionOf(stored), permit.since());
       throw ClusterException.unavailable("the write got no valid ballot");
     }
   }
@@ -287,7 +289,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     checkOtherAttempt(stored, current, written);
     if (effect instanceof Change.Delete && versioning.notesDeletions().getAsBoolean()) {
       Entry deleted = entries.tombstone(stored == null ? StoredRow.ABSENT.entry() : stored);
-      return Outcome.put(change.result(), deleted.with(deleted.clock().version().notingDeletion()));
+      return Outcome.put(change.result(), deleted.with(deleted.version().notingDeletion()));
     }
     Outcome<T> outcome =
         written == null
@@ -320,7 +322,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     return needsKey
         && stored.isTombstone()
         && !stored.hasLapsed()
-        && stored.generations().deleted() != 0
+        && stored.version().generations().deleted() != 0
         && versioning.generations().yields(key, Removals.kindOf(effect, false));
   }
 
@@ -367,7 +369,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
    */
   private Outcome<T> keep(@Nullable Entry stored, T result) {
     boolean needsWriteBack =
-        permit.needsWriteBack(key, Entry.clockOf(stored))
+        permit.needsWriteBack(key, Entry.versionOf(stored))
             || (isRetry && Entry.versionOf(stored).isForeignTo(versioning.actor()));
     if (stored == null && isRetry && permit.isLeased()) {
       // the first attempt may be a failed write, which must not take effect after this reply
@@ -384,10 +386,10 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
 
   private Entry writtenBack(Entry stored) {
     long time = entries.timeAfter(stored);
-    VectorClock next = stored.version().writtenBack(versioning.actor(), time);
+    RowVersion next = stored.version().writtenBack(versioning.actor(), time);
     boolean ends = stored.isExpired(nowMillis) && !stored.hasIntent();
     Entry written = (ends ? stored.asTombstone() : stored).with(next);
-    return ReservedActors.isLease(versioning.actor())
+    return LeaseActors.isLease(versioning.actor())
         ? written
         : versioning.generations().notedWriteBack(stored, written, versioning.actor());
   }
@@ -400,18 +402,14 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
 
   private Entry withIntent(@Nullable Entry stored, Change.SetIntent set) {
     Entry row = stored == null ? StoredRow.ABSENT.entry() : stored;
-    VectorClock seen = row.clock();
+    RowVersion seen = row.version();
     if (stored == null) {
       // replicas drop a row whose last change is not after the last flush
       seen = seen.advance(versioning.actor(), set.flushedUpTo() + 1);
     }
-    VectorClock next =
-        seen.version()
-            .withIntent(
-                versioning.actor(),
-                entries.timeAfter(row.with(seen)),
-                set.intent(),
-                permit::decides);
+    RowVersion next =
+        seen.withIntent(
+            versioning.actor(), entries.timeAfter(row.with(seen)), set.intent(), permit::decides);
     Entry written = (row.isExpired(nowMillis) ? row.asTombstone() : row).with(next);
     return stored == null ? absence(written) : written;
   }

@@ -66,7 +66,7 @@ final class CatchUps {
         ReadKind.VERSION,
         timers.deadlineIn(TIMEOUT_MILLIS),
         Completions.then(
-            done, theirs -> missed.partsSince(key, Entry.clockOf(theirs.orElse(null)), send)));
+            done, theirs -> missed.partsSince(key, Entry.versionOf(theirs.orElse(null)), send)));
   }
 
   private Destination destination(NodeId node) {

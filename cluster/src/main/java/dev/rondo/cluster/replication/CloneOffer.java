@@ -72,7 +72,7 @@ public record CloneOffer(long number, Entry version) {
             return true;
           }
         };
-    local.merges().mergeRanges(key, clone, version.clock(), Merges.NOT_COMPARED, done);
+    local.merges().mergeRanges(key, clone, version.version(), Merges.NOT_COMPARED, done);
   }
 
   /** As {@link RangeSource#read}, of a snapshot that its owner keeps open. */

@@ -145,7 +145,7 @@ final class EarlyRecords {
     /** No delta that is in flight helps a row that has seen more than this one was made from. */
     private void attemptOnceMore(@Nullable Entry stored) {
       EntryDelta own = Objects.requireNonNull(delta);
-      if (Entry.clockOf(stored).covers(own.seen())) {
+      if (Entry.versionOf(stored).covers(own.seen())) {
         local.merges().merge(key(), own, Completions.of(this::ended, this::failure));
       }
     }
@@ -182,7 +182,7 @@ final class EarlyRecords {
           key(),
           (same, present) -> {
             Line line = present == null ? new Line() : present;
-            entered[0] = line.deltas.putIfAbsent(own.clock().latest(), this) == null;
+            entered[0] = line.deltas.putIfAbsent(own.version().latest(), this) == null;
             return line;
           });
       return entered[0];
@@ -216,7 +216,7 @@ final class EarlyRecords {
       }
       waitingCount.decrementAndGet();
       if (delta != null) {
-        long latest = delta.clock().latest();
+        long latest = delta.version().latest();
         byKey.computeIfPresent(
             key(),
             (same, line) -> {

@@ -7,7 +7,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.EntryDeltaCodec;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -28,7 +28,7 @@ final class MissedChanges {
    * @param done receives the latest changes as one delta if they are known and few, otherwise the
    *     whole entry, encoded; empty when nothing is missing
    */
-  void since(Key key, VectorClock seen, Completion<Optional<byte[]>> done) {
+  void since(Key key, RowVersion seen, Completion<Optional<byte[]>> done) {
     withVersion(
         key,
         done,
@@ -49,7 +49,7 @@ final class MissedChanges {
    *
    * @param done receives encoded deltas, the oldest first; none if the changes are not known
    */
-  void partsSince(Key key, VectorClock seen, Completion<List<byte[]>> done) {
+  void partsSince(Key key, RowVersion seen, Completion<List<byte[]>> done) {
     withVersion(
         key,
         done,
@@ -58,10 +58,10 @@ final class MissedChanges {
   }
 
   /** Passes this node's version of a key to {@code next}, or fails {@code done}. */
-  private void withVersion(Key key, Completion<?> done, Consumer<VectorClock> next) {
+  private void withVersion(Key key, Completion<?> done, Consumer<RowVersion> next) {
     local.stored(
         key,
         false,
-        Completions.<@Nullable Entry>then(done, mine -> next.accept(Entry.clockOf(mine))));
+        Completions.<@Nullable Entry>then(done, mine -> next.accept(Entry.versionOf(mine))));
   }
 }

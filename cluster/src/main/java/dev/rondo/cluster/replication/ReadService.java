@@ -19,7 +19,7 @@ import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -121,12 +121,12 @@ public final class ReadService {
         Completions.of(
             row -> replyTo.send(new ReadMessages.ReadReply(read.id(), Status.OK, row.orElse(null))),
             cause -> replyTo.send(new ReadMessages.ReadReply(read.id(), statusOf(cause), null)));
-    VectorClock seen;
+    RowVersion seen;
     try {
       seen =
           read.version().length == 0
-              ? VectorClock.EMPTY
-              : EntryCodec.decodeVersion(ByteCursor.wrap(read.version())).entry().clock();
+              ? RowVersion.EMPTY
+              : EntryCodec.decodeVersion(ByteCursor.wrap(read.version())).entry().version();
     } catch (StoreException malformed) {
       done.failure(malformed);
       return;

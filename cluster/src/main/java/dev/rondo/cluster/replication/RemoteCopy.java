@@ -68,7 +68,7 @@ public final class RemoteCopy implements RangeSource {
     if (sent.isLoaded()) {
       local.merges().mergeLive(key, sent, settledUpTo, done);
     } else {
-      local.merges().mergeRanges(key, this, sent.clock(), settledUpTo, done);
+      local.merges().mergeRanges(key, this, sent.version(), settledUpTo, done);
     }
   }
 

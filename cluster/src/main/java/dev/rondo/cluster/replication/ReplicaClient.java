@@ -27,7 +27,7 @@ import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -236,7 +236,7 @@ public final class ReplicaClient {
         Completions.then(
             done,
             stored -> {
-              VectorClock seen = Entry.clockOf(stored.orElse(null));
+              RowVersion seen = Entry.versionOf(stored.orElse(null));
               if (local.recent().isFarBehind(key, seen)) {
                 catchUps.await(
                     node,
@@ -332,7 +332,7 @@ public final class ReplicaClient {
                           .mergeRanges(
                               key,
                               copy(node, key),
-                              delta.clock(),
+                              delta.version(),
                               Merges.NOT_COMPARED,
                               Completions.withoutResult(done));
                     }

@@ -5,7 +5,7 @@ import dev.rondo.cluster.peer.SlotLeases.Lease;
 import dev.rondo.cluster.replica.RowAges;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -88,7 +88,7 @@ public final class UnconfirmedKeys {
   /** A write of this node from before it is applied until a majority has it. */
   public interface OpenWrite {
     /** The write was applied, and made this version. */
-    default void applied(VectorClock version) {
+    default void applied(RowVersion version) {
       mayHaveMade(version.latest());
     }
 
@@ -180,7 +180,7 @@ public final class UnconfirmedKeys {
    * @param tooLate runs instead if that takes too long
    */
   public Verdict verdict(
-      Key key, VectorClock version, long deadlineNanos, Runnable later, Runnable tooLate) {
+      Key key, RowVersion version, long deadlineNanos, Runnable later, Runnable tooLate) {
     long time = version.latest();
     Progress progress = byKey.get(key);
     if (progress == null) {

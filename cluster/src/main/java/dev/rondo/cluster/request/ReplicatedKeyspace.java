@@ -50,7 +50,7 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanChunk;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -427,7 +427,7 @@ public final class ReplicatedKeyspace implements Keyspace {
   public void copies(
       Key key,
       Level writeCopies,
-      @Nullable VectorClock version,
+      @Nullable RowVersion version,
       int wanted,
       long timeoutMillis,
       Completion<Copies> done) {

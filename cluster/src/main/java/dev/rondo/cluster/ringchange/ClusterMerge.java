@@ -195,7 +195,7 @@ public final class ClusterMerge {
     return row != null
         && !row.isUnreadable()
         && !node.wentBack().getAsBoolean()
-        && pending.contains(key, row.clock(), self);
+        && pending.contains(key, row.version(), self);
   }
 
   private void next(Run run, long cursor) {
@@ -218,7 +218,7 @@ public final class ClusterMerge {
             : ended;
     Key key = row.key();
     Runnable send = () -> node.rows().send(key, run.since(), done);
-    long deletedAt = row.entry().clock().version().notedDeletion();
+    long deletedAt = row.entry().version().notedDeletion();
     if (deletedAt == 0) {
       send.run();
     } else {
@@ -246,8 +246,7 @@ public final class ClusterMerge {
     Consumer<@Nullable Entry> send =
         row -> {
           Run run = running;
-          long deletedAt =
-              row == null || row.isUnreadable() ? 0 : row.clock().version().notedDeletion();
+          long deletedAt = row == null || row.isUnreadable() ? 0 : row.version().notedDeletion();
           if (deleting.contains(key) || !(isDue(key, row) || awaitsFormerRing())) {
             done.success(Done.DONE);
           } else if (run == null) {

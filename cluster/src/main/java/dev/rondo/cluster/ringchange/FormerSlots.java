@@ -6,6 +6,7 @@ import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.VectorClock;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -50,8 +51,8 @@ record FormerSlots(BitSet slots, boolean wasSingle) {
    *
    * @param self its counter says nothing, because an interrupted handover may have renewed the row
    */
-  boolean contains(Key key, VectorClock clock, NodeId self) {
-    VectorClock writes = clock.changes();
+  boolean contains(Key key, RowVersion version, NodeId self) {
+    VectorClock writes = version.changes();
     return slots.get(key.slot())
         && (!wasSingle
             || IntStream.range(0, writes.size())

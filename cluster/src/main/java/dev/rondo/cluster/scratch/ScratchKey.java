@@ -34,7 +34,7 @@ final class ScratchKey {
       return entry == null
           ? null
           : new Version(
-              entry.clock().changes(),
+              entry.version().changes(),
               entry.elements().latestHybridTime(),
               entry.expiryHybridTime());
     }
@@ -74,7 +74,7 @@ final class ScratchKey {
     this.entry = live(stored);
     this.tombstone = stored != null && entry == null ? stored.asTombstone() : null;
     this.before = Version.of(entry);
-    this.changes = Entry.clockOf(stored).changes();
+    this.changes = Entry.versionOf(stored).changes();
     this.endMillis = entry == null ? Entry.NO_EXPIRY : entry.endMillis();
     this.validUntilMillis = endMillis;
   }
@@ -287,7 +287,7 @@ final class ScratchKey {
    * Whether the changes so far depend on the key's existence. That matters only between regions.
    */
   private boolean onlyUpdates(Entry after) {
-    return after.clock().isRegional()
+    return after.version().isRegional()
         && removal == null
         && (contents == null || (contents instanceof Change.PutString put && put.ifExists()));
   }

@@ -120,7 +120,7 @@ final class DirectWrites {
     Entry copy = Objects.requireNonNull(view.peek(key));
     List<Change.Effect> touch = List.of(new Change.Expire(copy.expireAtMillis()));
     LeaseholderRequest confirm =
-        new LeaseholderRequest.Write(lockOwner, key, copy.clock(), touch, isTarget);
+        new LeaseholderRequest.Write(lockOwner, key, copy.version().changes(), touch, isTarget);
     clones.deliver(
         key,
         copy,

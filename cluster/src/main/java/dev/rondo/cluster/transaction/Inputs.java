@@ -260,7 +260,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
       Key key = keys.get(i);
       Held row = found.rows().get(i);
       Entry entry = row.entry();
-      VectorClock version = Entry.clockOf(entry).changes();
+      VectorClock version = Entry.versionOf(entry).changes();
       VectorClock earlier = versions.putIfAbsent(key, version);
       if (!found.isLeased()) {
         unleased.add(key);

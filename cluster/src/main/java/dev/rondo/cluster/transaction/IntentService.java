@@ -19,7 +19,7 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.WriteIntent;
 import java.util.Collection;
 import java.util.List;
@@ -107,7 +107,7 @@ final class IntentService {
    */
   private boolean maySetIntent(UsedKey used, WriteIntent intent, Transaction.View view) {
     Entry stored = view.stored(used.key());
-    WriteIntent present = state.intentOf(Entry.clockOf(stored));
+    WriteIntent present = state.intentOf(Entry.versionOf(stored));
     return (present == null || present.equals(intent))
         && intent.time() > local.store().flushedUpTo(used.key().database())
         && used.isCurrent(stored, local.nowMillis());
@@ -165,12 +165,12 @@ final class IntentService {
   }
 
   private void end(UsedKey used, WriteIntent intent, Transaction.View view) {
-    VectorClock clock = Entry.clockOf(view.stored(used.key()));
-    if (!intent.equals(state.intentOf(clock))) {
+    RowVersion present = Entry.versionOf(view.stored(used.key()));
+    if (!intent.equals(state.intentOf(present))) {
       return; // it has ended before, or was never set, or its database was flushed
     }
-    used.rebasedOn(clock).applyTo(view);
-    if (state.intentOf(Entry.clockOf(view.stored(used.key()))) != null) {
+    used.rebasedOn(present).applyTo(view);
+    if (state.intentOf(Entry.versionOf(view.stored(used.key()))) != null) {
       setIntent(used.key(), null, view);
     }
   }

@@ -290,7 +290,7 @@ final class KeyService {
                     LeaseholderReply.required(valid),
                     stored ->
                         LeaseholderReply.of(
-                            state.intentOf(Entry.clockOf(stored)) == null
+                            state.intentOf(Entry.versionOf(stored)) == null
                                 && used.isCurrent(stored, local.nowMillis())))),
         Completions.orElseOn(
             ConflictException.class,

@@ -9,6 +9,7 @@ import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.cluster.transport.Kind;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.VectorClock;
 import dev.rondo.storage.version.WriteIntent;
 import java.util.List;
@@ -230,12 +231,12 @@ sealed interface LeaseholderRequest {
                 new Write(
                     in.lockOwner,
                     LeaseholderCodec.key(in),
-                    in.clock(),
+                    RowVersion.ofCounters(in.clock()).changes(), // release 0.3.0 sends notes, too
                     in.list(1, Integer.MAX_VALUE, () -> LeaseholderCodec.effect(in)),
                     in.flag()));
 
     UsedKey used() {
-      return new UsedKey(key, version.changes(), Entry.NO_EXPIRY, effects);
+      return new UsedKey(key, version, Entry.NO_EXPIRY, effects);
     }
   }
 

@@ -101,7 +101,7 @@ final class Resolver {
         Completions.<@Nullable Entry>then(
             done,
             own -> {
-              if (intent.equals(state.intentOf(Entry.clockOf(own)))) {
+              if (intent.equals(state.intentOf(Entry.versionOf(own)))) {
                 decide(intent, Completions.then(done, found -> end(key, intent, found, done)));
               } else {
                 done.success(Done.DONE);

@@ -59,7 +59,7 @@ public final class SavedTransactions {
       return row;
     }
     Entry result = row;
-    for (Update<Boolean> update : used.rebasedOn(row.clock()).updates()) {
+    for (Update<Boolean> update : used.rebasedOn(row.version()).updates()) {
       result = DetachedRow.updated(key, result, update, committed.nowMillis());
     }
     return result;

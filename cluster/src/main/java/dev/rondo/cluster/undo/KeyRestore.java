@@ -50,7 +50,7 @@ record KeyRestore(Saved saved, List<Map.Entry<byte[], byte[]>> elements)
       later.add(stored);
     }
     for (Entry row : later) {
-      UndoNotes notes = new UndoNotes(row.clock());
+      UndoNotes notes = row.version().undo();
       if (notes.isReplaced() || replaces(row, nowMillis)) {
         return Change.keep(UndoOutcome.KEPT);
       }

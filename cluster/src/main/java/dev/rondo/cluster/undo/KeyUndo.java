@@ -55,7 +55,7 @@ final class KeyUndo {
 
     /** Of equal versions, a tombstone may be the work of a fast clock. */
     boolean covers(Candidate other) {
-      VectorClock.Order order = version.clock().compare(other.version.clock());
+      VectorClock.Order order = version.version().compare(other.version.version());
       return order == VectorClock.Order.AFTER
           || (order == VectorClock.Order.EQUAL
               && (!version.isTombstone() || other.version.isTombstone()));

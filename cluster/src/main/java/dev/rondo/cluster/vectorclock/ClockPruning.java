@@ -1,7 +1,7 @@
 package dev.rondo.cluster.vectorclock;
 
 import dev.rondo.storage.version.HybridInstant;
-import dev.rondo.storage.version.ReservedActors;
+import dev.rondo.storage.version.LeaseActors;
 import dev.rondo.storage.version.VectorClock;
 import java.util.stream.IntStream;
 
@@ -42,7 +42,7 @@ public record ClockPruning(int maxActors, long minAgeMillis) {
     }
     long[] counters =
         IntStream.range(0, clock.size())
-            .filter(i -> ReservedActors.isOfNode(clock.actor(i)))
+            .filter(i -> !LeaseActors.isLease(clock.actor(i)))
             .mapToLong(clock::counter)
             .filter(counter -> counter > clock.floor())
             .sorted()

@@ -2,6 +2,7 @@ package dev.rondo.cluster.vectorclock;
 
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.VectorClock;
 
 /** Makes a {@link Change.Concurrent} effect spare what its transaction has not seen. Pure. */
@@ -16,20 +17,21 @@ public final class ConcurrentEffect {
    * @param actor of the write
    */
   public static Entry merged(Entry stored, Entry written, VectorClock seen, long actor) {
-    VectorClock alone =
-        written.generations().addedTo(seen.advance(actor, written.clock().counterOf(actor)));
+    RowVersion alone =
+        RowVersion.of(seen.advance(actor, written.version().clock().counterOf(actor)))
+            .with(written.version().generations());
     EntryDelta delta = EntryDelta.between(stored, written);
     Entry merged =
         delta == null
             ? stored.merge(written.with(alone))
             : new EntryDelta(
                     delta.type(),
-                    seen,
+                    RowVersion.of(seen),
                     alone,
                     delta.expireAtMillis(),
                     delta.expiryHybridTime(),
                     delta.changed())
                 .mergeInto(stored);
-    return merged.with(written.clock());
+    return merged.with(written.version());
   }
 }

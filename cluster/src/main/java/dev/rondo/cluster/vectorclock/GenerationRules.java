@@ -3,7 +3,7 @@ package dev.rondo.cluster.vectorclock;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.GenerationNotes;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +38,7 @@ public final class GenerationRules {
 
   /** Whether writes to a row get the notes. */
   public boolean applyTo(@Nullable Entry stored) {
-    return hasRegions.getAsBoolean() || Entry.clockOf(stored).isRegional();
+    return hasRegions.getAsBoolean() || Entry.versionOf(stored).isRegional();
   }
 
   /** Whether a write to an existing key yields to a concurrent deletion. */
@@ -53,7 +53,13 @@ public final class GenerationRules {
   public Entry notedWriteBack(@Nullable Entry stored, Entry written, long actor) {
     return applyTo(stored)
         ? written.with(
-            written.generations().withYieldingWrite(actor, Entry.clockOf(stored)).clock())
+            written
+                .version()
+                .with(
+                    written
+                        .version()
+                        .generations()
+                        .withYieldingWrite(actor, Entry.versionOf(stored))))
         : written;
   }
 
@@ -64,27 +70,29 @@ public final class GenerationRules {
    */
   public Entry noted(
       Key key, @Nullable Entry stored, Write write, Entry written, long actor, long nowMillis) {
-    VectorClock before = Entry.clockOf(stored);
+    RowVersion before = Entry.versionOf(stored);
     long generation = stored == null ? 0 : stored.createdMillis();
     long created = written.createdMillis();
-    GenerationNotes notes = written.generations();
+    GenerationNotes notes = written.version().generations();
     if (write == Write.DELETION) {
       notes = notes.withDeleted(generation).withYieldingWrite(actor, before);
     } else if (stored != null && stored.isLive(nowMillis)) {
       notes =
-          yields(key, write) ? notes.withYieldingWrite(actor, before) : notes.withFirmWrite(actor);
+          yields(key, write)
+              ? notes.withYieldingWrite(actor, before)
+              : notes.withFirmWrite(actor, written.version().clock().counterOf(actor));
       created = write == Write.EVICTION ? generation : created;
     } else {
       notes = generation == 0 ? notes : notes.withLapsed(generation);
       notes =
           written.isTombstone()
               ? notes.withYieldingWrite(actor, before)
-              : notes.withFirmWrite(actor);
+              : notes.withFirmWrite(actor, written.version().clock().counterOf(actor));
       created = written.isTombstone() ? generation : notes.next(nowMillis);
     }
     return new Entry(
         written.type(),
-        notes.clock(),
+        written.version().with(notes),
         written.expireAtMillis(),
         written.expiryHybridTime(),
         created,

@@ -1,8 +1,8 @@
 package dev.rondo.cluster.vectorclock;
 
 import dev.rondo.storage.version.HybridClock;
-import dev.rondo.storage.version.ReservedActors;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.LeaseActors;
+import dev.rondo.storage.version.RowVersion;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 
@@ -49,14 +49,16 @@ public record Versioning(
    * @param nowMillis since 1970. Hybrid time may be ahead of it when the clock of some node was; by
    *     that time recent writes would count as old
    */
-  public VectorClock advance(VectorClock seen, long hybridTime, long nowMillis) {
+  public RowVersion advance(RowVersion seen, long hybridTime, long nowMillis) {
     if (deletions == Deletions.PURGE) {
       return seen.increment(actor);
     }
-    long number = Math.max(seen.counterOf(actor) + 1, hybridTime);
-    VectorClock next = seen.advance(actor, number);
+    long number = Math.max(seen.clock().counterOf(actor) + 1, hybridTime);
+    RowVersion next = seen.advance(actor, number);
     // the next leaseholder's version would not cover the floor of a failed write
-    return ReservedActors.isLease(actor) ? next : pruning.prune(next, nowMillis);
+    return LeaseActors.isLease(actor)
+        ? next
+        : next.withFloor(pruning.prune(next.clock(), nowMillis).floor());
   }
 
   /** The same under another name. */

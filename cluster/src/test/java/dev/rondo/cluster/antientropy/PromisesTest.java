@@ -19,7 +19,7 @@ import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.HybridClock;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -67,8 +67,7 @@ final class PromisesTest {
     var members =
         MapElements.of(new ElementEdits().add(new byte[] {'m'}), new Dot(actor, event, event));
     Entry set =
-        new Entry(
-                DataType.SET, VectorClock.EMPTY.advance(actor, event), Entry.NO_EXPIRY, 0, members)
+        new Entry(DataType.SET, RowVersion.EMPTY.advance(actor, event), Entry.NO_EXPIRY, 0, members)
             .fitting(1);
     CompletableFuture<Done> delivered = new CompletableFuture<>();
 

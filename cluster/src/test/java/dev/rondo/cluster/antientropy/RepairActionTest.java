@@ -7,7 +7,7 @@ import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,23 +25,23 @@ final class RepairActionTest {
       RepairAction verdict,
       RepairAction fromTheOtherSide) {}
 
-  private static Entry live(VectorClock clock, long expireAtMillis) {
+  private static Entry live(RowVersion clock, long expireAtMillis) {
     return new Entry(
         DataType.STRING, clock, expireAtMillis, 0, SingleElement.of(new Dot(1, 1, 1), new byte[1]));
   }
 
-  private static Entry live(VectorClock clock) {
+  private static Entry live(RowVersion clock) {
     return live(clock, Entry.NO_EXPIRY);
   }
 
-  private static Entry dead(VectorClock clock) {
+  private static Entry dead(RowVersion clock) {
     return new Entry(DataType.STRING, clock, Entry.NO_EXPIRY, 0, Elements.NONE);
   }
 
   static Stream<Case> cases() {
-    VectorClock a50 = VectorClock.EMPTY.advance(1, 50);
-    VectorClock b60 = VectorClock.EMPTY.advance(2, 60);
-    VectorClock both = a50.merge(b60);
+    RowVersion a50 = RowVersion.EMPTY.advance(1, 50);
+    RowVersion b60 = RowVersion.EMPTY.advance(2, 60);
+    RowVersion both = a50.merge(b60);
     return Stream.of(
         new Case("older", live(a50), live(both), 0, 0, RepairAction.PULL, RepairAction.PUSH),
         new Case("concurrent", live(a50), live(b60), 0, 0, RepairAction.BOTH, RepairAction.BOTH),

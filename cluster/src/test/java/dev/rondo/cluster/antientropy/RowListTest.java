@@ -11,7 +11,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.VersionHash;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -22,7 +22,7 @@ final class RowListTest {
   private static final Key KEY = new Key(3, "k1".getBytes(US_ASCII));
   private static final Entry TOMBSTONE =
       new Entry(
-          DataType.STRING, VectorClock.EMPTY.advance(5, 130), Entry.NO_EXPIRY, 0, Elements.NONE);
+          DataType.STRING, RowVersion.EMPTY.advance(5, 130), Entry.NO_EXPIRY, 0, Elements.NONE);
 
   @Test
   void rowBytesAreFixed() {

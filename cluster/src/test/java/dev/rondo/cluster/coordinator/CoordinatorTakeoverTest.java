@@ -117,7 +117,7 @@ class CoordinatorTakeoverTest {
     answerWrites(answer(null));
     set("two");
     List<TestPeers.Sent> writes = answer(TestPeers.written(2, 5, "missed"));
-    assertThat(TestPeers.entryOf(writes.get(0)).clock().counterOf(2)).isEqualTo(5);
+    assertThat(TestPeers.entryOf(writes.get(0)).version().clock().counterOf(2)).isEqualTo(5);
     answerWrites(writes);
   }
 

@@ -36,7 +36,7 @@ import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.HybridClock;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
@@ -132,7 +132,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   public static Entry written(long actor, long time, String value) {
     return new Entry(
         DataType.STRING,
-        VectorClock.EMPTY.advance(actor, time),
+        RowVersion.EMPTY.advance(actor, time),
         Entry.NO_EXPIRY,
         0,
         SingleElement.of(new Dot(actor, time, time), value.getBytes(StandardCharsets.US_ASCII)));

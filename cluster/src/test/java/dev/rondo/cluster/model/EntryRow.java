@@ -13,7 +13,8 @@ import dev.rondo.storage.entry.HashFields;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.version.HybridInstant;
-import dev.rondo.storage.version.ReservedActors;
+import dev.rondo.storage.version.LeaseActors;
+import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.VectorClock;
 import java.util.Objects;
 import java.util.function.BinaryOperator;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * A row that the product's own code writes. The last byte of a value is its bit in {@link Values}.
  */
 final class EntryRow implements Row {
-  static final long LEASE = ReservedActors.lease(1);
+  static final long LEASE = LeaseActors.ofCluster(1);
 
   /** No row, under the product's merge. */
   static final Row ABSENT = absent(Entry::merge);
@@ -113,7 +114,7 @@ final class EntryRow implements Row {
   public @Nullable Row mergeDelta(Row before, Row after) {
     Entry from = ((EntryRow) before).entry;
     Entry to = Objects.requireNonNull(((EntryRow) after).entry);
-    if (entry == null || from == null || version().covers(to.clock())) {
+    if (entry == null || from == null || version().covers(to.version())) {
       return null;
     }
     EntryDelta delta = EntryDelta.between(from, to);
@@ -126,13 +127,13 @@ final class EntryRow implements Row {
   }
 
   @Override
-  public VectorClock version() {
-    return Entry.clockOf(entry);
+  public RowVersion version() {
+    return Entry.versionOf(entry);
   }
 
   @Override
   public int floor() {
-    return (int) HybridInstant.of(version().floor()).millisWithLead();
+    return (int) HybridInstant.of(version().clock().floor()).millisWithLead();
   }
 
   /** The number of the write that has set or removed the expiry; the expiry follows from it. */
@@ -162,17 +163,14 @@ final class EntryRow implements Row {
   @Override
   public String toString() {
     StringBuilder clock = new StringBuilder();
-    for (int i = 0; i < version().size(); i++) {
-      long actor = version().actor(i);
-      if (actor == LEASE || ReservedActors.isOfNode(actor)) {
-        clock
-            .append(' ')
-            .append(nameOf(actor))
-            .append(HybridInstant.of(version().counter(i)).millisWithLead());
-      } else if (actor == Alternatives.VARIANT) {
-        clock.append(" ~");
-      }
+    VectorClock writes = version().clock();
+    for (int i = 0; i < writes.size(); i++) {
+      clock
+          .append(' ')
+          .append(nameOf(writes.actor(i)))
+          .append(HybridInstant.of(writes.counter(i)).millisWithLead());
     }
+    clock.append(version().isVariant() ? " ~" : "");
     return Values.describe(values) + " at {" + clock.toString().strip() + "} expiry " + expiry();
   }
 

@@ -16,7 +16,7 @@ import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.HashFields;
 import dev.rondo.storage.entry.MapElements;
-import dev.rondo.storage.version.ReservedActors;
+import dev.rondo.storage.version.LeaseActors;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -109,7 +109,7 @@ final class RegionMergeModelTest {
           Versions.after(
               before,
               change,
-              ReservedActors.leaseOfRegion(region + 1),
+              LeaseActors.ofRegion(region + 1),
               ClockPruning.DEFAULT,
               rules,
               nowMillis);
@@ -128,13 +128,13 @@ final class RegionMergeModelTest {
       Entry stored = rows[region];
       Entry merged = stored.merge(sent.row());
       if (sent.delta() != null && sent.delta().fits(stored)) {
-        assertThat(sent.delta().mergeInto(stored).clock())
+        assertThat(sent.delta().mergeInto(stored).version())
             .as(history + "a delta")
-            .isEqualTo(merged.clock());
+            .isEqualTo(merged.version());
       }
-      assertThat(sent.row().merge(stored).clock())
+      assertThat(sent.row().merge(stored).version())
           .as(history + "the other way")
-          .isEqualTo(merged.clock());
+          .isEqualTo(merged.version());
       store(region, merged);
       return inFlight.remove(sent);
     }
@@ -158,9 +158,9 @@ final class RegionMergeModelTest {
       while (!streamed.inFlight.isEmpty()) {
         streamed.receive(streamed.inFlight.get(0).to());
       }
-      assertThat(streamed.rows[0].merge(streamed.rows[1]).clock())
+      assertThat(streamed.rows[0].merge(streamed.rows[1]).version())
           .as(history)
-          .isEqualTo(streamed.rows[1].merge(streamed.rows[0]).clock());
+          .isEqualTo(streamed.rows[1].merge(streamed.rows[0]).version());
       for (Entry row : List.of(streamed.rows[0], streamed.rows[1], rows[0].merge(rows[1]))) {
         if (isActive || wasDeleted) {
           assertThat(hasUser(row)).as(history + "the login").isEqualTo(isActive);

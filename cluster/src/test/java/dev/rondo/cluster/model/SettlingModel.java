@@ -2,7 +2,7 @@ package dev.rondo.cluster.model;
 
 import dev.rondo.storage.bytes.SplitMix;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.ReservedActors;
+import dev.rondo.storage.version.LeaseActors;
 import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SettlingModel implements Search.Model<SettlingModel.State> {
   private static final int REPLICAS = 3;
-  private static final long LEASE = ReservedActors.lease(1);
+  private static final long LEASE = LeaseActors.ofCluster(1);
   private static final Copy NONE = new Copy(VectorClock.EMPTY, List.of());
 
   /** What the round needs. */

@@ -18,7 +18,7 @@ import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.tree.PageSource;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -245,11 +245,11 @@ final class ReadProgressTest {
     Entry entry = TestPeers.written(name.charAt(0), name.charAt(1) - '0', "v");
     return name.endsWith("?")
         ? entry.unloaded()
-        : name.endsWith("!") ? onDisk(entry.clock()) : entry;
+        : name.endsWith("!") ? onDisk(entry.version()) : entry;
   }
 
   /** A set in a tree whose pages are not held in memory. */
-  private static Entry onDisk(VectorClock version) {
+  private static Entry onDisk(RowVersion version) {
     Elements set = MapElements.of(new ElementEdits().add(new byte[] {'m'}), new Dot('x', 1, 1));
     TreeElements tree =
         (TreeElements)
@@ -264,7 +264,7 @@ final class ReadProgressTest {
     }
     StringBuilder name = new StringBuilder();
     for (char actor : new char[] {'x', 'y'}) {
-      long counter = entry.clock().counterOf(actor);
+      long counter = entry.version().clock().counterOf(actor);
       name.append(counter == 0 ? "" : actor + Long.toString(counter));
     }
     return name + (entry.isLoaded() ? "" : "?");

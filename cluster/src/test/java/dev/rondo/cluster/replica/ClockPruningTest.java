@@ -17,6 +17,7 @@ import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.VectorClock;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -106,7 +107,7 @@ class ClockPruningTest {
         copy.change(anyChange(), now[0]);
         if (copy.held != null) {
           versions.add(copy.held);
-          shortened |= copy.held.clock().floor() > 0;
+          shortened |= copy.held.version().clock().floor() > 0;
         }
       }
       for (int i = 0; i < copies.size(); i++) {
@@ -232,8 +233,9 @@ class ClockPruningTest {
     assertThat(old).isNotNull();
     assertThat(deleted).isNotNull();
     if (old != null && deleted != null) {
-      assertThat(deleted.clock().size()).isLessThanOrEqualTo(4);
-      assertThat(deleted.clock().counterOf(1)).isEqualTo(deleted.clock().floor());
+      assertThat(deleted.version().counters().size()).isLessThanOrEqualTo(4);
+      assertThat(deleted.version().clock().counterOf(1))
+          .isEqualTo(deleted.version().clock().floor());
       assertThat(deleted.merge(old).isTombstone()).isTrue();
       assertThat(old.merge(deleted).isTombstone()).isTrue();
     }
@@ -257,22 +259,24 @@ class ClockPruningTest {
     Entry held = last.held;
     assertThat(held).isNotNull();
     if (held != null) {
-      assertThat(held.clock().floor()).isZero();
-      assertThat(held.clock().size()).isEqualTo(7);
+      assertThat(held.version().clock().floor()).isZero();
+      assertThat(held.version().counters().size()).isEqualTo(7);
     }
   }
 
   @Test
   void prunesOldestCountersThatAreOldEnough() {
-    VectorClock clock = VectorClock.EMPTY;
+    RowVersion clock = RowVersion.EMPTY;
     for (int actor = 1; actor <= 6; actor++) {
       clock = clock.advance(actor, (actor * HOUR) << 16);
     }
-    assertThat(new ClockPruning(4, HOUR).prune(clock, 10 * HOUR).floor())
+    assertThat(new ClockPruning(4, HOUR).prune(clock.clock(), 10 * HOUR).floor())
         .isEqualTo((2 * HOUR) << 16);
-    assertThat(new ClockPruning(4, 9 * HOUR).prune(clock, 10 * HOUR).floor()).isEqualTo(HOUR << 16);
-    assertThat(new ClockPruning(4, 10 * HOUR).prune(clock, 10 * HOUR)).isEqualTo(clock);
-    assertThat(new ClockPruning(6, 0).prune(clock, 10 * HOUR)).isEqualTo(clock);
+    assertThat(new ClockPruning(4, 9 * HOUR).prune(clock.clock(), 10 * HOUR).floor())
+        .isEqualTo(HOUR << 16);
+    assertThat(new ClockPruning(4, 10 * HOUR).prune(clock.clock(), 10 * HOUR))
+        .isEqualTo(clock.clock());
+    assertThat(new ClockPruning(6, 0).prune(clock.clock(), 10 * HOUR)).isEqualTo(clock.clock());
   }
 
   /** The sequence D1 to D5 of the Dynamo paper (DeCandia et al. 2007, figure 3). */
@@ -288,8 +292,8 @@ class ClockPruningTest {
     z.receive(d2);
     Entry d3 = put(y, "D3");
     Entry d4 = put(z, "D4");
-    assertThat(d2.clock().compare(d1.clock())).isEqualTo(VectorClock.Order.AFTER);
-    assertThat(d3.clock().compare(d4.clock())).isEqualTo(VectorClock.Order.CONCURRENT);
+    assertThat(d2.version().compare(d1.version())).isEqualTo(VectorClock.Order.AFTER);
+    assertThat(d3.version().compare(d4.version())).isEqualTo(VectorClock.Order.CONCURRENT);
     x.receive(d3);
     x.receive(d4);
     assertThat(((SingleElement) d3.merge(d4).elements()).siblings()).isEqualTo(2);

@@ -20,7 +20,7 @@ import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.HybridClock;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ class RangeMergeTest {
     Dot dot = new Dot(actor, to, to);
     return new Entry(
         DataType.SORTED_SET,
-        before.clock().advance(actor, to),
+        before.version().advance(actor, to),
         Entry.NO_EXPIRY,
         0,
         before.elements() instanceof MapElements map
@@ -71,7 +71,7 @@ class RangeMergeTest {
     Entry full =
         new Entry(
                 DataType.LIST,
-                VectorClock.EMPTY.advance(1, 1),
+                RowVersion.EMPTY.advance(1, 1),
                 Entry.NO_EXPIRY,
                 0,
                 MapElements.of(items, new Dot(1, 1, 1)))
@@ -104,7 +104,7 @@ class RangeMergeTest {
                 done ->
                     node.replica
                         .merges()
-                        .mergeRanges(KEY, source, copy.clock(), Merges.NOT_COMPARED, done));
+                        .mergeRanges(KEY, source, copy.version(), Merges.NOT_COMPARED, done));
         assertThat(changed).isTrue();
       }
     }
@@ -146,7 +146,7 @@ class RangeMergeTest {
               return false;
             }
           };
-      VectorClock wanted = versions.get(10).clock();
+      RowVersion wanted = versions.get(10).version();
 
       boolean changed =
           await(done -> merges.mergeRanges(KEY, overtaken, wanted, Merges.NOT_COMPARED, done));

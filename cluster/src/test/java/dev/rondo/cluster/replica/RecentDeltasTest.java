@@ -10,7 +10,7 @@ import dev.rondo.storage.entry.EntryDeltaCodec;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ class RecentDeltasTest {
     MapElements list = (MapElements) MapElements.of(first, new Dot(1, 1, 1));
     List<Entry> versions = new ArrayList<>();
     for (int write = 1; write <= pushes + 1; write++) {
-      VectorClock clock = VectorClock.EMPTY.advance(1, write);
+      RowVersion clock = RowVersion.EMPTY.advance(1, write);
       versions.add(new Entry(DataType.LIST, clock, Entry.NO_EXPIRY, 0, list));
       ElementEdits push = new ElementEdits().put(position(1000 + write), new byte[ITEM_BYTES]);
       list = (MapElements) list.edit(push, new Dot(1, write + 1, write + 1));
@@ -56,10 +56,11 @@ class RecentDeltasTest {
     record(recent, versions);
     Entry behind = versions.get(12);
     Entry present = versions.get(20);
-    EntryDelta missed = Objects.requireNonNull(recent.since(KEY, behind.clock(), present.clock()));
+    EntryDelta missed =
+        Objects.requireNonNull(recent.since(KEY, behind.version(), present.version()));
     assertThat(EntryDeltaCodec.sizeOf(missed)).isLessThan(8 * (ITEM_BYTES + 100));
     Entry repaired = missed.mergeInto(behind);
-    assertThat(repaired.clock()).isEqualTo(present.clock());
+    assertThat(repaired.version()).isEqualTo(present.version());
     assertThat(((MapElements) repaired.elements()).size()).isEqualTo(1020);
   }
 
@@ -68,9 +69,9 @@ class RecentDeltasTest {
     RecentDeltas recent = new RecentDeltas(10 * ITEM_BYTES);
     List<Entry> versions = versions(20);
     record(recent, versions);
-    VectorClock present = versions.get(20).clock();
-    assertThat(recent.since(KEY, versions.get(18).clock(), present)).isNotNull();
-    assertThat(recent.since(KEY, versions.get(2).clock(), present)).isNull();
+    RowVersion present = versions.get(20).version();
+    assertThat(recent.since(KEY, versions.get(18).version(), present)).isNotNull();
+    assertThat(recent.since(KEY, versions.get(2).version(), present)).isNull();
   }
 
   @Test
@@ -78,11 +79,11 @@ class RecentDeltasTest {
     RecentDeltas recent = new RecentDeltas(1 << 20);
     List<Entry> versions = versions(600);
     record(recent, versions.subList(1, 601));
-    VectorClock present = versions.get(600).clock();
-    assertThat(recent.isFarBehind(KEY, versions.get(550).clock())).isFalse();
-    assertThat(recent.isFarBehind(KEY, versions.get(1).clock())).isTrue();
-    assertThat(recent.since(KEY, versions.get(1).clock(), present)).isNull();
-    assertThat(recent.partsSince(KEY, versions.get(1).clock(), present)).hasSize(2);
-    assertThat(recent.partsSince(KEY, versions.get(0).clock(), present)).isEmpty();
+    RowVersion present = versions.get(600).version();
+    assertThat(recent.isFarBehind(KEY, versions.get(550).version())).isFalse();
+    assertThat(recent.isFarBehind(KEY, versions.get(1).version())).isTrue();
+    assertThat(recent.since(KEY, versions.get(1).version(), present)).isNull();
+    assertThat(recent.partsSince(KEY, versions.get(1).version(), present)).hasSize(2);
+    assertThat(recent.partsSince(KEY, versions.get(0).version(), present)).isEmpty();
   }
 }

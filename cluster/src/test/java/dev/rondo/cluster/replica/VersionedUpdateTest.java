@@ -21,7 +21,7 @@ import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.Mutation.Outcome;
 import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.HybridInstant;
-import dev.rondo.storage.version.ReservedActors;
+import dev.rondo.storage.version.LeaseActors;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Objects;
@@ -95,12 +95,12 @@ class VersionedUpdateTest {
     assertThat(members(second)).isEqualTo("a b c");
     assertThat(second.type()).isEqualTo(DataType.SET);
     assertThat(second.expireAtMillis()).isEqualTo(NOW + 5);
-    assertThat(second.clock().covers(expiring.clock())).isTrue();
+    assertThat(second.version().covers(expiring.version())).isTrue();
     MapElements elements = (MapElements) second.elements();
     assertThat(elements.element(0).dot(0))
         .isEqualTo(((MapElements) first.elements()).element(0).dot(0));
-    assertThat(second.clock().includes(elements.element(2).dot(0))).isTrue();
-    assertThat(first.clock().includes(elements.element(2).dot(0))).isFalse();
+    assertThat(second.version().clock().includes(elements.element(2).dot(0))).isTrue();
+    assertThat(first.version().clock().includes(elements.element(2).dot(0))).isFalse();
   }
 
   @Test
@@ -109,7 +109,7 @@ class VersionedUpdateTest {
     Entry old =
         new Entry(
             first.type(),
-            first.clock(),
+            first.version(),
             first.expireAtMillis(),
             first.expiryHybridTime(),
             77,
@@ -126,8 +126,8 @@ class VersionedUpdateTest {
     Entry first = put(null, sadd("a"));
     Entry gone = put(first, srem("a"));
     assertThat(gone.isTombstone()).isTrue();
-    assertThat(gone.clock().covers(first.clock())).isTrue();
-    assertThat(gone.clock()).isNotEqualTo(first.clock());
+    assertThat(gone.version().covers(first.version())).isTrue();
+    assertThat(gone.version()).isNotEqualTo(first.version());
   }
 
   @Test
@@ -189,7 +189,7 @@ class VersionedUpdateTest {
     assertThat(members(copy)).isEqualTo("a b");
     assertThat(copy.type()).isEqualTo(DataType.SET);
     assertThat(copy.expireAtMillis()).isEqualTo(NOW + 5);
-    assertThat(source.clock().covers(copy.clock())).isFalse();
+    assertThat(source.version().covers(copy.version())).isFalse();
   }
 
   /** As when an increment reached no majority, and then another node took over. */
@@ -206,7 +206,7 @@ class VersionedUpdateTest {
   }
 
   private Entry leased(@Nullable Entry stored, Change<String> change) {
-    Versioning leaseholder = versioning.as(ReservedActors.lease(1));
+    Versioning leaseholder = versioning.as(LeaseActors.ofCluster(1));
     return Objects.requireNonNull(
         Updates.weak(leaseholder, (current, now) -> change, NOW).apply(stored).entry());
   }

@@ -9,8 +9,8 @@ import dev.rondo.cluster.vectorclock.Versioning;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.HybridClock;
-import dev.rondo.storage.version.ReservedActors;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.LeaseActors;
+import dev.rondo.storage.version.RowVersion;
 import java.time.Instant;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,7 @@ public final class Versions {
         }
 
         @Override
-        public boolean needsWriteBack(Key key, VectorClock version) {
+        public boolean needsWriteBack(Key key, RowVersion version) {
           return true;
         }
       };
@@ -75,7 +75,7 @@ public final class Versions {
             nowMillis,
             false,
             false,
-            ReservedActors.isLease(actor) ? NEW_TERM : WritePermit.WITHOUT_LEASE,
+            LeaseActors.isLease(actor) ? NEW_TERM : WritePermit.WITHOUT_LEASE,
             null)
         .apply(row)
         .entry();

@@ -6,7 +6,7 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.entry.UnloadedElements;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +19,7 @@ class CloneOfferTest {
             9,
             new Entry(
                 DataType.LIST,
-                VectorClock.EMPTY.advance(1, 7),
+                RowVersion.EMPTY.advance(1, 7),
                 Entry.NO_EXPIRY,
                 0,
                 5,

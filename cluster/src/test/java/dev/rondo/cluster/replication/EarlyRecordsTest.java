@@ -19,7 +19,7 @@ import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +65,7 @@ class EarlyRecordsTest {
       Dot dot = new Dot(WRITER, i, i);
       elements =
           elements instanceof MapElements map ? map.edit(edits, dot) : MapElements.of(edits, dot);
-      VectorClock clock = VectorClock.EMPTY.advance(WRITER, i);
+      RowVersion clock = RowVersion.EMPTY.advance(WRITER, i);
       versions.add(new Entry(DataType.LIST, clock, Entry.NO_EXPIRY, 0, elements));
     }
     return versions;

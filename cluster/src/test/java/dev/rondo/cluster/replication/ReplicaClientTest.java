@@ -21,7 +21,7 @@ import dev.rondo.storage.entry.Scores;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -111,18 +111,18 @@ final class ReplicaClientTest {
   @Test
   void fetchMergesWhatThisCopyMisses() {
     fetch(null);
-    assertThat(ownVersion()).isEqualTo(ENTRY.clock());
+    assertThat(ownVersion()).isEqualTo(ENTRY.version());
 
     fetch(EntryCodec.encode(StoredRow.of(FAILED_WRITE)));
-    assertThat(ownVersion()).isEqualTo(ENTRY.merge(FAILED_WRITE).clock());
+    assertThat(ownVersion()).isEqualTo(ENTRY.merge(FAILED_WRITE).version());
   }
 
-  private VectorClock ownVersion() {
-    CompletableFuture<VectorClock> version = new CompletableFuture<>();
+  private RowVersion ownVersion() {
+    CompletableFuture<RowVersion> version = new CompletableFuture<>();
     client.readHere(
         KEY,
         Completions.of(
-            mine -> version.complete(Entry.clockOf(mine)), version::completeExceptionally));
+            mine -> version.complete(Entry.versionOf(mine)), version::completeExceptionally));
     return version.join();
   }
 
@@ -161,7 +161,7 @@ final class ReplicaClientTest {
     }
 
     assertThat(sizes).containsExactly(512, 512, 176);
-    assertThat(behind.clock()).isEqualTo(ownVersion());
+    assertThat(behind.version()).isEqualTo(ownVersion());
     assertThat(results).containsExactlyInAnyOrder(OLD_LEASE + " SUPERSEDED", NEW_LEASE + " YES");
   }
 
@@ -202,7 +202,7 @@ final class ReplicaClientTest {
     Dot dot = new Dot(TestPeers.SELF.actor(), to, to);
     return new Entry(
         DataType.SORTED_SET,
-        before.clock().advance(TestPeers.SELF.actor(), to),
+        before.version().advance(TestPeers.SELF.actor(), to),
         Entry.NO_EXPIRY,
         0,
         before.elements() instanceof MapElements map

@@ -16,7 +16,7 @@ import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.EntryDeltaCodec;
 import dev.rondo.storage.entry.StoredRow;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.lang.reflect.InvocationHandler;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +74,7 @@ final class WriteServiceTest {
   /** The change from a version to the next. */
   private static KeyedRow delta(String key, long from) {
     Entry before = version(from);
-    VectorClock clock = before.clock().advance(SENDER.actor(), from + 1);
+    RowVersion clock = before.version().advance(SENDER.actor(), from + 1);
     Entry touched = new Entry(before.type(), clock, 1L << 42, 0, before.elements());
     EntryDelta delta = Objects.requireNonNull(EntryDelta.between(before, touched));
     return new KeyedRow(TestPeers.key(key), EntryDeltaCodec.encode(delta));
@@ -101,7 +101,7 @@ final class WriteServiceTest {
         TestPeers.key(key),
         false,
         Completions.of(
-            entry -> latest.complete(Entry.clockOf(entry).latest()),
+            entry -> latest.complete(Entry.versionOf(entry).latest()),
             latest::completeExceptionally));
     return latest.join();
   }

@@ -114,7 +114,7 @@ class ReplicatedReadTest {
     List<Sent> repair = peers.takeSent();
     assertThat(repair).hasSize(1);
     assertThat(repair.get(0).to()).isEqualTo(slow.to());
-    assertThat(TestPeers.entryOf(repair.get(0)).clock()).isEqualTo(NEW.clock());
+    assertThat(TestPeers.entryOf(repair.get(0)).version()).isEqualTo(NEW.version());
     assertThat(answers).hasSize(1);
   }
 
@@ -129,7 +129,7 @@ class ReplicatedReadTest {
     List<Sent> repair = peers.takeSent();
     assertThat(repair).hasSize(1);
     assertThat(repair.get(0).to()).isEqualTo(quick.to());
-    assertThat(TestPeers.entryOf(repair.get(0)).clock()).isEqualTo(NEW.clock());
+    assertThat(TestPeers.entryOf(repair.get(0)).version()).isEqualTo(NEW.version());
     assertThat(answers).containsExactly("old");
   }
 

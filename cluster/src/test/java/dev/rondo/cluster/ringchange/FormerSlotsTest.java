@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.BitSet;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
@@ -26,16 +26,16 @@ final class FormerSlotsTest {
 
   @Test
   void nodeWithoutARingKeepsBackRowsThatAClusterWrote() {
-    assertThat(isHandedOver(VectorClock.EMPTY.advance(1, 1_000_000))).isTrue();
-    assertThat(isHandedOver(VectorClock.EMPTY.advance(1, HYBRID_TIME))).isFalse();
+    assertThat(isHandedOver(RowVersion.EMPTY.advance(1, 1_000_000))).isTrue();
+    assertThat(isHandedOver(RowVersion.EMPTY.advance(1, HYBRID_TIME))).isFalse();
   }
 
   @Test
   void rowThatWasRenewedBeforeACrashIsHandedOverAgain() {
-    assertThat(isHandedOver(VectorClock.EMPTY.advance(SELF.actor(), HYBRID_TIME))).isTrue();
+    assertThat(isHandedOver(RowVersion.EMPTY.advance(SELF.actor(), HYBRID_TIME))).isTrue();
   }
 
-  private static boolean isHandedOver(VectorClock clock) {
+  private static boolean isHandedOver(RowVersion clock) {
     return FormerSlots.ofSingleNode().contains(new Key(0, new byte[1]), clock, SELF);
   }
 

@@ -12,16 +12,16 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.ReservedActors;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.LeaseActors;
+import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.WriteIntent;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class SavedTransactionsTest {
-  private static final long LEASE = ReservedActors.lease(1);
-  private static final VectorClock CLOCK = VectorClock.EMPTY.advance(LEASE, 10);
+  private static final long LEASE = LeaseActors.ofCluster(1);
+  private static final RowVersion CLOCK = RowVersion.EMPTY.advance(LEASE, 10);
   private static final WriteIntent INTENT = WriteIntent.of(15, 1, 7);
   private static final long NOW_MILLIS = 1000;
   private static final Key KEY = new Key(0, bytes("k"));

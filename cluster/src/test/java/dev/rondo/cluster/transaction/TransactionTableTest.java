@@ -12,6 +12,7 @@ import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.VectorClock;
 import dev.rondo.storage.version.WriteIntent;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ class TransactionTableTest {
   private static TransactionTable tableOf(ElementEdits edits) {
     Elements fields = MapElements.of(edits, new Dot(1, 1, 1));
     return new TransactionTable(
-        new Entry(DataType.HASH, VectorClock.EMPTY.advance(1, 1), Entry.NO_EXPIRY, 0, fields));
+        new Entry(DataType.HASH, RowVersion.EMPTY.advance(1, 1), Entry.NO_EXPIRY, 0, fields));
   }
 
   @Test

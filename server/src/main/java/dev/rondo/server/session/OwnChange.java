@@ -18,6 +18,6 @@ public record OwnChange(Key name, long version) {
   public static long versionOf(@Nullable Entry entry) {
     return entry == null
         ? UNKNOWN
-        : 1L << 32 | Integer.toUnsignedLong(entry.clock().changes().hashCode());
+        : 1L << 32 | Integer.toUnsignedLong(entry.version().changes().hashCode());
   }
 }

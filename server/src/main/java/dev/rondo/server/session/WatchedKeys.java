@@ -33,7 +33,7 @@ public final class WatchedKeys {
       return entry == null
           ? null
           : new Version(
-              entry.clock().changes(),
+              entry.version().changes(),
               entry.elements().latestHybridTime(),
               entry.expiryHybridTime());
     }

@@ -35,7 +35,7 @@ import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.HybridClock;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.ByteArrayOutputStream;
@@ -239,7 +239,7 @@ public final class CommandHarness implements AutoCloseable {
         key,
         new Entry(
             DataType.LIST,
-            VectorClock.EMPTY.increment(store.actor()),
+            RowVersion.EMPTY.increment(store.actor()),
             Entry.NO_EXPIRY,
             0,
             MapElements.of(item, dot)));

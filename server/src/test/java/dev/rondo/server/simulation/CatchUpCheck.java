@@ -5,7 +5,7 @@ import dev.rondo.cluster.ring.Ring;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -58,9 +58,9 @@ final class CatchUpCheck {
         continue;
       }
       Entry copy = member.applied(key);
-      VectorClock clock = copy == null ? VectorClock.EMPTY : copy.clock();
+      RowVersion clock = copy == null ? RowVersion.EMPTY : copy.version();
       for (Dot dot : operation.dots) {
-        if (!clock.includes(dot)) {
+        if (!clock.clock().includes(dot)) {
           throw new AssertionError(
               "node %s is in service, but lacks %s of %s: it has %s"
                   .formatted(member, dot, operation, clock));

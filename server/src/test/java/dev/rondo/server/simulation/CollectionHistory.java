@@ -7,8 +7,8 @@ import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.ReservedActors;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.LeaseActors;
+import dev.rondo.storage.version.RowVersion;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -32,9 +32,9 @@ final class CollectionHistory {
    * @param base what its writer had seen
    * @param edits what it did; null when it removed everything
    */
-  private record Event(Dot dot, VectorClock base, Change.@Nullable Edit edits) {
+  private record Event(Dot dot, RowVersion base, Change.@Nullable Edit edits) {
     boolean isLeased() {
-      return ReservedActors.isLease(dot.actor());
+      return LeaseActors.isLease(dot.actor());
     }
 
     boolean touches(byte[] element) {
@@ -47,7 +47,7 @@ final class CollectionHistory {
 
   /** A write was applied; only those of collections are kept. */
   void add(Key key, Dot dot, @Nullable Entry before, Change.@Nullable Effect effect) {
-    VectorClock base = before == null ? VectorClock.EMPTY : before.clock();
+    RowVersion base = before == null ? RowVersion.EMPTY : before.version();
     if (effect instanceof Change.Edit edit) {
       of(key).add(new Event(dot, base, edit));
     } else if (events.containsKey(key)) {
@@ -84,12 +84,12 @@ final class CollectionHistory {
     }
     List<Event> seen =
         of(key).stream()
-            .filter(event -> copy.clock().includes(event.dot()) && !wasLost(key, event))
+            .filter(event -> copy.version().clock().includes(event.dot()) && !wasLost(key, event))
             .toList();
     // A failed write that a later leaseholder replaced has removed nothing, unless its copy was
     // merged with a weak write.
     List<Event> effective = new ArrayList<>();
-    VectorClock version = copy.clock();
+    RowVersion version = copy.version();
     for (Event event :
         seen.stream().sorted(Comparator.comparing(each -> -each.dot().counter())).toList()) {
       if (!event.isLeased()) {
@@ -105,7 +105,7 @@ final class CollectionHistory {
     if (!includes(held, least) || !includes(most, held)) {
       throw new AssertionError(
           "%s holds %s; the writes that it has seen, %s, leave %s"
-              .formatted(key, held, copy.clock(), most));
+              .formatted(key, held, copy.version(), most));
     }
   }
 
@@ -119,7 +119,8 @@ final class CollectionHistory {
               event.edits().edits().puts(element)
                   && others.stream()
                       .noneMatch(
-                          other -> other.base().includes(event.dot()) && other.touches(element));
+                          other ->
+                              other.base().clock().includes(event.dot()) && other.touches(element));
           if (holds) {
             left.computeIfAbsent(element, any -> new HashSet<>()).add(event.dot().counter());
           }
@@ -145,7 +146,7 @@ final class CollectionHistory {
                 later ->
                     later.dot().actor() == event.dot().actor()
                         && later.dot().counter() > event.dot().counter())
-            .anyMatch(later -> !later.base().includes(event.dot()));
+            .anyMatch(later -> !later.base().clock().includes(event.dot()));
   }
 
   private static Map<byte[], Set<Long>> held(Entry copy) {

@@ -139,7 +139,8 @@ final class DamageSimulationTest {
     Entry first = copies.get(0);
     boolean agree =
         first != null
-            && copies.stream().allMatch(copy -> copy != null && copy.clock().equals(first.clock()));
+            && copies.stream()
+                .allMatch(copy -> copy != null && copy.version().equals(first.version()));
     return agree && holders.get(random.nextInt(holders.size())).damage(key);
   }
 }

@@ -13,7 +13,7 @@ import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +65,7 @@ final class FailedWriteSimulationTest {
     }
 
     private Entry writtenByB(Key key) {
-      VectorClock seen = Entry.clockOf(b.applied(key));
+      RowVersion seen = Entry.versionOf(b.applied(key));
       Dot dot = new Dot(b.node().state().leasedActor(), seen.latest() + 1, seen.latest() + 1);
       return new Entry(
           DataType.STRING,

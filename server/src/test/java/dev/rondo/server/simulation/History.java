@@ -11,6 +11,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.VectorClock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,7 +128,7 @@ final class History {
     return new Witness() {
       @Override
       public void read(NodeId node, @Nullable Entry entry) {
-        operation.read(node, entry == null ? null : entry.clock().changes());
+        operation.read(node, entry == null ? null : RowVersion.of(entry.version().changes()));
       }
 
       @Override
@@ -153,7 +154,7 @@ final class History {
         Change.Effect itsEffect = effect;
         applying = 0;
         return operation == null
-            ? collections.stored(key, latestEvent(after.clock()), before, after)
+            ? collections.stored(key, latestEvent(after.version()), before, after)
             : () -> written(node, operation, itsEffect, key, before, after);
       }
     };
@@ -166,9 +167,10 @@ final class History {
       Key key,
       @Nullable Entry before,
       Entry after) {
-    Dot dot = latestEvent(after.clock());
+    Dot dot = latestEvent(after.version());
     boolean isNew =
-        !Entry.clockOf(before).includes(dot) && (before == null || !after.isWriteBackOf(before));
+        !Entry.versionOf(before).clock().includes(dot)
+            && (before == null || !after.isWriteBackOf(before));
     if (!isNew || !operation.command.key().equals(key)) {
       return;
     }
@@ -182,10 +184,10 @@ final class History {
     }
   }
 
-  private static Dot latestEvent(VectorClock version) {
-    for (int i = 0; i < version.size(); i++) {
-      if (version.counter(i) == version.latest()) {
-        return new Dot(version.actor(i), version.counter(i), 0);
+  private static Dot latestEvent(RowVersion version) {
+    for (int i = 0; i < version.clock().size(); i++) {
+      if (version.clock().counter(i) == version.latest()) {
+        return new Dot(version.clock().actor(i), version.clock().counter(i), 0);
       }
     }
     return new Dot(0, 0, 0);
@@ -226,7 +228,7 @@ final class History {
   }
 
   private interface PairCheck {
-    void check(VectorClock ofLater, Operation earlier, Operation later);
+    void check(RowVersion ofLater, Operation earlier, Operation later);
   }
 
   /**
@@ -234,18 +236,18 @@ final class History {
    * It skips a later one that covers all that earlier ones saw and wrote, so it usually takes
    * linear time.
    */
-  private void checkPairs(Function<Operation, @Nullable VectorClock> versionOf, PairCheck pair) {
+  private void checkPairs(Function<Operation, @Nullable RowVersion> versionOf, PairCheck pair) {
     for (List<Operation> ofKey : byKey.values()) {
       List<Operation> done = ofKey.stream().filter(Operation::isDone).toList();
       List<Operation> byEnd =
           done.stream().sorted(Comparator.comparingLong(Operation::endedNanos)).toList();
-      VectorClock known = VectorClock.EMPTY;
+      RowVersion known = RowVersion.EMPTY;
       int ended = 0;
       for (Operation later : done) {
         while (byEnd.get(ended).endedNanos() < later.beganNanos) {
           known = known.merge(byEnd.get(ended++).seenOrWritten());
         }
-        VectorClock version = versionOf.apply(later);
+        RowVersion version = versionOf.apply(later);
         if (version != null && !version.covers(known)) {
           byEnd.subList(0, ended).forEach(earlier -> pair.check(version, earlier, later));
         }
@@ -267,8 +269,8 @@ final class History {
         && (!one.isLocal() || later.at.dataCentre().equals(earlier.at.dataCentre()));
   }
 
-  private static void checkCovers(VectorClock seen, Operation earlier, Operation later) {
-    VectorClock before = earlier.seen();
+  private static void checkCovers(RowVersion seen, Operation earlier, Operation later) {
+    RowVersion before = earlier.seen();
     boolean lacksRead =
         before != null
             && seen.compare(before) != VectorClock.Order.AFTER
@@ -329,7 +331,9 @@ final class History {
       Key key = operation.command.key();
       List<Entry> copies = byKey.computeIfAbsent(key, cluster::copies);
       long have =
-          copies.stream().filter(copy -> copy != null && operation.isSeenBy(copy.clock())).count();
+          copies.stream()
+              .filter(copy -> copy != null && operation.isSeenBy(copy.version()))
+              .count();
       if (have < copies.size() / 2 + 1) {
         throw new AssertionError(
             "an acknowledged write is lost: %s %s; the replicas have %s"
@@ -398,11 +402,11 @@ final class History {
   /** The acknowledged write that ended what another one wrote; null when none did. */
   private @Nullable Operation endOf(Operation write) {
     for (Operation later : writesOf(write.command.key())) {
-      VectorClock base = later.base();
+      RowVersion base = later.base();
       if (later != write
           && later.isDone()
           && base != null
-          && write.dots.stream().allMatch(base::includes)) {
+          && write.dots.stream().allMatch(base.clock()::includes)) {
         return later;
       }
     }

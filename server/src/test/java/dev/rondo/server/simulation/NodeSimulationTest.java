@@ -107,7 +107,7 @@ final class NodeSimulationTest {
   }
 
   @Test
-  void collectionsMatchTheirVectorClocks() {
+  void collectionsMatchTheirRowVersions() {
     Seeds.run(
         Seeds.count(1, 25),
         simulation -> {

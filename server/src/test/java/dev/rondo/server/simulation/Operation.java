@@ -5,7 +5,7 @@ import dev.rondo.cluster.linearizability.Call;
 import dev.rondo.cluster.linearizability.Model;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,10 +23,10 @@ final class Operation extends Exchange {
   final List<Dot> dots = new ArrayList<>();
 
   private long endedMillis;
-  private @Nullable VectorClock seen;
+  private @Nullable RowVersion seen;
   private boolean wasReadHere;
   private int readers;
-  private @Nullable VectorClock base;
+  private @Nullable RowVersion base;
 
   Operation(SimCommand command, SimMember at, long beganNanos) {
     super(at.toString(), command.level(), String.join(Model.THEN, command.lines()), beganNanos);
@@ -46,35 +46,35 @@ final class Operation extends Exchange {
       return;
     }
     dots.add(dot);
-    base = before == null ? VectorClock.EMPTY : before.clock();
+    base = before == null ? RowVersion.EMPTY : before.version();
   }
 
   /** Whether a version has seen this write. Of a repeated one, an attempt may be lost. */
-  boolean isSeenBy(VectorClock version) {
-    return dots.isEmpty() || dots.stream().anyMatch(version::includes);
+  boolean isSeenBy(RowVersion version) {
+    return dots.isEmpty() || dots.stream().anyMatch(version.clock()::includes);
   }
 
   /** The version that a write was made from; null when it changed nothing. */
-  @Nullable VectorClock base() {
+  @Nullable RowVersion base() {
     return base;
   }
 
   /** The version that a read saw; null when it saw none, be it for a deletion. */
-  @Nullable VectorClock seen() {
+  @Nullable RowVersion seen() {
     return seen;
   }
 
   /** All events that it saw as a read, or left as a write. */
-  VectorClock seenOrWritten() {
-    VectorClock all = seen == null ? VectorClock.EMPTY : seen;
+  RowVersion seenOrWritten() {
+    RowVersion all = seen == null ? RowVersion.EMPTY : seen;
     for (Dot dot : dots) {
-      all = all.merge(VectorClock.EMPTY.advance(dot.actor(), dot.counter()));
+      all = all.merge(RowVersion.EMPTY.advance(dot.actor(), dot.counter()));
     }
     return all;
   }
 
   /** A node has read its key. If its own node has, that is the answer. */
-  void read(NodeId node, @Nullable VectorClock version) {
+  void read(NodeId node, @Nullable RowVersion version) {
     if (!hasEnded() && !wasReadHere) {
       wasReadHere = node.equals(at.id());
       // of two other nodes either may be the first to answer

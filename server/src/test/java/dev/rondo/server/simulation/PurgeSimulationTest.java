@@ -133,7 +133,7 @@ final class PurgeSimulationTest {
           send(cluster, Kind.SET, List.of("gone"));
           BitSet slot = new BitSet();
           slot.set(key.slot());
-          first.probe().store().settle(slot, first.applied(key).clock().latest() + 1);
+          first.probe().store().settle(slot, first.applied(key).version().latest() + 1);
           first.alter(key, null);
 
           first.node().repair().begin();

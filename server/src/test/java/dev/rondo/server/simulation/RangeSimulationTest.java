@@ -100,7 +100,7 @@ final class RangeSimulationTest {
       }
       return new Entry(
           DataType.LIST,
-          before.clock().advance(actor, time),
+          before.version().advance(actor, time),
           Entry.NO_EXPIRY,
           0,
           list == null ? MapElements.of(edits, dot) : list.edit(edits.remove(list.key(0)), dot));
@@ -141,7 +141,7 @@ final class RangeSimulationTest {
           Duration.ofSeconds(60),
           () ->
               cluster.copies(KEY).stream()
-                  .allMatch(copy -> copy != null && copy.clock().equals(expected.clock())));
+                  .allMatch(copy -> copy != null && copy.version().equals(expected.version())));
       assertThat(cluster.copies(KEY)).allMatch(copy -> SimCluster.same(copy, expected));
     }
 
@@ -303,7 +303,7 @@ final class RangeSimulationTest {
           scene.cluster.simulation.runUntil(
               "the coordinator has it",
               Duration.ofSeconds(10),
-              () -> scene.present().clock().covers(concurrent.clock()));
+              () -> scene.present().version().covers(concurrent.version()));
           scene.cluster.history.checkNoWriterWorksOnLess();
         });
   }

@@ -14,7 +14,7 @@ import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -126,7 +126,7 @@ final class RepairSimulationTest {
   /** A version that no other replica has. */
   private static Entry strange(RandomGenerator random) {
     long number = 1L + random.nextInt(1000);
-    VectorClock clock = VectorClock.EMPTY.advance(99, number);
+    RowVersion clock = RowVersion.EMPTY.advance(99, number);
     return new Entry(
         DataType.STRING,
         clock,

@@ -228,7 +228,7 @@ final class RuleSimulationTest {
           s.a.vanish();
           s.awaitLease(s.b);
           assertThat(s.reply(s.b, "GET K")).isEqualTo("1");
-          assertThat(s.row(s.b).clock()).isNotEqualTo(watched.clock());
+          assertThat(s.row(s.b).version()).isNotEqualTo(watched.version());
 
           assertThat(s.send(client, "MULTI", "INCR K", "EXEC").get()).isEqualTo("2");
         });
@@ -251,7 +251,12 @@ final class RuleSimulationTest {
               s.a,
               EntryDeltaCodec.encode(
                   new EntryDelta(
-                      DataType.HASH, before.clock(), after.clock(), Entry.NO_EXPIRY, 0, changed)));
+                      DataType.HASH,
+                      before.version(),
+                      after.version(),
+                      Entry.NO_EXPIRY,
+                      0,
+                      changed)));
 
           s.assertThatReplicasBecomeEqual();
           assertThat(s.reply(s.a, "HEXISTS K failed")).isEqualTo("0");

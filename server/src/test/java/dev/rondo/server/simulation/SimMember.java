@@ -32,7 +32,7 @@ import dev.rondo.storage.entry.RangeLimits;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.version.HybridClock;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -375,7 +375,7 @@ final class SimMember implements Inbox {
 
       @Override
       public Runnable puts(Key key, @Nullable Entry before, Entry after) {
-        if (hasMade(key, after.clock())) {
+        if (hasMade(key, after.version())) {
           writes.changed(key, writesWait());
         }
         return ofHistory.puts(key, before, after);
@@ -384,10 +384,10 @@ final class SimMember implements Inbox {
   }
 
   /** All leaseholders share one actor, so the lease shows which node made a leased version. */
-  private boolean hasMade(Key key, VectorClock version) {
-    return version.madeBy(id().actor()) != 0
+  private boolean hasMade(Key key, RowVersion version) {
+    return version.ballot(id().actor()) != 0
         || (node != null
-            && version.madeBy(node.state().leasedActor()) != 0
+            && version.ballot(node.state().leasedActor()) != 0
             && id().equals(node.leases().leaseholder(key.slot())));
   }
 

@@ -182,7 +182,8 @@ final class WrongClockSimulationTest {
           scene.pass(5000);
 
           assertThat(scene.a.node().leases().term(new Key(0, SimCommand.bytes(key)).slot()))
-              .isGreaterThan(scene.b.committed(new Key(0, SimCommand.bytes(key))).clock().latest())
+              .isGreaterThan(
+                  scene.b.committed(new Key(0, SimCommand.bytes(key))).version().latest())
               .isLessThan(Long.MAX_VALUE);
           scene.expect(scene.a, "GET " + key, "new");
         });

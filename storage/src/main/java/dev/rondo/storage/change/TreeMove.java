@@ -33,7 +33,7 @@ public record TreeMove(
         before,
         new Entry(
             version.type(),
-            version.clock(),
+            version.version(),
             version.expireAtMillis(),
             version.expiryHybridTime(),
             createdMillis,

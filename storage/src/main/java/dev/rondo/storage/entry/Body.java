@@ -95,7 +95,7 @@ public record Body(
   public static boolean isShort(Entry entry) {
     if (entry.elements() instanceof SingleElement string && string.siblings() == 1) {
       int length = string.length();
-      int most = length + MAX_FIXED_BYTES + MAX_ACTOR_BYTES * entry.clock().size();
+      int most = length + MAX_FIXED_BYTES + MAX_ACTOR_BYTES * entry.version().counters().size();
       if (length > MAX_WHOLE_ROW_BYTES || most <= MAX_WHOLE_ROW_BYTES) {
         return length <= MAX_WHOLE_ROW_BYTES; // without measuring it
       }

@@ -9,6 +9,7 @@ import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.VersionCodec;
 import java.nio.BufferUnderflowException;
 
 /**
@@ -57,7 +58,12 @@ public final class BodyCodec {
     Entry version = head.entry();
     byte[] patch = body == null ? Patch.NONE : body.patch();
     return head.with(
-        contents(from, version.clock(), version.elements().latestHybridTime(), patch, false));
+        contents(
+            from,
+            version.version().counters(),
+            version.elements().latestHybridTime(),
+            patch,
+            false));
   }
 
   /**
@@ -89,7 +95,7 @@ public final class BodyCodec {
   private static int sizeOfRow(Entry entry) {
     int times = has(RowFlags.ofContents(entry), FIELDS_END) ? 16 : 8;
     return Math.toIntExact(
-        3 + ClockCodec.sizeOf(entry.clock()) + times + ContentsCodec.sizeOf(entry));
+        3 + VersionCodec.sizeOf(entry.version().counters()) + times + ContentsCodec.sizeOf(entry));
   }
 
   /** Encodes the row in a body: that of an entry with contents, without its expiry. */
@@ -100,7 +106,7 @@ public final class BodyCodec {
     int flags = RowFlags.ofContents(entry);
     long latest = entry.elements().latestHybridTime();
     into.put((byte) SENT).put((byte) entry.type().code()).put((byte) flags);
-    ClockCodec.encode(entry.clock(), into);
+    VersionCodec.encode(entry.version().counters(), into);
     into.putLong(latest);
     if (has(flags, FIELDS_END)) {
       into.putLong(entry.fieldsEndMillis());
@@ -124,7 +130,9 @@ public final class BodyCodec {
     // the contents use only the actors of the clock, which seldom change
     int start = from.position();
     VectorClock clock =
-        ClockCodec.skipActorsOf(ofHead, from) ? ofHead : ClockCodec.decode(from.position(start));
+        VersionCodec.skipActorsOf(ofHead, from)
+            ? ofHead
+            : VersionCodec.decodeCounters(from.position(start));
     long latest = from.getLong();
     if (has(flags, FIELDS_END)) {
       var unused = from.getLong(); // the head has it

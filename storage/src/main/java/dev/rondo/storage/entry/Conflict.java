@@ -1,7 +1,7 @@
 package dev.rondo.storage.entry;
 
 import dev.rondo.storage.bytes.SplitMix;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,22 +18,22 @@ final class Conflict {
   private final @Nullable Entry winner;
 
   /** The writes whose elements each side removes unless it has them. */
-  final VectorClock removedByOne;
+  final RowVersion removedByOne;
 
-  final VectorClock removedByOther;
+  final RowVersion removedByOther;
 
   Conflict(Entry one, Entry other) {
     this.one = one;
     this.other = other;
-    this.isRegional = one.clock().isRegional() || other.clock().isRegional();
+    this.isRegional = one.version().isRegional() || other.version().isRegional();
     this.winner = isRegional ? winnerOf(one, other) : null;
     this.removedByOne = removedBy(one, other);
     this.removedByOther = removedBy(other, one);
   }
 
   private static @Nullable Entry winnerOf(Entry one, Entry other) {
-    boolean covers = one.clock().coversChanges(other.clock());
-    if (covers != other.clock().coversChanges(one.clock())) {
+    boolean covers = one.version().coversChanges(other.version());
+    if (covers != other.version().coversChanges(one.version())) {
       return covers ? one : other;
     }
     return beats(one, other) ? one : beats(other, one) ? other : null;
@@ -48,7 +48,7 @@ final class Conflict {
    * Whether a side has begun a generation because the one that the other side has had lapsed there.
    */
   private static boolean hasBegunAnew(Entry side, Entry opposite) {
-    long lapsed = side.generations().lapsed();
+    long lapsed = side.version().generations().lapsed();
     return !opposite.isTombstone()
         && opposite.createdMillis() <= lapsed
         && lapsed < side.createdMillis();
@@ -56,26 +56,26 @@ final class Conflict {
 
   /** Whether a client has deleted the generation that the other side has only updated. */
   private static boolean hasDeleted(Entry side, Entry updated) {
-    long deleted = side.generations().deleted();
-    return deleted > updated.generations().deleted()
+    long deleted = side.version().generations().deleted();
+    return deleted > updated.version().generations().deleted()
         && updated.createdMillis() <= deleted
         && (side.isTombstone() || side.createdMillis() > deleted)
-        && updated.generations().yieldTo(side.clock());
+        && side.version().clock().covers(updated.version().firmWrites());
   }
 
   /** Whether a side lacks the other's generation only because it expired or was evicted there. */
   private static boolean hasLetLapse(Entry side, Entry kept) {
-    return side.generations().deleted() <= kept.generations().deleted()
+    return side.version().generations().deleted() <= kept.version().generations().deleted()
         && (side.hasLapsed() || hasBegunAnew(side, kept));
   }
 
-  private VectorClock removedBy(Entry side, Entry opposite) {
+  private RowVersion removedBy(Entry side, Entry opposite) {
     if (winner != null) {
-      return winner.clock().equals(side.clock())
-          ? side.clock().merge(opposite.clock())
-          : VectorClock.EMPTY;
+      return winner.version().equals(side.version())
+          ? side.version().merge(opposite.version())
+          : RowVersion.EMPTY;
     }
-    return isRegional && hasLetLapse(side, opposite) ? VectorClock.EMPTY : side.clock();
+    return isRegional && hasLetLapse(side, opposite) ? RowVersion.EMPTY : side.version();
   }
 
   /** The version that has seen both sides, with contents that were merged. */
@@ -84,7 +84,7 @@ final class Conflict {
     Entry merged =
         new Entry(
             shown,
-            one.clock().merge(other.clock()),
+            one.version().merge(other.version()),
             expiry.expireAtMillis(),
             expiry.expiryHybridTime(),
             createdMillis(contents),
@@ -121,22 +121,22 @@ final class Conflict {
 
   /** Whether a version is the write-back of a missing row: no write has begun a generation. */
   private boolean isAbsence(Entry side) {
-    return isRegional && side.isTombstone() && side.generations().yieldTo(VectorClock.EMPTY);
+    return isRegional && side.isTombstone() && side.version().firmWrites().size() == 0;
   }
 
   /**
-   * Gives the result of a merge between regions the {@linkplain VectorClock#asVariant name} of its
+   * Gives the result of a merge between regions the {@linkplain RowVersion#asVariant name} of its
    * contents.
    */
   static Entry named(Entry merged) {
-    if (!merged.clock().isRegional()) {
+    if (!merged.version().isRegional()) {
       return merged;
     }
     long digest = merged.expiryHybridTime();
     for (DataType type : DataType.values()) {
       digest = SplitMix.mix(digest) + digestOf(type, merged.elementsOf(type));
     }
-    return merged.with(merged.clock().asVariant(digest));
+    return merged.with(merged.version().asVariant(digest));
   }
 
   /** Dots identify values. A tree has the digest in its root. */

@@ -1,6 +1,6 @@
 package dev.rondo.storage.entry;
 
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.EnumMap;
 import java.util.Map;
 
@@ -82,7 +82,7 @@ public final class ConflictingElements implements Elements {
   }
 
   @Override
-  public ConflictingElements merge(VectorClock clock, Elements other, VectorClock otherClock) {
+  public ConflictingElements merge(RowVersion version, Elements other, RowVersion otherVersion) {
     ConflictingElements theirs = (ConflictingElements) other;
     Map<DataType, Elements> merged = new EnumMap<>(DataType.class);
     for (DataType type : DataType.values()) {
@@ -90,8 +90,8 @@ public final class ConflictingElements implements Elements {
       Elements right = theirs.of(type);
       Elements both =
           left.isEmpty()
-              ? right.merge(otherClock, left, clock)
-              : left.merge(clock, right, otherClock);
+              ? right.merge(otherVersion, left, version)
+              : left.merge(version, right, otherVersion);
       if (!both.isEmpty()) {
         merged.put(type, both);
       }

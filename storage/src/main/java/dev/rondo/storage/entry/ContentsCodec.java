@@ -20,12 +20,14 @@ final class ContentsCodec {
       long size = 1;
       for (DataType type : DataType.values()) {
         if (!several.of(type).isEmpty()) {
-          size += 1 + ElementsCodec.sizeOf(several.of(type), entry.clock(), latest);
+          size += 1 + ElementsCodec.sizeOf(several.of(type), entry.version().counters(), latest);
         }
       }
       return size;
     }
-    return entry.isTombstone() ? 0 : ElementsCodec.sizeOf(entry.elements(), entry.clock(), latest);
+    return entry.isTombstone()
+        ? 0
+        : ElementsCodec.sizeOf(entry.elements(), entry.version().counters(), latest);
   }
 
   static void encode(Entry entry, long latest, ByteCursor into) {
@@ -34,11 +36,11 @@ final class ContentsCodec {
       for (DataType type : DataType.values()) {
         if (!several.of(type).isEmpty()) {
           into.put((byte) type.code());
-          ElementsCodec.encode(several.of(type), entry.clock(), latest, into);
+          ElementsCodec.encode(several.of(type), entry.version().counters(), latest, into);
         }
       }
     } else if (!entry.isTombstone()) {
-      ElementsCodec.encode(entry.elements(), entry.clock(), latest, into);
+      ElementsCodec.encode(entry.elements(), entry.version().counters(), latest, into);
     }
   }
 

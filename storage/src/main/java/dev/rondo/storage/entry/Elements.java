@@ -1,6 +1,6 @@
 package dev.rondo.storage.entry;
 
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 
 /**
  * The contents of an entry, as a map from element keys to dotted values. Every type is such a map,
@@ -32,9 +32,9 @@ public sealed interface Elements
    * the side without it has not seen its dot. So elements that one side removed stay removed, and
    * elements that it has never seen are added.
    *
-   * @param clock the writes that this side has seen
+   * @param version the writes that this side has seen
    * @param other the other side's elements: of the same kind, or {@link #NONE}
-   * @param otherClock the writes that the other side has seen
+   * @param otherVersion the writes that the other side has seen
    */
-  Elements merge(VectorClock clock, Elements other, VectorClock otherClock);
+  Elements merge(RowVersion version, Elements other, RowVersion otherVersion);
 }

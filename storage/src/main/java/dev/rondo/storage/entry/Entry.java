@@ -1,10 +1,8 @@
 package dev.rondo.storage.entry;
 
-import dev.rondo.storage.version.GenerationNotes;
 import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.HybridInstant;
 import dev.rondo.storage.version.RowVersion;
-import dev.rondo.storage.version.VectorClock;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param type the type of the elements, or the visible one of several; always STRING for a
  *     tombstone
- * @param clock the writes that this version has seen
+ * @param version the writes that this version has seen
  * @param expireAtMillis the last millisecond since 1970 at which the entry exists, or {@link
  *     #NO_EXPIRY}; fields of a hash may expire earlier, see {@link #endMillis}
  * @param expiryHybridTime when the expiry was last set or removed, in hybrid time; 0 for never
@@ -36,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Entry(
     DataType type,
-    VectorClock clock,
+    RowVersion version,
     long expireAtMillis,
     long expiryHybridTime,
     long createdMillis,
@@ -46,20 +44,20 @@ public record Entry(
     if (elements.isEmpty()) {
       elements = Elements.NONE;
       type = DataType.STRING;
-      createdMillis = clock.isRegional() ? createdMillis : 0;
+      createdMillis = version.isRegional() ? createdMillis : 0;
     }
   }
 
   /** An entry with an unknown time of creation: the time of its last change is used. */
   public Entry(
       DataType type,
-      VectorClock clock,
+      RowVersion version,
       long expireAtMillis,
       long expiryHybridTime,
       Elements elements) {
     this(
         type,
-        clock,
+        version,
         expireAtMillis,
         expiryHybridTime,
         elements.isEmpty()
@@ -72,19 +70,9 @@ public record Entry(
   /** The value of {@code expireAtMillis} without an expiry. */
   public static final long NO_EXPIRY = Long.MAX_VALUE;
 
-  /** The writes that a stored entry has seen; none if there is no entry. */
-  public static VectorClock clockOf(@Nullable Entry stored) {
-    return stored == null ? VectorClock.EMPTY : stored.clock();
-  }
-
   /** The version of a stored entry; that of a key that was never written if there is no entry. */
   public static RowVersion versionOf(@Nullable Entry stored) {
-    return clockOf(stored).version();
-  }
-
-  /** The ballot, last change and write intent. */
-  public RowVersion version() {
-    return clock.version();
+    return stored == null ? RowVersion.EMPTY : stored.version;
   }
 
   /** Whether the entry has an expiry. */
@@ -151,22 +139,17 @@ public record Entry(
 
   /**
    * Whether this is the tombstone of an expired or evicted key. Only {@linkplain
-   * VectorClock#isRegional regional} rows show that.
+   * RowVersion#isRegional regional} rows show that.
    */
   public boolean hasLapsed() {
     return isTombstone() && createdMillis != 0;
-  }
-
-  /** How the earlier generations of the key have ended. */
-  public GenerationNotes generations() {
-    return new GenerationNotes(clock);
   }
 
   /**
    * Whether this stands for a row that cannot be read. It counts as older than any other version.
    */
   public boolean isUnreadable() {
-    return clock.size() == 0 && !isTombstone();
+    return version.isEmpty() && !isTombstone();
   }
 
   /** Whether clients see the key. */
@@ -185,15 +168,15 @@ public record Entry(
   }
 
   /** The same contents and expiry as another version. */
-  public Entry with(VectorClock version) {
-    return new Entry(type, version, expireAtMillis, expiryHybridTime, createdMillis, elements);
+  public Entry with(RowVersion other) {
+    return new Entry(type, other, expireAtMillis, expiryHybridTime, createdMillis, elements);
   }
 
   /** Whether this is another entry, unchanged, under a higher ballot. */
   public boolean isWriteBackOf(Entry other) {
-    return clock.size() > 1
-        && clock.changes().equals(other.clock.changes())
-        && !clock.equals(other.clock);
+    return version.counters().size() > 1
+        && version.changes().equals(other.version.changes())
+        && !version.equals(other.version);
   }
 
   /** Whether the contents are in memory, not only the version. */
@@ -275,7 +258,7 @@ public record Entry(
         ? this
         : new Entry(
             type,
-            clock,
+            version,
             expireAtMillis,
             expiryHybridTime,
             createdMillis,
@@ -289,13 +272,13 @@ public record Entry(
   /**
    * Merges two versions of one key. The result has seen everything that either has seen.
    * Commutative and idempotent; associative unless weak writes are merged with different ballots,
-   * see {@link VectorClock#merge}. If the types differ, all are kept until the next write, and the
+   * see {@link RowVersion#merge}. If the types differ, all are kept until the next write, and the
    * one with the latest write is visible.
    *
    * @throws IllegalStateException when the clocks are concurrent and either side is not loaded
    */
   public Entry merge(Entry other) {
-    return switch (clock.compare(other.clock)) {
+    return switch (version.compare(other.version)) {
       case EQUAL -> isLoaded() ? this : other;
       case AFTER -> this;
       case BEFORE -> other;
@@ -358,7 +341,7 @@ public record Entry(
 
   /** The same version with its elements stored in another form. */
   public Entry with(Elements same) {
-    return new Entry(type, clock, expireAtMillis, expiryHybridTime, createdMillis, same);
+    return new Entry(type, version, expireAtMillis, expiryHybridTime, createdMillis, same);
   }
 
   private boolean hasOneType() {
@@ -373,7 +356,7 @@ public record Entry(
 
   /** The approximate memory in bytes, without the key. */
   public long weightBytes() {
-    return 64L + 16L * clock.size() + elements.memoryBytes();
+    return 64L + 16L * version.counters().size() + elements.memoryBytes();
   }
 
   /** Whether the size of the contents is known. A version from another node may lack it. */

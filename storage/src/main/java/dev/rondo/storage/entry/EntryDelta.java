@@ -1,7 +1,6 @@
 package dev.rondo.storage.entry;
 
-import dev.rondo.storage.version.GenerationNotes;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param type of the contents
  * @param seen what the writer had seen before; a copy that has seen less needs the entry
- * @param clock what the entry after the write has seen
+ * @param version what the entry after the write has seen
  * @param expireAtMillis see {@link Entry}
  * @param expiryHybridTime see {@link Entry}
  * @param changed the elements of a collection that were put, or, without values, removed; not to be
@@ -26,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record EntryDelta(
     DataType type,
-    VectorClock seen,
-    VectorClock clock,
+    RowVersion seen,
+    RowVersion version,
     long expireAtMillis,
     long expiryHybridTime,
     SortedMap<byte[], SingleElement> changed) {
@@ -41,7 +40,7 @@ public record EntryDelta(
     if (before.type() != after.type()
         || before.isTombstone()
         || after.isTombstone()
-        || (before.createdMillis() < after.createdMillis() && after.clock().isRegional())) {
+        || (before.createdMillis() < after.createdMillis() && after.version().isRegional())) {
       return null;
     }
     SortedMap<byte[], SingleElement> changed = changed(before.elements(), after.elements());
@@ -49,8 +48,8 @@ public record EntryDelta(
         ? null
         : new EntryDelta(
             after.type(),
-            before.clock(),
-            after.clock(),
+            before.version(),
+            after.version(),
             after.expireAtMillis(),
             after.expiryHybridTime(),
             changed);
@@ -102,13 +101,13 @@ public record EntryDelta(
    * needs whole entries.
    */
   private boolean fitsVersion(Entry stored) {
-    VectorClock version = stored.clock();
-    if (version.equals(seen) || !(version.isRegional() || clock.isRegional())) {
-      return version.continues(seen);
+    RowVersion present = stored.version();
+    if (present.equals(seen) || !(present.isRegional() || version.isRegional())) {
+      return present.continues(seen);
     }
     return stored.isLoaded()
-        && version.branchesFrom(seen, clock)
-        && stored.generations().agreeWith(new GenerationNotes(clock));
+        && present.branchesFrom(seen, version)
+        && stored.version().generations().agreeWith(version.generations());
   }
 
   /**
@@ -117,7 +116,7 @@ public record EntryDelta(
    * @param stored an entry that this {@link #fits}, with its contents if elements change
    */
   public Entry mergeInto(Entry stored) {
-    if (stored.clock().equals(seen)) {
+    if (stored.version().equals(seen)) {
       return applyTo(
           stored,
           changed.isEmpty() ? stored.elements() : ((MapElements) stored.elements()).with(changed));
@@ -131,7 +130,7 @@ public record EntryDelta(
     return Conflict.named(
         new Entry(
             type,
-            stored.clock().merge(clock),
+            stored.version().merge(version),
             laterExpiry ? expireAtMillis : stored.expireAtMillis(),
             laterExpiry ? expiryHybridTime : stored.expiryHybridTime(),
             contents.isEmpty() ? 0 : stored.createdMillis(),
@@ -140,7 +139,7 @@ public record EntryDelta(
 
   /** It may carry the expiry of another region's failed write. */
   private boolean isRegionalWriteBack() {
-    return clock.isRegional() && clock.changes().equals(seen.changes());
+    return version.isRegional() && version.changes().equals(seen.changes());
   }
 
   /** Whether this changes fields of a hash, which may be {@link HeadFields}. */
@@ -155,7 +154,7 @@ public record EntryDelta(
    */
   public Entry applyTo(Entry before, Elements contents) {
     return new Entry(
-        type, clock, expireAtMillis, expiryHybridTime, before.createdMillis(), contents);
+        type, version, expireAtMillis, expiryHybridTime, before.createdMillis(), contents);
   }
 
   private Elements merged(Entry stored) {
@@ -163,7 +162,7 @@ public record EntryDelta(
     SortedMap<byte[], SingleElement> merged = new TreeMap<>(Arrays::compareUnsigned);
     changed.forEach(
         (key, theirs) ->
-            merged.put(key, elements.elementOf(key).mergeOne(stored.clock(), theirs, clock)));
+            merged.put(key, elements.elementOf(key).mergeOne(stored.version(), theirs, version)));
     return elements.with(merged);
   }
 
@@ -180,7 +179,7 @@ public record EntryDelta(
     return new EntryDelta(
         last.type,
         first.seen,
-        last.clock,
+        last.version,
         last.expireAtMillis,
         last.expiryHybridTime,
         Collections.unmodifiableSortedMap(all));

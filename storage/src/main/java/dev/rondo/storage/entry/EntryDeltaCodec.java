@@ -3,7 +3,8 @@ package dev.rondo.storage.entry;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
+import dev.rondo.storage.version.VersionCodec;
 import java.nio.BufferUnderflowException;
 import java.util.Arrays;
 import java.util.Collection;
@@ -38,7 +39,10 @@ public final class EntryDeltaCodec {
   /** How many bytes {@link #encode} writes. */
   public static int sizeOf(EntryDelta delta) {
     int size =
-        2 + ClockCodec.sizeOf(delta.seen()) + ClockCodec.sizeOf(delta.clock()) + 2 * Long.BYTES;
+        2
+            + VersionCodec.sizeOf(delta.seen())
+            + VersionCodec.sizeOf(delta.version())
+            + 2 * Long.BYTES;
     return size
         + Varint.sizeOf(delta.changed().size())
         + sizeOfElements(delta.changed().entrySet());
@@ -64,8 +68,8 @@ public final class EntryDeltaCodec {
   /** Writes a delta; the buffer must have {@link #sizeOf} bytes left. */
   public static void encode(EntryDelta delta, ByteCursor into) {
     into.put(VERSION).put((byte) delta.type().code());
-    ClockCodec.encode(delta.seen(), into);
-    ClockCodec.encode(delta.clock(), into);
+    VersionCodec.encode(delta.seen(), into);
+    VersionCodec.encode(delta.version(), into);
     into.putLong(delta.expireAtMillis()).putLong(delta.expiryHybridTime());
     Varint.write(delta.changed().size(), into);
     if (!delta.changed().isEmpty()) {
@@ -94,8 +98,8 @@ public final class EntryDeltaCodec {
         throw StoreException.corrupt("delta of unknown version " + bytes[0]);
       }
       DataType type = DataType.ofCode(from.get());
-      VectorClock seen = ClockCodec.decode(from);
-      VectorClock clock = ClockCodec.decode(from);
+      RowVersion seen = VersionCodec.decode(from);
+      RowVersion version = VersionCodec.decode(from);
       long expireAtMillis = from.getLong();
       long expiryHybridTime = from.getLong();
       int count = Varint.readCount(from, MIN_ELEMENT_BYTES);
@@ -107,7 +111,7 @@ public final class EntryDeltaCodec {
       if (from.hasRemaining()) {
         throw StoreException.corrupt("delta does not end where it should");
       }
-      return new EntryDelta(type, seen, clock, expireAtMillis, expiryHybridTime, changed);
+      return new EntryDelta(type, seen, version, expireAtMillis, expiryHybridTime, changed);
     } catch (BufferUnderflowException tooShort) {
       throw StoreException.corrupt("delta ends early");
     }

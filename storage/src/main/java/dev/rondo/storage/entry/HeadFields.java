@@ -42,7 +42,8 @@ public final class HeadFields {
   /** As {@link EntryDelta#mergeInto}, for an unloaded hash; null if that needs the body. */
   public static @Nullable Entry afterMerge(Entry version, EntryDelta delta) {
     UnloadedElements after =
-        version.elements() instanceof UnloadedElements head && version.clock().equals(delta.seen())
+        version.elements() instanceof UnloadedElements head
+                && version.version().equals(delta.seen())
             ? with(
                 head,
                 Patch.select(head.patch(), delta.changed().keySet()),

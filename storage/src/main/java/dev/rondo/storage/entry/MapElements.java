@@ -3,7 +3,7 @@ package dev.rondo.storage.entry;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.Murmur3;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -265,8 +265,8 @@ public abstract sealed class MapElements implements Elements
   }
 
   @Override
-  public Elements merge(VectorClock clock, Elements other, VectorClock otherClock) {
+  public Elements merge(RowVersion version, Elements other, RowVersion otherVersion) {
     return inMemory()
-        .merge(clock, other instanceof MapElements map ? map.inMemory() : other, otherClock);
+        .merge(version, other instanceof MapElements map ? map.inMemory() : other, otherVersion);
   }
 }

@@ -67,7 +67,7 @@ public final class RangeDifference {
     this.limits = limits;
     this.conflict = new Conflict(mine, theirs);
     this.ranks = new PendingRanks(limits.memoryBytes());
-    this.replaces = theirs.clock().covers(mine.clock());
+    this.replaces = theirs.version().covers(mine.version());
     this.type = theirs.mayBeTree() ? theirs.type() : mine.type();
     this.tree = TreeElements.asTree(type, mine.elementsOf(type));
     this.local =
@@ -85,7 +85,7 @@ public final class RangeDifference {
 
   /** Whether merging two copies needs the elements of a tree; if not, use {@link Entry#merge}. */
   public static boolean isNeeded(Entry mine, Entry theirs) {
-    return theirs.mayBeTree() || (mine.mayBeTree() && !theirs.clock().covers(mine.clock()));
+    return theirs.mayBeTree() || (mine.mayBeTree() && !theirs.version().covers(mine.version()));
   }
 
   private Elements mergeInMemory(DataType other) {
@@ -283,22 +283,24 @@ public final class RangeDifference {
     if (present.type() != type || !(present.elements() instanceof MapElements elements)) {
       return null;
     }
-    if (present.clock().equals(mine.clock())) {
+    if (present.version().equals(mine.version())) {
       return result.with(elements.with(changes()));
     }
     // An element that arrived meanwhile, and that the other copy has removed, is not in the
     // changes.
-    if (!present.clock().covers(mine.clock())
-        || !present.generations().agreeWith(theirs.generations())
+    if (!present.version().covers(mine.version())
+        || !present.version().generations().agreeWith(theirs.version().generations())
         || theirs.hasLapsed()
-        || present.clock().compare(result.clock()) != VectorClock.Order.CONCURRENT
-        || !mine.clock().coversCommon(present.clock(), theirs.clock())) {
+        || present.version().compare(result.version()) != VectorClock.Order.CONCURRENT
+        || !mine.version()
+            .clock()
+            .coversCommon(present.version().clock(), theirs.version().clock())) {
       return null;
     }
     return new EntryDelta(
             type,
-            mine.clock(),
-            result.clock(),
+            mine.version(),
+            result.version(),
             result.expireAtMillis(),
             result.expiryHybridTime(),
             changes())

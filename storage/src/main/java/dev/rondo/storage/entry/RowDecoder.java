@@ -21,11 +21,12 @@ import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.tree.PageSource;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
+import dev.rondo.storage.version.VersionCodec;
 import java.nio.BufferUnderflowException;
 import java.util.function.LongFunction;
 
-/** Decodes rows of every row version; see {@link RowHeader}. */
+/** Decodes rows of every row rowVersion; see {@link RowHeader}. */
 final class RowDecoder {
   private enum Mode {
     VERSION_ONLY,
@@ -77,24 +78,24 @@ final class RowDecoder {
       LongFunction<PageSource> pages,
       ByteCursor bodyBytes,
       boolean borrows) {
-    int version = from.get();
-    if (version < SENT || version > HEAD_OF_COMPRESSED) {
-      throw StoreException.corrupt("row of unknown version " + version);
+    int rowVersion = from.get();
+    if (rowVersion < SENT || rowVersion > HEAD_OF_COMPRESSED) {
+      throw StoreException.corrupt("row of unknown version " + rowVersion);
     }
-    boolean isStored = version >= STORED;
-    boolean isHead = version >= HEAD;
+    boolean isStored = rowVersion >= STORED;
+    boolean isHead = rowVersion >= HEAD;
     DataType type = DataType.ofCode(from.get());
     int flags = from.get() & 0xFF;
-    long collection = version == OLD_TREE || version == STORED_TREE ? from.getLong() : 0;
+    long collection = rowVersion == OLD_TREE || rowVersion == STORED_TREE ? from.getLong() : 0;
     long bodyId = isHead ? Varint.read(from) : Body.NO_ID;
-    int recordBytes = version >= HEAD_OF_LOGGED ? Varint.readPositive(from, Body.PART_BYTES) : 0;
-    boolean isCompressed = version == HEAD_OF_COMPRESSED;
+    int recordBytes = rowVersion >= HEAD_OF_LOGGED ? Varint.readPositive(from, Body.PART_BYTES) : 0;
+    boolean isCompressed = rowVersion == HEAD_OF_COMPRESSED;
     int dictionary =
         isCompressed ? Varint.readPositive(from, Integer.MAX_VALUE) : Body.NO_DICTIONARY;
     int savedBytes = isCompressed ? Varint.readPositive(from, Body.PART_BYTES) : 0;
     long created = isStored ? Varint.read(from) : UNKNOWN;
     long weight = isStored ? Varint.read(from) : UNKNOWN;
-    VectorClock clock = ClockCodec.decode(from);
+    RowVersion version = VersionCodec.decode(from);
     long latest = has(flags, EMPTY) ? 0 : from.getLong();
     long expireAt = has(flags, EXPIRES) ? from.getLong() : Entry.NO_EXPIRY;
     long expirySet =
@@ -108,22 +109,23 @@ final class RowDecoder {
     if (has(flags, EMPTY)) {
       elements = Elements.NONE;
     } else if (mode == Mode.WITH_BODY) {
-      elements = BodyCodec.contents(bodyBytes, clock, latest, patch, borrows);
+      elements = BodyCodec.contents(bodyBytes, version.counters(), latest, patch, borrows);
     } else if (mode == Mode.VERSION_ONLY || isHead) {
       long weightBytes = weight == UNKNOWN ? from.remaining() : weight;
       elements = new UnloadedElements(latest, fieldsEnd, collection, weightBytes, patch);
     } else if (collection != 0) {
       elements = TreeElements.decodeRoots(type, collection, from, pages.apply(collection));
     } else {
-      elements = ContentsCodec.decode(type, flags, clock, latest, from, false);
+      elements = ContentsCodec.decode(type, flags, version.counters(), latest, from, false);
     }
     Entry entry =
         created == UNKNOWN
-            ? new Entry(type, clock, expireAt, expirySet, elements)
-            : new Entry(type, clock, expireAt, expirySet, created, elements);
+            ? new Entry(type, version, expireAt, expirySet, elements)
+            : new Entry(type, version, expireAt, expirySet, created, elements);
     Body body =
         isHead
-            ? new Body(bodyId, recordBytes, dictionary, savedBytes, version == HEAD_OF_LARGE, patch)
+            ? new Body(
+                bodyId, recordBytes, dictionary, savedBytes, rowVersion == HEAD_OF_LARGE, patch)
             : null;
     if (mode == Mode.WHOLE
         && (from.hasRemaining()

@@ -9,6 +9,7 @@ import static dev.rondo.storage.entry.RowFlags.has;
 
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
+import dev.rondo.storage.version.VersionCodec;
 import java.util.Objects;
 
 /**
@@ -52,7 +53,7 @@ final class RowHeader {
   static int sizeOf(StoredRow row) {
     Entry entry = row.entry();
     int flags = RowFlags.of(row);
-    int size = 3 + ClockCodec.sizeOf(entry.clock());
+    int size = 3 + VersionCodec.sizeOf(entry.version());
     size += has(flags, EMPTY) ? 0 : 8;
     size += has(flags, EXPIRES) ? 8 : 0;
     size += has(flags, EXPIRY_SET_EARLIER) ? 8 : 0;
@@ -86,7 +87,7 @@ final class RowHeader {
       Varint.write(entry.createdMillis(), into);
       Varint.write(entry.elements().weightBytes(), into);
     }
-    ClockCodec.encode(entry.clock(), into);
+    VersionCodec.encode(entry.version(), into);
     long latest = entry.elements().latestHybridTime();
     if (!has(flags, EMPTY)) {
       into.putLong(latest);

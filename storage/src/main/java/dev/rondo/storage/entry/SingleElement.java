@@ -1,8 +1,8 @@
 package dev.rondo.storage.entry;
 
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.ReservedActors;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.LeaseActors;
+import dev.rondo.storage.version.RowVersion;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -193,27 +193,27 @@ public final class SingleElement implements Elements {
   }
 
   @Override
-  public Elements merge(VectorClock clock, Elements other, VectorClock otherClock) {
+  public Elements merge(RowVersion version, Elements other, RowVersion otherVersion) {
     if (other instanceof MapElements parts) {
       return isEmpty()
-          ? parts.merge(otherClock, this, clock)
-          : StringParts.divided(this).merge(clock, parts, otherClock);
+          ? parts.merge(otherVersion, this, version)
+          : StringParts.divided(this).merge(version, parts, otherVersion);
     }
-    return mergeOne(clock, (SingleElement) other, otherClock);
+    return mergeOne(version, (SingleElement) other, otherVersion);
   }
 
   /** As {@link #merge}, of one element of a collection. */
-  SingleElement mergeOne(VectorClock clock, SingleElement theirs, VectorClock otherClock) {
+  SingleElement mergeOne(RowVersion version, SingleElement theirs, RowVersion otherVersion) {
     List<Dot> keptDots = new ArrayList<>(siblings + theirs.siblings);
     List<byte[]> keptValues = new ArrayList<>(siblings + theirs.siblings);
     for (int i = 0; i < siblings; i++) {
-      if (theirs.has(dot(i)) || !otherClock.includes(dot(i), clock)) {
+      if (theirs.has(dot(i)) || !otherVersion.includes(dot(i), version)) {
         keptDots.add(dot(i));
         keptValues.add(value(i));
       }
     }
     for (int i = 0; i < theirs.siblings; i++) {
-      if (!has(theirs.dot(i)) && !clock.includes(theirs.dot(i), otherClock)) {
+      if (!has(theirs.dot(i)) && !version.includes(theirs.dot(i), otherVersion)) {
         keptDots.add(theirs.dot(i));
         keptValues.add(theirs.value(i));
       }
@@ -225,21 +225,23 @@ public final class SingleElement implements Elements {
     }
     // Each clock covers the other's value. A ballot also covers failed writes that it has not seen,
     // so that does not show a deletion, and the value of the higher ballot stays.
-    if (clock.isRegional() || otherClock.isRegional()) {
+    if (version.isRegional() || otherVersion.isRegional()) {
       boolean isLater =
           latestHybridTime() == theirs.latestHybridTime()
               ? actor > theirs.actor
               : latestHybridTime() > theirs.latestHybridTime();
       SingleElement later = isLater ? this : theirs;
-      int order = Long.compare(clock.counterOf(later.actor), otherClock.counterOf(later.actor));
+      int order =
+          Long.compare(
+              version.clock().counterOf(later.actor), otherVersion.clock().counterOf(later.actor));
       return order == 0 ? later : order > 0 ? this : theirs;
     }
-    boolean isBehind = clock.isBehind(otherClock);
-    return isBehind == otherClock.isBehind(clock) ? NOTHING : isBehind ? theirs : this;
+    boolean isBehind = version.isBehind(otherVersion);
+    return isBehind == otherVersion.isBehind(version) ? NOTHING : isBehind ? theirs : this;
   }
 
   private boolean isLeased() {
-    return ReservedActors.isLease(actor);
+    return LeaseActors.isLease(actor);
   }
 
   /** Whether both have the values of the same writes. */

@@ -1,6 +1,6 @@
 package dev.rondo.storage.entry;
 
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,14 +22,14 @@ public record StoredRow(Entry entry, long indexedExpiryMillis, @Nullable Body bo
 
   /** Stands for a missing row. */
   public static final StoredRow ABSENT =
-      of(new Entry(DataType.STRING, VectorClock.EMPTY, Entry.NO_EXPIRY, 0, Elements.NONE));
+      of(new Entry(DataType.STRING, RowVersion.EMPTY, Entry.NO_EXPIRY, 0, Elements.NONE));
 
   /** Stands for an unreadable row. */
   public static final StoredRow UNREADABLE =
       of(
           new Entry(
               DataType.STRING,
-              VectorClock.EMPTY,
+              RowVersion.EMPTY,
               Entry.NO_EXPIRY,
               0,
               new UnloadedElements(0, Entry.NO_EXPIRY, 0, 0)));
@@ -41,7 +41,7 @@ public record StoredRow(Entry entry, long indexedExpiryMillis, @Nullable Body bo
 
   /** Whether there is no row. */
   public boolean isAbsent() {
-    return entry.isTombstone() && entry.clock().size() == 0;
+    return entry.isTombstone() && entry.version().isEmpty();
   }
 
   /** Whether the row is unreadable; see {@link Entry#isUnreadable}. */

@@ -59,7 +59,7 @@ public record StringSplice(Entry base, int keptFirst, int keptLast, Entry middle
 
   /** Whether an entry, loaded or not, is the version that was changed. */
   public boolean isBasedOn(Entry version) {
-    return version.clock().equals(base.clock())
+    return version.version().equals(base.version())
         && version.latestHybridTime() == base.latestHybridTime();
   }
 

@@ -1,6 +1,6 @@
 package dev.rondo.storage.entry;
 
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 
 /**
  * The contents of an entry that were not read from the disk. The {@link Entry} around them has the
@@ -59,7 +59,7 @@ public record UnloadedElements(
   }
 
   @Override
-  public Elements merge(VectorClock clock, Elements other, VectorClock otherClock) {
+  public Elements merge(RowVersion version, Elements other, RowVersion otherVersion) {
     throw new IllegalStateException("elements are not loaded");
   }
 }

@@ -24,7 +24,7 @@ public final class VersionHash {
    */
   public static long of(Key key, Entry entry) {
     long hash = mix((long) key.bytes().length << 32 | (key.hash() & 0xFFFF_FFFFL));
-    VectorClock clock = entry.clock();
+    VectorClock clock = entry.version().counters();
     for (int i = 0; i < clock.size(); i++) {
       hash = mix(hash ^ clock.actor(i));
       hash = mix(hash ^ clock.counter(i));

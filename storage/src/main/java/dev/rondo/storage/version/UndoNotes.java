@@ -1,74 +1,70 @@
 package dev.rondo.storage.version;
 
 import dev.rondo.storage.bytes.Murmur3;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What clients have removed from a key since its database was flushed, so that an undo does not
- * restore it: {@code cluster/UNDO.md}. The notes are in the row's vector clock, so they are
- * replicated with the write that makes them. They only accumulate, and a merge keeps those of both
- * sides.
+ * restore it: {@code cluster/UNDO.md}. The notes only accumulate.
+ *
+ * @param isReplaced whether the key was deleted or replaced as a whole
+ * @param isOverflown whether more elements were removed than are listed
+ * @param elements the hashes of the removed elements, of 31 bits each, ascending
  */
-public record UndoNotes(VectorClock clock) {
-  /** How many removed elements a row lists. */
+public record UndoNotes(boolean isReplaced, boolean isOverflown, List<Integer> elements) {
+  /** The notes of a key from which nothing was removed. */
+  public static final UndoNotes NONE = new UndoNotes(false, false, List.of());
+
+  /** How many removed elements a write lists. A merge keeps those of both sides. */
   public static final int MAX_ELEMENTS = 16;
 
-  private static final long REPLACED = ReservedActors.lasting(1);
-  private static final long OVERFLOWN = ReservedActors.lasting(2);
-  private static final int FIRST_ELEMENT = 3;
+  /** How many different hashes there are; fixed by the on-disk format. */
+  private static final int HASHES = Integer.MAX_VALUE - 3;
 
-  /** Whether the key was deleted or replaced as a whole. */
-  public boolean isReplaced() {
-    return has(REPLACED);
+  static UndoNotes of(boolean isReplaced, boolean isOverflown, List<Integer> elements) {
+    return isReplaced || isOverflown || !elements.isEmpty()
+        ? new UndoNotes(isReplaced, isOverflown, List.copyOf(elements))
+        : NONE;
   }
 
-  /** Whether more elements were removed than are listed. */
-  public boolean isOverflown() {
-    return has(OVERFLOWN);
+  boolean isEmpty() {
+    return !isFull() && elements.isEmpty();
   }
 
-  /** Whether an element is listed as removed. Elements are compared by a hash of 31 bits. */
+  /** Whether an element is listed as removed. */
   public boolean isRemoved(byte[] element) {
-    return clock.size() > 1 && has(noteOf(element));
+    return !elements.isEmpty() && elements.contains(hashOf(element));
   }
 
   /** Whether the removal of further elements changes nothing. */
   public boolean isFull() {
-    return isReplaced() || isOverflown();
+    return isReplaced || isOverflown;
   }
 
   public UndoNotes replaced() {
-    return with(REPLACED);
+    return of(true, isOverflown, elements);
   }
 
   public UndoNotes removed(byte[] element) {
-    long note = noteOf(element);
-    return isFull() || has(note) ? this : with(count() < MAX_ELEMENTS ? note : OVERFLOWN);
-  }
-
-  private static long noteOf(byte[] element) {
-    int names = Integer.MAX_VALUE - FIRST_ELEMENT;
-    return ReservedActors.lasting(FIRST_ELEMENT + Math.floorMod(Murmur3.hash32(element), names));
-  }
-
-  private int count() {
-    int count = 0;
-    for (int i = 0; i < clock.size(); i++) {
-      long actor = clock.actor(i);
-      count +=
-          ReservedActors.isLasting(actor)
-                  && !ReservedActors.isRegional(actor)
-                  && actor != ReservedActors.DELETION
-              ? 1
-              : 0;
+    if (isFull() || isRemoved(element)) {
+      return this;
     }
-    return count;
+    return elements.size() < MAX_ELEMENTS
+        ? merge(of(false, false, List.of(hashOf(element))))
+        : of(false, true, elements);
   }
 
-  private boolean has(long note) {
-    return clock.indexOf(note) >= 0;
+  UndoNotes merge(UndoNotes other) {
+    return equals(other)
+        ? this
+        : of(
+            isReplaced || other.isReplaced,
+            isOverflown || other.isOverflown,
+            Stream.concat(elements.stream(), other.elements.stream()).distinct().sorted().toList());
   }
 
-  private UndoNotes with(long note) {
-    return has(note) ? this : new UndoNotes(clock.with(note, 1));
+  private static int hashOf(byte[] element) {
+    return Math.floorMod(Murmur3.hash32(element), HASHES);
   }
 }

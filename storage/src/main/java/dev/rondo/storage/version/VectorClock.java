@@ -16,8 +16,8 @@ import java.util.stream.LongStream;
  * node made it, and only higher counters are kept. So a shortened clock still covers everything
  * that it had seen. The floor is stored as the counter of actor 0, which is no node.
  *
- * <p>The writes under leases share one actor, so a later one replaces an earlier one that it has
- * not seen. {@link RowVersion} reads and writes what the write protocol keeps in a clock.
+ * <p>The writes under leases share {@linkplain LeaseActors one actor}, so a later one replaces an
+ * earlier one that it has not seen. The floor does not stand for that actor.
  *
  * <p>Immutable. Actors are in ascending order.
  */
@@ -30,7 +30,14 @@ public final class VectorClock {
     EQUAL,
     BEFORE,
     AFTER,
-    CONCURRENT
+    CONCURRENT;
+
+    static Order of(boolean covers, boolean isCovered) {
+      if (covers) {
+        return isCovered ? EQUAL : AFTER;
+      }
+      return isCovered ? BEFORE : CONCURRENT;
+    }
   }
 
   /** The actor of the floor. */
@@ -87,8 +94,7 @@ public final class VectorClock {
    * The number up to which all writes of all nodes count as seen; 0 unless the clock was shortened.
    */
   public long floor() {
-    int i = indexOf(FLOOR_ACTOR);
-    return i < 0 ? 0 : counter(i);
+    return get(FLOOR_ACTOR);
   }
 
   /**
@@ -97,54 +103,16 @@ public final class VectorClock {
    * @param number all existing writes up to it must have been seen, or be lost
    */
   public VectorClock withFloor(long number) {
-    return number <= floor() ? this : join(of(FLOOR_ACTOR, number));
+    return number <= floor() ? this : merge(of(FLOOR_ACTOR, number));
   }
 
   /** The highest number of any write that this clock has seen; 0 for none. */
   public long latest() {
     long latest = 0;
     for (int i = 0; i < size(); i++) {
-      latest = ReservedActors.countsWrites(actor(i)) ? Math.max(latest, counter(i)) : latest;
+      latest = Math.max(latest, counter(i));
     }
     return latest;
-  }
-
-  /**
-   * The number of the write that made this version, if an actor made it; 0 if another actor did, or
-   * if it is a merge with a write that the actor had not seen.
-   */
-  public long madeBy(long actor) {
-    int i = indexOf(actor);
-    return i >= 0 && (size() == 1 || (counter(i) == latest() && variant() == 0)) ? counter(i) : 0;
-  }
-
-  /**
-   * This clock as it was before any {@linkplain RowVersion#writtenBack write-backs} and write
-   * intents. It stays equal for as long as nothing changes that clients see.
-   */
-  public VectorClock changes() {
-    if (size() < 2) {
-      return this;
-    }
-    VectorClock changes = without(actor -> !ReservedActors.countsWrites(actor));
-    for (int i = 0; i + 1 < size(); i++) {
-      long lease = actor(i);
-      if (ReservedActors.isLease(lease) && actor(i + 1) == ReservedActors.lastChangeOf(lease)) {
-        long ballot = counter(i + 1) - 1;
-        changes =
-            ballot == 0 ? changes.without(actor -> actor == lease) : changes.with(lease, ballot);
-      }
-    }
-    return changes;
-  }
-
-  /** This clock in the terms of the write protocol. */
-  public RowVersion version() {
-    return new RowVersion(this);
-  }
-
-  long variant() {
-    return counterOf(ReservedActors.VARIANT);
   }
 
   /** How many counters are kept, the floor included. */
@@ -165,7 +133,13 @@ public final class VectorClock {
   /** The last write of an actor that was seen; 0 for none. */
   public long counterOf(long actor) {
     int i = indexOf(actor);
-    return i >= 0 ? counter(i) : ReservedActors.isOfNode(actor) ? floor() : 0;
+    return i >= 0 ? counter(i) : LeaseActors.isLease(actor) ? 0 : floor();
+  }
+
+  /** The counter that is kept for an actor, regardless of the floor; 0 for none. */
+  long get(long actor) {
+    int i = indexOf(actor);
+    return i < 0 ? 0 : counter(i);
   }
 
   /** The index of an actor, or a negative number. */
@@ -186,56 +160,45 @@ public final class VectorClock {
     return counterOf(dot.actor()) >= dot.counter();
   }
 
-  /**
-   * As {@link #includes}, in a merge with another version. Against a higher ballot, a write-back
-   * does not stand for the failed writes before it, because it may have failed itself.
-   */
-  public boolean includes(Dot dot, VectorClock other) {
-    long actor = dot.actor();
-    boolean isBehind = ReservedActors.isLease(actor) && counterOf(actor) < other.counterOf(actor);
-    long note = isBehind ? counterOf(ReservedActors.lastChangeOf(actor)) : 0;
-    return note == 0 ? includes(dot) : dot.counter() < note;
-  }
-
   /** This clock with the next write of an actor. */
   public VectorClock increment(long actor) {
     return advance(actor, counterOf(actor) + 1);
   }
 
   /**
-   * This clock with a later write of an actor. That of a lease's actor ends the notes of its scope.
+   * This clock with a later write of an actor.
    *
    * @param counter the write's number, higher than all earlier numbers of the actor for this key
    */
   public VectorClock advance(long actor, long counter) {
-    VectorClock next = withEvent(actor, counter);
-    return next.size() > 1 && ReservedActors.isLease(actor)
-        ? next.without(
-            note ->
-                ReservedActors.isNoteOf(actor, note)
-                    || (ReservedActors.isIntent(note)
-                        && ReservedActors.regionOf(note) == ReservedActors.regionOf(actor)))
-        : next;
-  }
-
-  VectorClock withEvent(long actor, long counter) {
     if (actor == FLOOR_ACTOR || counter <= counterOf(actor)) {
       throw new IllegalArgumentException("event " + counter + " is not after " + this);
     }
-    VectorClock next = with(actor, counter);
-    return next.size() == 1 ? next : next.without(other -> other == ReservedActors.VARIANT);
+    return with(actor, counter);
   }
 
+  /** This clock with any counter for an actor; 0 removes the actor. */
   VectorClock with(long actor, long counter) {
     int i = indexOf(actor);
-    if (i < 0) {
-      return join(of(actor, counter));
-    } else if (i == 0) {
+    if (counter == 0) {
+      return i < 0 ? this : without(other -> other == actor);
+    } else if (i == 0 || size() == 0) {
       return new VectorClock(actor, counter, others);
     }
-    long[] raised = Arrays.copyOf(others, others.length);
-    raised[2 * i - 1] = counter;
-    return new VectorClock(firstActor, firstCounter, raised);
+    int at = i < 0 ? -i - 1 : i;
+    long[] rest = Arrays.copyOf(others, others.length + (i < 0 ? 2 : 0));
+    if (i < 0) {
+      int from = Math.max(0, 2 * at - 2);
+      System.arraycopy(others, from, rest, from + 2, others.length - from);
+    }
+    if (at == 0) {
+      rest[0] = firstActor;
+      rest[1] = firstCounter;
+      return new VectorClock(actor, counter, rest);
+    }
+    rest[2 * at - 2] = actor;
+    rest[2 * at - 1] = counter;
+    return new VectorClock(firstActor, firstCounter, rest);
   }
 
   VectorClock without(LongPredicate isGone) {
@@ -256,121 +219,8 @@ public final class VectorClock {
         : new VectorClock(pairs[0], pairs[1], Arrays.copyOfRange(pairs, 2, length));
   }
 
-  /**
-   * The clock of the merge of two versions: the writes that either has seen.
-   *
-   * <p>A version with a lower ballot may contain a write that failed. Merged by dots, that write
-   * removes elements; replaced as a whole, it does not. So the contents depend on the order of the
-   * merges, and the result is flagged as a variant: equal clocks still mean equal contents.
-   */
-  public VectorClock merge(VectorClock other) {
-    if (mergesInAnyOrderWith(other)) {
-      return join(other);
-    }
-    if (covers(other) || other.covers(this)) {
-      return covers(other) ? this : other;
-    }
-    long variant =
-        isRegional() || other.isRegional()
-            ? 1 // see asVariant
-            : variantOf(fingerprint() + other.fingerprint());
-    return withoutNotesBehind(other)
-        .join(other.withoutNotesBehind(this))
-        .with(ReservedActors.VARIANT, variant);
-  }
-
-  /**
-   * This clock as the variant that has certain contents. Regions merge all the time and in any
-   * order, so their variants are named by the result: equal rows then have equal clocks.
-   */
-  public VectorClock asVariant(long digest) {
-    return with(ReservedActors.VARIANT, variantOf(digest));
-  }
-
-  private static long variantOf(long hash) {
-    return SplitMix.mix(hash) >>> 2 | 1;
-  }
-
-  /** Whether a cluster with several regions has written this version. */
-  public boolean isRegional() {
-    for (int i = 0; i < size(); i++) {
-      if (ReservedActors.isRegional(actor(i))) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /**
-   * Whether this version is concurrent with a write only because of other scopes or weak writes.
-   *
-   * @param seen the version from which the write was made
-   */
-  public boolean branchesFrom(VectorClock seen, VectorClock written) {
-    return coversWrites(seen)
-        && !written.coversWrites(this)
-        && IntStream.range(0, written.size())
-            .mapToLong(written::actor)
-            .filter(
-                actor ->
-                    ReservedActors.isLease(actor)
-                        && written.counterOf(actor) > seen.counterOf(actor))
-            .allMatch(lease -> counterOf(lease) == seen.counterOf(lease));
-  }
-
-  /** Whether this version lacks nothing of another except write-backs of the same changes. */
-  public boolean coversChanges(VectorClock other) {
-    VectorClock own = changes();
-    VectorClock theirs = other.changes();
-    return IntStream.range(0, other.size())
-        .mapToLong(other::actor)
-        .filter(ReservedActors::countsWrites)
-        .allMatch(
-            actor ->
-                counterOf(actor) >= other.counterOf(actor)
-                    || own.counterOf(actor) == theirs.counterOf(actor));
-  }
-
-  /**
-   * Whether this version was made from another by weak writes and merges alone. A higher ballot
-   * would not show that: it may have replaced the other version, or a failed write after it.
-   */
-  public boolean continues(VectorClock earlier) {
-    return equals(earlier)
-        || (covers(earlier) && earlier.variant() == 0 && !earlier.isBehind(this));
-  }
-
-  /** Whether both have the same ballots, and neither is a variant. */
-  private boolean mergesInAnyOrderWith(VectorClock other) {
-    return !version().isVariant()
-        && !other.version().isVariant()
-        && !isBehind(other)
-        && !other.isBehind(this);
-  }
-
-  /** Whether the other clock has a higher ballot under some lease name. */
-  public boolean isBehind(VectorClock other) {
-    for (int i = 0; i < other.size(); i++) {
-      if (ReservedActors.isLease(other.actor(i)) && counterOf(other.actor(i)) < other.counter(i)) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /** A note belongs to its ballot. */
-  private VectorClock withoutNotesBehind(VectorClock other) {
-    VectorClock rest = this;
-    for (int i = 0; i < size(); i++) {
-      if (ReservedActors.isLease(actor(i)) && counter(i) < other.counterOf(actor(i))) {
-        long lease = actor(i);
-        rest = rest.without(note -> ReservedActors.isNoteOf(lease, note));
-      }
-    }
-    return rest;
-  }
-
-  private long fingerprint() {
+  /** A hash of 64 bits. It is part of the variants that rows store, so it never changes. */
+  long fingerprint() {
     long hash = 0;
     for (int i = 0; i < size(); i++) {
       hash = SplitMix.mix(SplitMix.mix(hash ^ actor(i)) ^ counter(i));
@@ -378,8 +228,8 @@ public final class VectorClock {
     return hash;
   }
 
-  /** The higher counter of each actor. */
-  VectorClock join(VectorClock other) {
+  /** The writes that either clock has seen: the higher counter of each actor. */
+  public VectorClock merge(VectorClock other) {
     long mergedFloor = Math.max(floor(), other.floor());
     long[] merged = new long[2 * (size() + other.size())];
     int size = 0;
@@ -390,7 +240,7 @@ public final class VectorClock {
       boolean theirs = i == size() || (j < other.size() && other.actor(j) <= actor(i));
       long actor = mine ? actor(i) : other.actor(j);
       long counter = Math.max(mine ? counter(i) : 0, theirs ? other.counter(j) : 0);
-      if (counter > mergedFloor || actor == FLOOR_ACTOR || !ReservedActors.isOfNode(actor)) {
+      if (counter > mergedFloor || actor == FLOOR_ACTOR || LeaseActors.isLease(actor)) {
         merged[size++] = actor;
         merged[size++] = counter;
       }
@@ -402,28 +252,14 @@ public final class VectorClock {
 
   /** The relation of this clock to another one. */
   public Order compare(VectorClock other) {
-    boolean hasMore = !other.covers(this);
-    boolean missesSome = !covers(other);
-    if (hasMore) {
-      return missesSome ? Order.CONCURRENT : Order.AFTER;
-    }
-    return missesSome ? Order.BEFORE : Order.EQUAL;
+    return Order.of(covers(other), other.covers(this));
   }
 
-  /**
-   * Whether this version has seen or superseded every write that the other has. Of two variants
-   * with the same writes, the higher one covers the other.
-   */
+  /** Whether this clock has seen or superseded every write that the other has. */
   public boolean covers(VectorClock other) {
-    return coversWrites(other)
-        && (other.size() < 2 || variant() >= other.variant() || !other.coversWrites(this));
-  }
-
-  private boolean coversWrites(VectorClock other) {
     for (int i = 0; i < other.size(); i++) {
       long actor = other.actor(i);
       if (counterOf(actor) < other.counter(i)
-          && ReservedActors.countsWrites(actor)
           && !(actor == FLOOR_ACTOR && supersedesFloorOf(other))) {
         return false;
       }
@@ -439,7 +275,7 @@ public final class VectorClock {
     long latest = other.latest();
     return latest > other.floor()
         && IntStream.range(0, size())
-                .filter(i -> counter(i) > latest && ReservedActors.isOfNode(actor(i)))
+                .filter(i -> counter(i) > latest && !LeaseActors.isLease(actor(i)))
                 .count()
             > 1;
   }
@@ -457,7 +293,6 @@ public final class VectorClock {
 
   private boolean coversUpTo(long event, VectorClock other) {
     return IntStream.range(0, other.size())
-        .filter(i -> ReservedActors.countsWrites(other.actor(i)))
         .allMatch(i -> counterOf(other.actor(i)) >= Math.min(other.counter(i), event));
   }
 
@@ -466,7 +301,6 @@ public final class VectorClock {
     return LongStream.concat(
             IntStream.range(0, one.size()).mapToLong(one::actor),
             IntStream.range(0, other.size()).mapToLong(other::actor))
-        .filter(ReservedActors::countsWrites)
         .allMatch(
             actor -> counterOf(actor) >= Math.min(one.counterOf(actor), other.counterOf(actor)));
   }

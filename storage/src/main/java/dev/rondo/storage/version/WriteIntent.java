@@ -3,8 +3,8 @@ package dev.rondo.storage.version;
 import dev.rondo.storage.key.Slots;
 
 /**
- * The note in a row's clock that a transaction may change the row: {@code cluster/TRANSACTIONS.md}.
- * It is also the id of one attempt of that transaction.
+ * The note in a row's version that a transaction may change the row: {@code
+ * cluster/TRANSACTIONS.md}. It is also the id of one attempt of that transaction.
  *
  * @param time a hybrid time of the executor
  * @param origin a set bit, the lowest 48 bits of the executor's actor, and the slot of the

@@ -249,8 +249,8 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
   private void applyDelta(
       Key key, EntryDelta delta, @Nullable UnloadedElements after, StoredRow before) {
     Entry version = before.entry();
-    if (!version.clock().equals(delta.seen()) || !delta.fits(version)) {
-      if (!version.clock().covers(delta.clock())) {
+    if (!version.version().equals(delta.seen()) || !delta.fits(version)) {
+      if (!version.version().covers(delta.version())) {
         incomplete.put(key, EntryDeltaCodec.encode(delta));
       }
       return;
@@ -286,7 +286,7 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
         return;
       }
     }
-    if (!version.clock().covers(splice.middle().clock())) {
+    if (!version.version().covers(splice.middle().version())) {
       incomplete.put(key, NO_ROW);
     }
   }
@@ -318,7 +318,7 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
       return;
     }
     StoredRow source = lookup.find(move.source(), true).row();
-    if (source.entry().clock().equals(move.version().seen())) {
+    if (source.entry().version().equals(move.version().seen())) {
       show(RowChange.purge(move.source(), source));
       StoredRow target = lookup.find(move.target(), false).row();
       show(move.ofTarget(target, source.entry().elements(), pages));

@@ -12,7 +12,7 @@ import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.log.DiskReserve;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ class BodyLogTest {
 
   private static Entry string(String value) {
     SingleElement element = SingleElement.of(new Dot(1, 1, 5), value.getBytes(US_ASCII));
-    return new Entry(DataType.STRING, VectorClock.EMPTY.advance(1, 1), 1000, 7, element);
+    return new Entry(DataType.STRING, RowVersion.EMPTY.advance(1, 1), 1000, 7, element);
   }
 
   private static byte[] body(String value) {

@@ -19,7 +19,7 @@ import dev.rondo.storage.store.Store.Commit;
 import dev.rondo.storage.store.StoreSettings.Fsync;
 import dev.rondo.storage.threads.PlatformThreads;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -62,7 +62,7 @@ class CommitQueueTest implements CommitQueue.Outcomes {
     Entry entry =
         new Entry(
             DataType.STRING,
-            VectorClock.EMPTY.increment(1),
+            RowVersion.EMPTY.increment(1),
             Entry.NO_EXPIRY,
             0,
             SingleElement.of(new Dot(1, 1, 1), new byte[valueBytes]));

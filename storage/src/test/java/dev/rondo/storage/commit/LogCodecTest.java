@@ -27,7 +27,7 @@ import dev.rondo.storage.log.LogFrame;
 import dev.rondo.storage.table.DraftMarkers;
 import dev.rondo.storage.tree.PageSource;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -46,7 +46,7 @@ class LogCodecTest {
   private static final Entry FIRST = string(1, Entry.NO_EXPIRY, 0);
 
   private static Entry string(int counter, long expireAtMillis, long expirySet) {
-    VectorClock clock = VectorClock.EMPTY.advance(1, counter);
+    RowVersion clock = RowVersion.EMPTY.advance(1, counter);
     return new Entry(DataType.STRING, clock, expireAtMillis, expirySet, VALUE);
   }
 
@@ -67,14 +67,14 @@ class LogCodecTest {
         new LogCodec.Receiver() {
           @Override
           public void put(Key key, Entry entry) {
-            read.add("put " + key + " " + TestStore.text(entry) + " " + entry.clock());
+            read.add("put " + key + " " + TestStore.text(entry) + " " + entry.version());
           }
 
           @Override
           public void row(Key key, ByteCursor value) {
             StoredRow row = EntryCodec.decodeVersion(value);
             String place = row.isIndexed() ? " at " + row.indexedExpiryMillis() : "";
-            read.add("row " + key + " " + row.entry().clock() + place);
+            read.add("row " + key + " " + row.entry().version() + place);
           }
 
           @Override
@@ -163,8 +163,8 @@ class LogCodecTest {
   void patchDescribesTheContentsAfterIt() {
     SortedMap<byte[], SingleElement> changed = new TreeMap<>(Arrays::compareUnsigned);
     changed.put(new byte[] {'f'}, SingleElement.of(new Dot(1, 2, 2), new byte[] {0}));
-    VectorClock next = FIRST.clock().increment(1);
-    EntryDelta delta = new EntryDelta(DataType.HASH, FIRST.clock(), next, 1000, 7, changed);
+    RowVersion next = FIRST.version().increment(1);
+    EntryDelta delta = new EntryDelta(DataType.HASH, FIRST.version(), next, 1000, 7, changed);
     UnloadedElements after = new UnloadedElements(2, Entry.NO_EXPIRY, 0, 2000);
     StoredRow before = new StoredRow(FIRST.with(after), 1000, new Body(1, false, new byte[0]));
 

@@ -15,7 +15,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -83,7 +83,7 @@ class CheckpointReaderTest {
       for (int i = 0; i < FIELDS; i++) {
         edits.put(bytes("f" + i), HashFields.encode(bytes("v" + i), Entry.NO_EXPIRY));
       }
-      VectorClock clock = VectorClock.EMPTY.increment(store.store.actor());
+      RowVersion clock = RowVersion.EMPTY.increment(store.store.actor());
       Dot dot = new Dot(store.store.actor(), 1, 77);
       Entry hash = new Entry(DataType.HASH, clock, Entry.NO_EXPIRY, 0, MapElements.of(edits, dot));
       store.mutate(key("hash"), stored -> Mutation.Outcome.put(true, hash));

@@ -17,7 +17,7 @@ import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreSettings.Fsync;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -72,9 +72,9 @@ class CrashTest {
   private Mutation<Boolean> editing(TestStore store, ElementEdits edits) {
     return stored -> {
       boolean isCollection = stored != null && stored.type() == DataType.SET;
-      VectorClock seen = stored == null ? VectorClock.EMPTY : stored.clock();
-      VectorClock clock = seen.increment(store.store.actor());
-      long counter = clock.counterOf(store.store.actor());
+      RowVersion seen = stored == null ? RowVersion.EMPTY : stored.version();
+      RowVersion clock = seen.increment(store.store.actor());
+      long counter = clock.clock().counterOf(store.store.actor());
       Dot dot = new Dot(store.store.actor(), counter, TestStore.START_MILLIS + counter);
       Elements after =
           isCollection && stored != null && stored.elements() instanceof MapElements map
@@ -95,7 +95,7 @@ class CrashTest {
                 true,
                 new Entry(
                     stored.type(),
-                    stored.clock().increment(store.store.actor()),
+                    stored.version().increment(store.store.actor()),
                     atMillis,
                     stored.expiryHybridTime() + 1,
                     stored.elements()));

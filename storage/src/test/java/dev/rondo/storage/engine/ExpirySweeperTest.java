@@ -98,7 +98,7 @@ class ExpirySweeperTest {
               true,
               new Entry(
                   DataType.HASH,
-                  next.clock(),
+                  next.version(),
                   Entry.NO_EXPIRY,
                   next.expiryHybridTime(),
                   MapElements.of(fields, dot)));
@@ -212,7 +212,7 @@ class ExpirySweeperTest {
     assertThat(expired).containsExactly(key("kept"), key("gone"));
     Entry after = Objects.requireNonNull(store.read(key("kept")));
     assertThat(after.isTombstone()).isTrue();
-    assertThat(after.clock()).isEqualTo(before.clock());
+    assertThat(after.version()).isEqualTo(before.version());
     assertThat(after.expireAtMillis()).isEqualTo(before.expireAtMillis());
     assertThat(store.read(key("gone"))).isNull();
     assertThat(indexTimes()).isEmpty();

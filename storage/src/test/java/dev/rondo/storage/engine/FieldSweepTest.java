@@ -13,7 +13,7 @@ import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +63,7 @@ class FieldSweepTest implements ExpiryRules.ExpiryListener {
       Entry hash =
           new Entry(
               DataType.HASH,
-              VectorClock.EMPTY.advance(1, 1),
+              RowVersion.EMPTY.advance(1, 1),
               Entry.NO_EXPIRY,
               0,
               MapElements.of(edits, new Dot(1, 1, 1)));

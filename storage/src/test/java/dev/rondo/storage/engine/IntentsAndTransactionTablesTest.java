@@ -11,7 +11,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreSettings.Fsync;
-import dev.rondo.storage.version.ReservedActors;
+import dev.rondo.storage.version.LeaseActors;
 import dev.rondo.storage.version.WriteIntent;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a store does for the transactions of a cluster. */
 class IntentsAndTransactionTablesTest implements ExpiryRules.ExpiryListener {
-  private static final long LEASE = ReservedActors.lease(1);
+  private static final long LEASE = LeaseActors.ofCluster(1);
   private static final Key KEY = key("k");
   private static final Key TABLE = key(Key.HIDDEN_DATABASE, "l");
 

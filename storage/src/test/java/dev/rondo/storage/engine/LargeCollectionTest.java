@@ -33,7 +33,7 @@ import dev.rondo.storage.tree.Page;
 import dev.rondo.storage.tree.PageCodec;
 import dev.rondo.storage.tree.PageTree;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -86,9 +86,9 @@ class LargeCollectionTest {
 
   private Mutation<Integer> editing(ElementEdits edits) {
     return stored -> {
-      VectorClock seen = stored == null ? VectorClock.EMPTY : stored.clock();
-      VectorClock clock = seen.increment(store.store.actor());
-      long counter = clock.counterOf(store.store.actor());
+      RowVersion seen = stored == null ? RowVersion.EMPTY : stored.version();
+      RowVersion clock = seen.increment(store.store.actor());
+      long counter = clock.clock().counterOf(store.store.actor());
       Dot dot = new Dot(store.store.actor(), counter, TestStore.START_MILLIS + counter);
       Elements after =
           stored != null && stored.elements() instanceof MapElements map

@@ -10,7 +10,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.table.Family;
 import dev.rondo.storage.table.Table;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.writebehind.TableLimits;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -61,7 +61,7 @@ class LogAndTableTest {
         key,
         stored -> {
           Entry old = Objects.requireNonNull(stored);
-          VectorClock next = old.clock().increment(store.store.actor());
+          RowVersion next = old.version().increment(store.store.actor());
           return Mutation.Outcome.put(
               true,
               new Entry(

@@ -14,7 +14,7 @@ import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.table.Family;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -150,7 +150,7 @@ class SlotsOfStoreTest {
       edits.add(TestStore.bytes("member" + i));
     }
     Dot dot = new Dot(7, 1, 1);
-    VectorClock clock = VectorClock.EMPTY.advance(7, 1);
+    RowVersion clock = RowVersion.EMPTY.advance(7, 1);
     Entry entry = new Entry(DataType.SET, clock, Entry.NO_EXPIRY, 0, MapElements.of(edits, dot));
     return stored -> Mutation.Outcome.put(true, entry);
   }

@@ -31,7 +31,7 @@ import dev.rondo.storage.store.VersionHash;
 import dev.rondo.storage.table.Family;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.HybridClock;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -187,10 +187,10 @@ public final class TestStore implements AutoCloseable {
 
   /** The next version of a string, written by this store's actor. */
   Entry next(@Nullable Entry stored, byte[] value, long expireAtMillis) {
-    VectorClock seen = stored == null ? VectorClock.EMPTY : stored.clock();
-    VectorClock advanced = seen.increment(store.actor());
+    RowVersion seen = stored == null ? RowVersion.EMPTY : stored.version();
+    RowVersion advanced = seen.increment(store.actor());
     long time = hybrid.next();
-    Dot dot = new Dot(store.actor(), advanced.counterOf(store.actor()), time);
+    Dot dot = new Dot(store.actor(), advanced.clock().counterOf(store.actor()), time);
     return new Entry(DataType.STRING, advanced, expireAtMillis, time, SingleElement.of(dot, value));
   }
 
@@ -242,7 +242,7 @@ public final class TestStore implements AutoCloseable {
       Entry tombstone =
           new Entry(
               stored.type(),
-              stored.clock().increment(store.actor()),
+              stored.version().increment(store.actor()),
               stored.expireAtMillis(),
               stored.expiryHybridTime(),
               Elements.NONE);
@@ -258,7 +258,7 @@ public final class TestStore implements AutoCloseable {
         if (old == null || old.isTombstone()) {
           return Outcome.keep(false);
         }
-        VectorClock next = old.clock().increment(store.actor());
+        RowVersion next = old.version().increment(store.actor());
         long time = hybrid.nextAfter(old.latestHybridTime());
         return Outcome.put(
             true,
@@ -284,9 +284,9 @@ public final class TestStore implements AutoCloseable {
           }
         });
     return old -> {
-      VectorClock next = Entry.clockOf(old).increment(store.actor());
+      RowVersion next = Entry.versionOf(old).increment(store.actor());
       long time = hybrid.nextAfter(old == null ? 0 : old.latestHybridTime());
-      Dot dot = new Dot(store.actor(), next.counterOf(store.actor()), time);
+      Dot dot = new Dot(store.actor(), next.clock().counterOf(store.actor()), time);
       Elements after =
           old != null && old.type() == DataType.HASH
               ? ((MapElements) old.elements()).edit(edits, dot)

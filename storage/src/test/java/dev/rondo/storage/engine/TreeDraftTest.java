@@ -15,7 +15,7 @@ import dev.rondo.storage.store.Draft;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.tree.PageSource;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,7 +73,7 @@ class TreeDraftTest {
         before == null
             ? MapElements.of(edits, dot)
             : ((MapElements) before.elements()).edit(edits, dot);
-    VectorClock clock = VectorClock.EMPTY.advance(dot.actor(), writes);
+    RowVersion clock = RowVersion.EMPTY.advance(dot.actor(), writes);
     return new Entry(DataType.SORTED_SET, clock, Entry.NO_EXPIRY, 0, elements).fitting(STEP);
   }
 

@@ -17,7 +17,7 @@ import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.tree.PageSource;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -67,7 +67,7 @@ class TreeMoveTest {
   }
 
   private static Entry next(@Nullable Entry stored, Elements elements) {
-    VectorClock seen = stored == null ? VectorClock.EMPTY : stored.clock();
+    RowVersion seen = stored == null ? RowVersion.EMPTY : stored.version();
     return new Entry(DataType.SET, seen.increment(1), Entry.NO_EXPIRY, 0, elements);
   }
 
@@ -90,7 +90,7 @@ class TreeMoveTest {
     store.mutate(
         key,
         stored -> {
-          Dot dot = new Dot(1, stored == null ? 1 : stored.clock().counterOf(1) + 1, 1);
+          Dot dot = new Dot(1, stored == null ? 1 : stored.version().clock().counterOf(1) + 1, 1);
           Elements grown =
               stored == null
                   ? MapElements.of(edits, dot)

@@ -21,7 +21,7 @@ import dev.rondo.storage.table.Family;
 import dev.rondo.storage.table.QuarantineFile;
 import dev.rondo.storage.table.Table;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -216,7 +216,7 @@ class UnreadableRowsTest {
     for (int i = 0; i < 20_000; i++) {
       edits.add(TestStore.bytes("member" + i));
     }
-    VectorClock clock = VectorClock.EMPTY.advance(7, 1);
+    RowVersion clock = RowVersion.EMPTY.advance(7, 1);
     Elements members = MapElements.of(edits, new Dot(7, 1, 1));
     Entry entry = new Entry(DataType.SET, clock, Entry.NO_EXPIRY, 0, members);
     return stored -> Mutation.Outcome.put(true, entry);

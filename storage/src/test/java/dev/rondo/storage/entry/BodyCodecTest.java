@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Objects;
@@ -37,7 +37,7 @@ class BodyCodecTest {
     Dot dot = new Dot(10, write, 0xFF + write);
     Elements after =
         before instanceof MapElements map ? map.edit(edits, dot) : MapElements.of(edits, dot);
-    return new Entry(DataType.HASH, VectorClock.EMPTY.advance(10, write), 1000, 7, 5, after);
+    return new Entry(DataType.HASH, RowVersion.EMPTY.advance(10, write), 1000, 7, 5, after);
   }
 
   private final Entry first =

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,7 +43,7 @@ class EditedElementsTest {
   }
 
   private static MapElements edited(DataType type, MapElements elements) {
-    Entry entry = new Entry(type, VectorClock.EMPTY, Entry.NO_EXPIRY, 0, elements);
+    Entry entry = new Entry(type, RowVersion.EMPTY, Entry.NO_EXPIRY, 0, elements);
     return (MapElements) EditedElements.fitting(entry).elements();
   }
 

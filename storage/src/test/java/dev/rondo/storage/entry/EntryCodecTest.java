@@ -7,6 +7,7 @@ import dev.rondo.storage.Effort;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -21,9 +22,10 @@ class EntryCodecTest {
   private static final long TIME = 0x018c_2345_6789_0000L;
   private static final long EXPIRY = 1_700_000_000_000L; // 0x018bcfe56800
 
-  private static final VectorClock ONE = VectorClock.of(new long[] {0x0a}, new long[] {3});
-  private static final VectorClock TWO =
-      VectorClock.of(new long[] {0x0a, 0x0b}, new long[] {3, 300});
+  private static final RowVersion ONE =
+      RowVersion.of(VectorClock.of(new long[] {0x0a}, new long[] {3}));
+  private static final RowVersion TWO =
+      RowVersion.of(VectorClock.of(new long[] {0x0a, 0x0b}, new long[] {3, 300}));
 
   private static byte[] ascii(String text) {
     return text.getBytes(StandardCharsets.US_ASCII);
@@ -127,9 +129,9 @@ class EntryCodecTest {
                 TIME,
                 map(new Dot(0x0a, 2, TIME - 1), "f", "\0v", "g", "\0")
                     .merge(
-                        VectorClock.of(new long[] {0x0a}, new long[] {2}),
+                        RowVersion.of(VectorClock.of(new long[] {0x0a}, new long[] {2})),
                         map(new Dot(0x0b, 1, TIME), "f", "\0w"),
-                        VectorClock.of(new long[] {0x0b}, new long[] {1}))),
+                        RowVersion.of(VectorClock.of(new long[] {0x0b}, new long[] {1})))),
             StoredRow.NOT_INDEXED,
             "010504",
             clock,

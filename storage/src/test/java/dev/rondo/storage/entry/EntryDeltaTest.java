@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -18,12 +18,12 @@ class EntryDeltaTest {
     return text.getBytes(US_ASCII);
   }
 
-  private static Entry entry(VectorClock clock, Elements elements) {
+  private static Entry entry(RowVersion clock, Elements elements) {
     return new Entry(DataType.SET, clock, Entry.NO_EXPIRY, 0, elements);
   }
 
-  private static final VectorClock FIRST = VectorClock.EMPTY.advance(1, 5);
-  private static final VectorClock SECOND = FIRST.advance(1, 9);
+  private static final RowVersion FIRST = RowVersion.EMPTY.advance(1, 5);
+  private static final RowVersion SECOND = FIRST.advance(1, 9);
 
   private static final Entry BEFORE =
       entry(
@@ -59,7 +59,7 @@ class EntryDeltaTest {
 
   @Test
   void twoInARowAreOne() {
-    VectorClock third = SECOND.advance(1, 12);
+    RowVersion third = SECOND.advance(1, 12);
     Entry last =
         entry(
             third,
@@ -114,7 +114,7 @@ class EntryDeltaTest {
   void touchDoesNotFitATombstoneOfTheSameVersion() {
     EntryDelta touch =
         new EntryDelta(
-            DataType.STRING, BEFORE.clock(), AFTER.clock(), 99, 99, MapElements.NO_CHANGES);
+            DataType.STRING, BEFORE.version(), AFTER.version(), 99, 99, MapElements.NO_CHANGES);
     assertThat(touch.fits(BEFORE.asTombstone())).isFalse();
   }
 
@@ -123,7 +123,7 @@ class EntryDeltaTest {
     assertThat(DELTA.fits(BEFORE)).isTrue();
     assertThat(DELTA.fits(AFTER)).isTrue();
     assertThat(DELTA.fits(null)).isFalse();
-    assertThat(DELTA.fits(entry(VectorClock.EMPTY.advance(2, 3), BEFORE.elements()))).isFalse();
+    assertThat(DELTA.fits(entry(RowVersion.EMPTY.advance(2, 3), BEFORE.elements()))).isFalse();
   }
 
   @Test

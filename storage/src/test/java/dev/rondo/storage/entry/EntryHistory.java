@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import dev.rondo.storage.ManualClock;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.HybridClock;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -50,9 +50,9 @@ final class EntryHistory {
 
     void write(boolean keepsExpiry) {
       Entry seen = seen();
-      VectorClock advanced = seen.clock().increment(actor);
+      RowVersion advanced = seen.version().increment(actor);
       long time = clock.next();
-      Dot dot = new Dot(actor, advanced.counterOf(actor), time);
+      Dot dot = new Dot(actor, advanced.clock().counterOf(actor), time);
       DataType type = TYPES[random.nextInt(100) < 50 ? 0 : random.nextInt(TYPES.length)];
       Elements elements =
           type == DataType.STRING
@@ -88,7 +88,7 @@ final class EntryHistory {
       hold(
           new Entry(
               seen.type(),
-              seen.clock().increment(actor),
+              seen.version().increment(actor),
               seen.expireAtMillis(),
               seen.expiryHybridTime(),
               Elements.NONE));
@@ -99,7 +99,11 @@ final class EntryHistory {
       long expireAt = random.nextInt(4) == 0 ? Entry.NO_EXPIRY : random.nextInt(1000);
       hold(
           new Entry(
-              seen.type(), seen.clock().increment(actor), expireAt, clock.next(), seen.elements()));
+              seen.type(),
+              seen.version().increment(actor),
+              expireAt,
+              clock.next(),
+              seen.elements()));
     }
 
     void receive(Entry version) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.storage.Effort;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -51,7 +51,7 @@ class EntryMergeTest {
   }
 
   private static String show(Entry entry) {
-    return entry.clock()
+    return entry.version()
         + " "
         + entry
         + " "
@@ -80,7 +80,7 @@ class EntryMergeTest {
 
   @Test
   void versionsWithEqualClocksAreEqual() {
-    check((a, b, c) -> a.clock().equals(b.clock()) == same(a, b));
+    check((a, b, c) -> a.version().equals(b.version()) == same(a, b));
   }
 
   @Test
@@ -98,19 +98,20 @@ class EntryMergeTest {
   // ---- what the laws do not say
 
   private static Entry write(Entry seen, long actor, long time, String value) {
-    VectorClock clock = seen.clock().increment(actor);
+    RowVersion clock = seen.version().increment(actor);
     return new Entry(
         DataType.STRING,
         clock,
         seen.expireAtMillis(),
         seen.expiryHybridTime(),
         SingleElement.of(
-            new Dot(actor, clock.counterOf(actor), time), value.getBytes(StandardCharsets.UTF_8)));
+            new Dot(actor, clock.clock().counterOf(actor), time),
+            value.getBytes(StandardCharsets.UTF_8)));
   }
 
   /** The fields of a hash become what is given as {@code field value ...}; null removes one. */
   private static Entry hset(Entry seen, long actor, long time, @Nullable String... pairs) {
-    VectorClock clock = seen.clock().increment(actor);
+    RowVersion clock = seen.version().increment(actor);
     ElementEdits edits = new ElementEdits();
     for (int i = 0; i < pairs.length; i += 2) {
       byte[] field = pairs[i].getBytes(StandardCharsets.UTF_8);
@@ -120,7 +121,7 @@ class EntryMergeTest {
         edits.put(field, HashFields.encode(pairs[i + 1].getBytes(StandardCharsets.UTF_8)));
       }
     }
-    Dot dot = new Dot(actor, clock.counterOf(actor), time);
+    Dot dot = new Dot(actor, clock.clock().counterOf(actor), time);
     Elements elements =
         seen.shownElements() instanceof MapElements map
             ? map.edit(edits, dot)
@@ -143,14 +144,14 @@ class EntryMergeTest {
   private static Entry delete(Entry seen, long actor) {
     return new Entry(
         seen.type(),
-        seen.clock().increment(actor),
+        seen.version().increment(actor),
         seen.expireAtMillis(),
         seen.expiryHybridTime(),
         Elements.NONE);
   }
 
   private static Entry expire(Entry seen, long actor, long time, long atMillis) {
-    return new Entry(seen.type(), seen.clock().increment(actor), atMillis, time, seen.elements());
+    return new Entry(seen.type(), seen.version().increment(actor), atMillis, time, seen.elements());
   }
 
   private static String value(Entry entry) {

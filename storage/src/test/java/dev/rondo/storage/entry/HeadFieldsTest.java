@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
@@ -41,7 +41,7 @@ class HeadFieldsTest {
   }
 
   private static Entry entry(Elements fields, int write) {
-    return new Entry(DataType.HASH, VectorClock.EMPTY.advance(ACTOR, write), 1000, 7, 5, fields);
+    return new Entry(DataType.HASH, RowVersion.EMPTY.advance(ACTOR, write), 1000, 7, 5, fields);
   }
 
   private static byte[] head(Entry entry, Body body) {

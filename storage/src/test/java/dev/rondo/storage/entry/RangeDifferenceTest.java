@@ -40,7 +40,7 @@ class RangeDifferenceTest {
         before.elementsOf(type) instanceof MapElements map
             ? map.edit(edits, dot)
             : MapElements.of(edits, dot);
-    return new Entry(type, before.clock().advance(actor, time), Entry.NO_EXPIRY, 0, elements)
+    return new Entry(type, before.version().advance(actor, time), Entry.NO_EXPIRY, 0, elements)
         .fitting(4);
   }
 
@@ -62,7 +62,7 @@ class RangeDifferenceTest {
               ? Elements.NONE
               : SingleElement.of(new Dot(actor, time, time), new byte[5000]);
       return new Entry(
-          DataType.STRING, before.clock().advance(actor, time), Entry.NO_EXPIRY, 0, elements);
+          DataType.STRING, before.version().advance(actor, time), Entry.NO_EXPIRY, 0, elements);
     }
     ElementEdits edits = new ElementEdits();
     boolean removes = random.nextInt(3) == 0;
@@ -122,7 +122,7 @@ class RangeDifferenceTest {
       int at = random.nextInt(copies.length);
       Entry mine = copies[at];
       Entry theirs = copies[random.nextInt(copies.length)];
-      if (mine.clock().covers(theirs.clock())) {
+      if (mine.version().covers(theirs.version())) {
         copies[at] = randomWrite(mine, at + 1, random);
         continue;
       }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Random;
@@ -61,7 +61,7 @@ class StringPartsTest {
   void hasTheseBytes() {
     MapElements string = elements(new byte[] {7}, 4096, new byte[] {8, 9}, 1);
     Entry entry =
-        new Entry(DataType.STRING, VectorClock.EMPTY.advance(1, 1), Entry.NO_EXPIRY, 0, string);
+        new Entry(DataType.STRING, RowVersion.EMPTY.advance(1, 1), Entry.NO_EXPIRY, 0, string);
     byte[] row = EntryCodec.encode(StoredRow.of(entry));
     assertThat(HexFormat.of().formatHex(row))
         .isEqualTo(
@@ -78,7 +78,7 @@ class StringPartsTest {
         .isEqualTo(put(new byte[] {7}, 4096, new byte[] {8, 9}));
   }
 
-  private static Entry entry(Elements elements, VectorClock clock) {
+  private static Entry entry(Elements elements, RowVersion clock) {
     return new Entry(DataType.STRING, clock, Entry.NO_EXPIRY, 0, elements);
   }
 
@@ -88,8 +88,8 @@ class StringPartsTest {
     Arrays.fill(longer, (byte) 1);
     byte[] later = new byte[20_000];
     Arrays.fill(later, (byte) 2);
-    Entry one = entry(elements(longer, 0, new byte[0], 5), VectorClock.EMPTY.advance(1, 5));
-    Entry other = entry(SingleElement.of(new Dot(2, 6, 6), later), VectorClock.EMPTY.advance(2, 6));
+    Entry one = entry(elements(longer, 0, new byte[0], 5), RowVersion.EMPTY.advance(1, 5));
+    Entry other = entry(SingleElement.of(new Dot(2, 6, 6), later), RowVersion.EMPTY.advance(2, 6));
     assertThat(one.merge(other).stringValue()).isEqualTo(later);
     assertThat(other.merge(one).stringValue()).isEqualTo(later);
     assertThat(other.merge(one).stringLength()).isEqualTo(later.length);
@@ -99,7 +99,7 @@ class StringPartsTest {
   void concurrentBitsAreAllKept() {
     byte[] empty = new byte[StringParts.MIN_STRING_BYTES];
     MapElements before = elements(empty, 0, new byte[0], 1);
-    VectorClock seen = VectorClock.EMPTY.advance(1, 1);
+    RowVersion seen = RowVersion.EMPTY.advance(1, 1);
     Elements here = before.edit(StringParts.putting(before, 10, new byte[] {1}), new Dot(1, 2, 2));
     Elements there =
         before.edit(StringParts.putting(before, 60_000, new byte[] {2}), new Dot(2, 3, 3));

@@ -23,7 +23,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -48,7 +48,7 @@ class RowMemoryTest {
   private static Entry string(int bytes) {
     return new Entry(
         DataType.STRING,
-        VectorClock.EMPTY.advance(1, 1),
+        RowVersion.EMPTY.advance(1, 1),
         Entry.NO_EXPIRY,
         0,
         SingleElement.of(new Dot(1, 1, 1), new byte[bytes]));
@@ -85,7 +85,7 @@ class RowMemoryTest {
     Dot dot = new Dot(1, write, write);
     Elements after =
         before instanceof MapElements map ? map.edit(edits, dot) : MapElements.of(edits, dot);
-    return new Entry(DataType.HASH, VectorClock.EMPTY.advance(1, write), Entry.NO_EXPIRY, 0, after);
+    return new Entry(DataType.HASH, RowVersion.EMPTY.advance(1, write), Entry.NO_EXPIRY, 0, after);
   }
 
   private byte[] seenValue(Key key) {
@@ -134,7 +134,7 @@ class RowMemoryTest {
     Entry entry =
         new Entry(
             DataType.STRING,
-            VectorClock.EMPTY.advance(1, write),
+            RowVersion.EMPTY.advance(1, write),
             expireAtMillis,
             0,
             SingleElement.of(new Dot(1, write, write), digits.getBytes(StandardCharsets.US_ASCII)));

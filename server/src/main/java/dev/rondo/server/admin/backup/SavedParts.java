@@ -7,7 +7,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HashFields;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +58,7 @@ public final class SavedParts {
         ? null
         : new Entry(
             saved.type(),
-            VectorClock.EMPTY.advance(1, 1),
+            RowVersion.EMPTY.advance(1, 1),
             UNFINISHED,
             dot.hybridTime(),
             MapElements.of(part, dot));

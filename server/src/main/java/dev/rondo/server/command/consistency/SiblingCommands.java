@@ -76,7 +76,7 @@ public final class SiblingCommands {
           if (current == null) {
             throw CommandException.noSuchKey();
           }
-          if (!context.covers(current.clock().changes())) {
+          if (!context.covers(current.version().changes())) {
             throw new CommandException(
                 "CONFLICT the key was written since SIBLINGS answered this context");
           }

@@ -41,7 +41,7 @@ final class SiblingReply {
                 .toList()
             : List.of();
     out.array(others.isEmpty() ? 2 : 3);
-    out.bulk(SiblingContext.format(entry.clock().changes()));
+    out.bulk(SiblingContext.format(entry.version().changes()));
     writeConflicts(entry.type(), entry.shownElements(), out);
     if (entry.elements() instanceof ConflictingElements several) {
       out.array(others.size());
@@ -49,7 +49,8 @@ final class SiblingReply {
         out.array(2);
         out.bulk(other.redisName());
         if (other == DataType.STREAM) {
-          writeEntries(new Entry(other, entry.clock(), Entry.NO_EXPIRY, 0, several.of(other)), out);
+          writeEntries(
+              new Entry(other, entry.version(), Entry.NO_EXPIRY, 0, several.of(other)), out);
         } else {
           writeContents(other, several.of(other), out);
         }

@@ -76,7 +76,7 @@ final class LargeClone {
   private static boolean isSame(Entry cloned, @Nullable Entry now) {
     return now != null
         && now.elements().collection() == cloned.elements().collection()
-        && now.clock().equals(cloned.clock());
+        && now.version().equals(cloned.version());
   }
 
   private Optional<Boolean> finish(KeyLocks.KeyLock lock, Transaction<Optional<Boolean>> work) {

@@ -7,7 +7,7 @@ import dev.rondo.server.command.Invocation;
 import dev.rondo.server.session.LastWrite;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
@@ -32,7 +32,7 @@ final class ReplicaWait {
   private final long endMillis;
   private final LastWrite write;
   private final List<Key> keys;
-  private final @Nullable VectorClock[] versions;
+  private final @Nullable RowVersion[] versions;
 
   /** The highest number of copies found for each key: a node that has a version keeps it. */
   private final int[] copies;
@@ -57,10 +57,10 @@ final class ReplicaWait {
     // without a write there is nothing to wait for: every node that answers counts
     boolean nothing = write.keys().isEmpty();
     this.keys = nothing ? List.of(new Key(call.session().database(), new byte[0])) : write.keys();
-    this.versions = new VectorClock[keys.size()];
+    this.versions = new RowVersion[keys.size()];
     this.copies = new int[keys.size()];
     if (nothing) {
-      versions[0] = VectorClock.EMPTY;
+      versions[0] = RowVersion.EMPTY;
     }
   }
 

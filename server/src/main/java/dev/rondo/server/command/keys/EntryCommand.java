@@ -76,7 +76,7 @@ public final class EntryCommand {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("state", state(entry, nowMillis));
     fields.put("type", isDeleted ? "none" : entry.type().redisName());
-    fields.put("version", entry.clock().toString());
+    fields.put("version", entry.version().toString());
     fields.put("bytes", isDeleted ? 0L : entry.elements().weightBytes());
     fields.put("created", isDeleted ? NONE : entry.createdMillis());
     fields.put("changed", HybridInstant.of(entry.latestHybridTime()).millisWithLead());

@@ -123,7 +123,7 @@ public final class AwaitedKeys implements PutListener {
     if (waitTarget.type() == DataType.STREAM) {
       return entry == null
           ? SOMETHING
-          : FIRST_VERSION + Integer.toUnsignedLong(entry.clock().changes().hashCode());
+          : FIRST_VERSION + Integer.toUnsignedLong(entry.version().changes().hashCode());
     }
     return entry != null && entry.type() == waitTarget.type() ? SOMETHING : NOTHING;
   }

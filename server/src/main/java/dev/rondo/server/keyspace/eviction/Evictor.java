@@ -280,7 +280,7 @@ final class Evictor {
         };
     long bytes = key.bytes().length + entry.elements().weightBytes();
     return new Candidate(
-        key, entry.clock().changes(), entry.latestHybridTime(), bytes, order, rank);
+        key, entry.version().changes(), entry.latestHybridTime(), bytes, order, rank);
   }
 
   private long idleMillis(Key key, Entry entry) {

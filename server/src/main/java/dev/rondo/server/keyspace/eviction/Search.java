@@ -36,7 +36,7 @@ final class Search {
   record Candidate(
       Key key, VectorClock changes, long latestHybridTime, long bytes, Order order, long rank) {
     boolean isVersionOf(Entry entry) {
-      return entry.clock().changes().equals(changes)
+      return entry.version().changes().equals(changes)
           && entry.latestHybridTime() == latestHybridTime;
     }
   }

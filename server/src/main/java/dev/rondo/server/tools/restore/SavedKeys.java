@@ -156,7 +156,7 @@ public final class SavedKeys implements AutoCloseable {
   }
 
   private static Entry merge(Entry one, Entry other) {
-    boolean concurrent = one.clock().compare(other.clock()) == VectorClock.Order.CONCURRENT;
+    boolean concurrent = one.version().compare(other.version()) == VectorClock.Order.CONCURRENT;
     if (!concurrent || !RangeDifference.isNeeded(one, other)) {
       return one.merge(other);
     }

@@ -8,7 +8,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.ListPositions;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -19,7 +19,7 @@ class SavedPartsTest {
     ElementEdits push = new ElementEdits().put(ListPositions.first(), new byte[] {(byte) actor});
     return new Entry(
         DataType.LIST,
-        VectorClock.EMPTY.advance(actor, 1),
+        RowVersion.EMPTY.advance(actor, 1),
         Entry.NO_EXPIRY,
         0,
         MapElements.of(push, new Dot(actor, 1, actor)));

@@ -10,12 +10,12 @@ import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import org.junit.jupiter.api.Test;
 
 final class BigKeysTest {
   private static final int LARGE = (int) BigKeys.MIN_BYTES;
-  private static final VectorClock CLOCK = VectorClock.EMPTY.increment(1);
+  private static final RowVersion CLOCK = RowVersion.EMPTY.increment(1);
   private static final Dot DOT = new Dot(1, 1, 1);
 
   private final BigKeys keys = new BigKeys();

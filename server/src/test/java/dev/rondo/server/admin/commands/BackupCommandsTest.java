@@ -21,7 +21,7 @@ import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.HybridClock;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Objects;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** BACKUP PUT: a key of a backup as an ordinary write. */
 final class BackupCommandsTest {
   private static final long ACTOR_ELSEWHERE = 99;
-  private static final VectorClock CLOCK = VectorClock.EMPTY.advance(ACTOR_ELSEWHERE, 1_000_000);
+  private static final RowVersion CLOCK = RowVersion.EMPTY.advance(ACTOR_ELSEWHERE, 1_000_000);
 
   @TempDir private Path directory;
   private CommandHarness node;
@@ -141,9 +141,9 @@ final class BackupCommandsTest {
   void aSecondTimeChangesNothing() {
     byte[] row = row("v", 1000, Entry.NO_EXPIRY);
     put("k", row);
-    VectorClock first = node.existing("k").clock();
+    RowVersion first = node.existing("k").version();
     assertThat(put("k", row)).isEqualTo(":0\r\n");
-    assertThat(node.existing("k").clock()).isEqualTo(first);
+    assertThat(node.existing("k").version()).isEqualTo(first);
   }
 
   @Test
@@ -162,7 +162,7 @@ final class BackupCommandsTest {
   @Test
   void theWriteIsThisNodesOwn() {
     put("k", row("v", 1000, Entry.NO_EXPIRY));
-    assertThat(node.existing("k").clock().counterOf(ACTOR_ELSEWHERE)).isZero();
+    assertThat(node.existing("k").version().clock().counterOf(ACTOR_ELSEWHERE)).isZero();
   }
 
   @Test

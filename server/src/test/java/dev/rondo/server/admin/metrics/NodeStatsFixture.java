@@ -19,7 +19,7 @@ import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.store.Compression;
 import dev.rondo.storage.store.StoreStatistics;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -101,7 +101,7 @@ final class NodeStatsFixture {
   }
 
   private static Entry entry(DataType type, Elements elements) {
-    return new Entry(type, VectorClock.EMPTY, Entry.NO_EXPIRY, 0, elements);
+    return new Entry(type, RowVersion.EMPTY, Entry.NO_EXPIRY, 0, elements);
   }
 
   static Node node() {

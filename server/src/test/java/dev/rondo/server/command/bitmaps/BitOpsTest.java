@@ -11,7 +11,7 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -282,6 +282,6 @@ class BitOpsTest {
   static BitString bitsOf(byte[] value) {
     SingleElement string = SingleElement.of(new Dot(1, 1, 1), value);
     return BitString.of(
-        new Entry(DataType.STRING, VectorClock.EMPTY.increment(1), Entry.NO_EXPIRY, 0, string));
+        new Entry(DataType.STRING, RowVersion.EMPTY.increment(1), Entry.NO_EXPIRY, 0, string));
   }
 }

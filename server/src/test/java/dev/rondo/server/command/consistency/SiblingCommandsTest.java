@@ -22,7 +22,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.Mutation.Outcome;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -58,7 +58,7 @@ class SiblingCommandsTest {
   private static Entry written(long actor, String value, long hybridTime) {
     return new Entry(
         DataType.STRING,
-        VectorClock.EMPTY.increment(actor),
+        RowVersion.EMPTY.increment(actor),
         Entry.NO_EXPIRY,
         0,
         SingleElement.of(new Dot(actor, 1, hybridTime), value.getBytes(US_ASCII)));
@@ -133,7 +133,7 @@ class SiblingCommandsTest {
     }
     return new Entry(
         type,
-        VectorClock.EMPTY.increment(actor),
+        RowVersion.EMPTY.increment(actor),
         Entry.NO_EXPIRY,
         0,
         MapElements.of(edits, new Dot(actor, 1, hybridTime)));

@@ -91,9 +91,9 @@ final class HashCommandsTest {
     harness.run("HDEL", "h", "nope");
     harness.run("HSETNX", "h", "a", "2");
     harness.run("HINCRBY", "h", "a", "x");
-    assertThat(Objects.requireNonNull(harness.entry("h")).clock()).isEqualTo(before.clock());
+    assertThat(Objects.requireNonNull(harness.entry("h")).version()).isEqualTo(before.version());
     harness.run("HSET", "h", "a", "1");
-    assertThat(Objects.requireNonNull(harness.entry("h")).clock()).isNotEqualTo(before.clock());
+    assertThat(Objects.requireNonNull(harness.entry("h")).version()).isNotEqualTo(before.version());
   }
 
   /** Fields that exist all the time come exactly once, whatever happens to others meanwhile. */

@@ -84,7 +84,7 @@ final class ListCommandsTest {
     harness.runLine("RPUSH l a b");
     Entry before = harness.existing("l");
     harness.runLine(command);
-    assertThat(harness.existing("l").clock()).isEqualTo(before.clock());
+    assertThat(harness.existing("l").version()).isEqualTo(before.version());
   }
 
   @ParameterizedTest

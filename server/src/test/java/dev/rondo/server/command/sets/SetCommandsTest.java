@@ -87,7 +87,7 @@ final class SetCommandsTest {
     for (String command : List.of("SADD s a", "SREM s x", "SMOVE s s a", "SPOP s 0")) {
       harness.runLine(command);
     }
-    assertThat(Objects.requireNonNull(harness.entry("s")).clock()).isEqualTo(before.clock());
+    assertThat(Objects.requireNonNull(harness.entry("s")).version()).isEqualTo(before.version());
   }
 
   @Test

@@ -116,7 +116,7 @@ final class SortedSetCommandsTest {
     harness.runLine("ZADD z 1 a");
     Entry before = harness.existing("z");
     harness.runLine(command);
-    assertThat(harness.existing("z").clock()).isEqualTo(before.clock());
+    assertThat(harness.existing("z").version()).isEqualTo(before.version());
   }
 
   @ParameterizedTest

@@ -164,7 +164,7 @@ final class StreamCommandsTest {
     harness.runLine("XREADGROUP GROUP g c BLOCK 1000 STREAMS s >");
     Entry before = harness.existing("s");
     assertThat(harness.runLine("XREADGROUP GROUP g c BLOCK 1000 STREAMS s >")).isEqualTo("*-1\r\n");
-    assertThat(harness.existing("s").clock()).isEqualTo(before.clock());
+    assertThat(harness.existing("s").version()).isEqualTo(before.version());
   }
 
   @Test
@@ -204,7 +204,7 @@ final class StreamCommandsTest {
     harness.runLine("XGROUP CREATECONSUMER s g c");
     Entry before = harness.existing("s");
     harness.runLine(command);
-    assertThat(harness.existing("s").clock()).isEqualTo(before.clock());
+    assertThat(harness.existing("s").version()).isEqualTo(before.version());
     assertThat(harness.entry("none")).isNull();
   }
 

@@ -51,7 +51,7 @@ import dev.rondo.storage.store.StoreStatistics;
 import dev.rondo.storage.store.StoreTransaction;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.HybridClock;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.DefaultEventLoop;
@@ -356,7 +356,7 @@ final class NetFixture implements AutoCloseable {
           MapElements.of(StringParts.of(new byte[0], 1 << 20, new byte[] {1}), new Dot(1, 1, 1));
       done.success(
           new Entry(
-              DataType.STRING, VectorClock.EMPTY.increment(1), Entry.NO_EXPIRY, 0, longString));
+              DataType.STRING, RowVersion.EMPTY.increment(1), Entry.NO_EXPIRY, 0, longString));
     }
 
     @Override

@@ -10,7 +10,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -81,7 +81,7 @@ final class ClusterExpiryPublisherTest {
   private static Entry ended(long endMillis) {
     return new Entry(
         DataType.STRING,
-        VectorClock.EMPTY.increment(1),
+        RowVersion.EMPTY.increment(1),
         endMillis,
         1,
         SingleElement.of(new Dot(1, 1, 1), new byte[] {'v'}));

@@ -7,7 +7,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ final class PostponedExpiriesTest {
   private static Entry session(long createdMillis, long endMillis) {
     return new Entry(
         DataType.STRING,
-        VectorClock.EMPTY.increment(1),
+        RowVersion.EMPTY.increment(1),
         endMillis,
         1,
         createdMillis,

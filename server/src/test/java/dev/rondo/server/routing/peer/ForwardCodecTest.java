@@ -25,6 +25,7 @@ import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanChunk;
+import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.VectorClock;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -284,7 +285,7 @@ final class ForwardCodecTest {
   void chunksComeBackAsTheyWere() {
     Entry entry =
         new Entry(
-            DataType.STRING, VectorClock.EMPTY.increment(3), 1_700_000_000_000L, 9, Elements.NONE);
+            DataType.STRING, RowVersion.EMPTY.increment(3), 1_700_000_000_000L, 9, Elements.NONE);
     ScanChunk chunk =
         new ScanChunk(7, List.of(new ScanChunk.Row(new Key(2, Bytes.of("k")), entry)));
     ScanChunk back = ForwardReplyCodec.decodeChunk(2, ForwardReplyCodec.chunk(chunk));

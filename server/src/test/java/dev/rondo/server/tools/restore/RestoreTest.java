@@ -19,7 +19,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -135,26 +135,26 @@ final class RestoreTest {
     return entry == null ? "absent" : new String(entry.stringValue(), UTF_8);
   }
 
-  private static VectorClock seen(long actor, long counter) {
-    return VectorClock.EMPTY.advance(actor, counter);
+  private static RowVersion seen(long actor, long counter) {
+    return RowVersion.EMPTY.advance(actor, counter);
   }
 
-  private static Entry string(VectorClock clock, long actor, long time, String value) {
-    Dot dot = new Dot(actor, clock.counterOf(actor), time);
+  private static Entry string(RowVersion clock, long actor, long time, String value) {
+    Dot dot = new Dot(actor, clock.clock().counterOf(actor), time);
     return new Entry(
         DataType.STRING, clock, Entry.NO_EXPIRY, 0, SingleElement.of(dot, value.getBytes(UTF_8)));
   }
 
-  private static Entry tombstone(VectorClock clock) {
+  private static Entry tombstone(RowVersion clock) {
     return new Entry(DataType.STRING, clock, Entry.NO_EXPIRY, 0, Elements.NONE);
   }
 
-  private static Entry set(VectorClock clock, long actor, long time, String... members) {
+  private static Entry set(RowVersion clock, long actor, long time, String... members) {
     ElementEdits edits = new ElementEdits();
     for (String member : members) {
       edits.put(member.getBytes(UTF_8), new byte[0]);
     }
-    Dot dot = new Dot(actor, clock.counterOf(actor), time);
+    Dot dot = new Dot(actor, clock.clock().counterOf(actor), time);
     return new Entry(DataType.SET, clock, Entry.NO_EXPIRY, 0, MapElements.of(edits, dot));
   }
 
@@ -236,7 +236,7 @@ final class RestoreTest {
     ElementEdits edits =
         new ElementEdits().remove(removed.getBytes(UTF_8)).put(added.getBytes(UTF_8), new byte[0]);
     Elements members = ((MapElements) set.elements()).edit(edits, new Dot(actor, 2, 20));
-    return new Entry(DataType.SET, set.clock().advance(actor, 2), Entry.NO_EXPIRY, 0, members);
+    return new Entry(DataType.SET, set.version().advance(actor, 2), Entry.NO_EXPIRY, 0, members);
   }
 
   @Test

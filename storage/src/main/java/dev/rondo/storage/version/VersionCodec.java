@@ -1,0 +1,70 @@
+package dev.rondo.storage.version;
+
+import dev.rondo.storage.bytes.ByteCursor;
+import dev.rondo.storage.bytes.Varint;
+
+/**
+ * Encodes and decodes a {@link RowVersion}: see {@code storage/FORMAT.md}. The contents of a row
+ * name actors by their place in its {@linkplain RowVersion#counters counters}, so a body has those.
+ */
+public final class VersionCodec {
+  private static final long[] NO_OTHER_ACTORS = {};
+
+  private VersionCodec() {}
+
+  public static int sizeOf(RowVersion version) {
+    return sizeOf(version.counters());
+  }
+
+  public static void encode(RowVersion version, ByteCursor into) {
+    encode(version.counters(), into);
+  }
+
+  public static RowVersion decode(ByteCursor from) {
+    return RowVersion.ofCounters(decodeCounters(from));
+  }
+
+  public static int sizeOf(VectorClock counters) {
+    int size = Varint.sizeOf(counters.size());
+    for (int i = 0; i < counters.size(); i++) {
+      size += 8 + Varint.sizeOf(counters.counter(i));
+    }
+    return size;
+  }
+
+  public static void encode(VectorClock counters, ByteCursor into) {
+    Varint.write(counters.size(), into);
+    for (int i = 0; i < counters.size(); i++) {
+      into.putLong(counters.actor(i));
+      Varint.write(counters.counter(i), into);
+    }
+  }
+
+  public static VectorClock decodeCounters(ByteCursor from) {
+    int size = Varint.readCount(from, 9);
+    if (size == 0) {
+      return VectorClock.EMPTY;
+    }
+    long firstActor = from.getLong();
+    long firstCounter = Varint.read(from);
+    long[] others = size == 1 ? NO_OTHER_ACTORS : new long[2 * (size - 1)];
+    for (int i = 0; i < others.length; i += 2) {
+      others[i] = from.getLong();
+      others[i + 1] = Varint.read(from);
+    }
+    return VectorClock.of(firstActor, firstCounter, others);
+  }
+
+  /** Passes over counters if they have the same actors as others; otherwise returns false. */
+  public static boolean skipActorsOf(VectorClock other, ByteCursor from) {
+    if (Varint.read(from) != other.size()) {
+      return false;
+    }
+    for (int i = 0; i < other.size(); i++) {
+      if (from.getLong() != other.actor(i) || Varint.read(from) <= 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+}
