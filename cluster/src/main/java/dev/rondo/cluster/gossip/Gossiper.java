@@ -185,7 +185,7 @@ final class Gossiper {
     if (!digest.answer() && (!comparison.rows().isEmpty() || stateIsOld)) {
       out.add(new Outgoing(to, exchange.answer(comparison, shared)));
     }
-    if (shared.isNewerThan(digest.epoch(), digest.tieBreak())
+    if (shared.mayAddTo(digest.epoch(), digest.tieBreak())
         && statePackets.mayGoTo(from, nowNanos)) {
       out.add(new Outgoing(to, new State(shared)));
     }

@@ -94,7 +94,7 @@ public final class MembershipView {
     return liveOthers;
   }
 
-  /** The members, live or not, that still have rows to hand over to the cluster. */
+  /** The members, live or not, whose reports say that they have rows to hand over. */
   public List<NodeId> donors() {
     return donors;
   }

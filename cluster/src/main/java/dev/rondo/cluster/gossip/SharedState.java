@@ -30,6 +30,11 @@ public interface SharedState {
           : Long.compareUnsigned(tieBreak, otherTieBreak) > 0;
     }
 
+    /** Values of one epoch may each have a part that the other lacks. */
+    boolean mayAddTo(long otherEpoch, long otherTieBreak) {
+      return epoch != otherEpoch ? epoch > otherEpoch : tieBreak != otherTieBreak;
+    }
+
     boolean isOlderThan(long otherEpoch, long otherTieBreak) {
       return epoch != otherEpoch
           ? epoch < otherEpoch

@@ -182,7 +182,8 @@ public final class RingMember {
   /** Whether slots move: replicas differ for that reason then. */
   public boolean isMoving() {
     Topology topology = rings.topology();
-    return !membership.view().donors().isEmpty() || (topology != null && topology.plan() != null);
+    return !rings.donors().and(membership.view().donors()).isEmpty()
+        || (topology != null && topology.plan() != null);
   }
 
   private void topologyChanged(@Nullable Topology before, Topology after) {

@@ -129,7 +129,7 @@ final class NodeState extends LeasedState {
 
   @Override
   public List<NodeId> donors() {
-    return membership.view().donors();
+    return rings.donors().and(membership.view().donors());
   }
 
   @Override

@@ -10,6 +10,7 @@ import dev.rondo.cluster.recovery.Recovery;
 import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.cluster.ringchange.Bootstrap;
 import dev.rondo.cluster.ringchange.ClusterMerge;
+import dev.rondo.cluster.ringchange.DonorRegistration;
 import dev.rondo.cluster.ringchange.HandoverBarrier;
 import dev.rondo.cluster.ringchange.NodeRemoval;
 import dev.rondo.cluster.ringchange.PlanDriver;
@@ -18,6 +19,7 @@ import dev.rondo.cluster.ringchange.Readiness;
 import dev.rondo.cluster.ringchange.RingAdmin;
 import dev.rondo.cluster.ringchange.RingHolder;
 import dev.rondo.cluster.ringchange.RingKeeper;
+import dev.rondo.cluster.ringchange.RingSender;
 import dev.rondo.cluster.ringchange.RowHandover;
 import dev.rondo.cluster.ringchange.Seeds;
 import dev.rondo.cluster.transport.Handlers;
@@ -49,6 +51,7 @@ final class RingPart {
     NodeSettings settings = node.settings;
     Plans plans = new Plans(self, rings, world.store());
     this.sender = new SlotSender(node.state, node.local);
+    RingSender ringSender = new RingSender(node.state, node.requests, node.timers);
     ClusterMerge merge =
         new ClusterMerge(
             new ClusterMerge.Dependencies(
@@ -56,6 +59,7 @@ final class RingPart {
                 rings,
                 node.local,
                 membership,
+                new DonorRegistration(rings, membership, ringSender),
                 new RowHandover(
                     node.state,
                     new ReplicaClient(node.state, node.local, node.requests, node.timers),
@@ -75,8 +79,7 @@ final class RingPart {
             self,
             rings,
             membership,
-            node.state,
-            node.requests,
+            ringSender,
             node.timers,
             plans,
             new Readiness(node.state, data.keyspace, data.hintDelivery, receiver)::isReady,

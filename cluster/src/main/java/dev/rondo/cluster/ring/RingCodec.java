@@ -22,7 +22,7 @@ public final class RingCodec {
   /** More than any ring needs. */
   public static final int MAX_BYTES = 1 << 20;
 
-  // The format follows from the cluster version. Format 2 is a topology with a plan.
+  // The format follows from the cluster version. Formats 2 and 8 belong to TopologyCodec.
   private static final byte WITHOUT_FOUNDER = 1;
   private static final byte OLDEST = 3;
   private static final byte OLDEST_TOGETHER = 4;

@@ -7,11 +7,13 @@ import dev.rondo.cluster.transport.MalformedMessageException;
 import java.util.List;
 
 /**
- * Encodes a topology: a ring alone as {@link RingCodec} does, a ring with a plan in format 2;
- * {@code cluster/RING.md} specifies both.
+ * Encodes a topology: a ring alone as {@link RingCodec} does, a ring with a plan in format 2, and
+ * either with {@link Donors} in format 8; {@code cluster/RING.md} specifies them.
  */
 public final class TopologyCodec {
   private static final byte WITH_PLAN = 2;
+  private static final byte WITH_DONORS = 8;
+  private static final int DONOR_BYTES = 8 + 4;
 
   private TopologyCodec() {}
 
@@ -28,12 +30,53 @@ public final class TopologyCodec {
     return out.i32(ring.length).raw(ring).raw(RingCodec.encode(plan.other())).done();
   }
 
+  /** Encodes a topology with the donors of its cluster. */
+  public static byte[] encode(Topology topology, Donors donors) {
+    if (donors.equals(Donors.NONE)) {
+      return encode(topology);
+    }
+    FieldWriter out = new FieldWriter().u8(WITH_DONORS).u16(donors.entries().size());
+    donors.entries().forEach(entry -> out.i64(entry.node().actor()).i32(entry.step()));
+    return out.raw(encode(topology)).done();
+  }
+
+  /**
+   * Decodes the donors that precede a topology.
+   *
+   * @throws IllegalArgumentException when the bytes are malformed
+   */
+  public static Donors decodeDonors(byte[] bytes) {
+    return hasDonors(bytes) ? readDonors(new FieldReader(bytes)) : Donors.NONE;
+  }
+
+  private static boolean hasDonors(byte[] bytes) {
+    return bytes.length > 0 && bytes[0] == WITH_DONORS;
+  }
+
+  private static Donors readDonors(FieldReader in) {
+    try {
+      in.expectVersion(WITH_DONORS);
+      return new Donors(
+          in.shortList(DONOR_BYTES, () -> new Donors.Entry(new NodeId(in.i64()), in.i32())));
+    } catch (MalformedMessageException e) {
+      throw new IllegalArgumentException("donors are cut short", e);
+    }
+  }
+
   /**
    * Decodes a topology.
    *
    * @throws IllegalArgumentException when the bytes are malformed
    */
   public static Topology decode(byte[] bytes) {
+    FieldReader in = new FieldReader(bytes);
+    if (hasDonors(bytes)) {
+      var unused = readDonors(in);
+    }
+    return decodeWithoutDonors(in.rest());
+  }
+
+  private static Topology decodeWithoutDonors(byte[] bytes) {
     if (bytes.length == 0 || bytes[0] != WITH_PLAN) {
       return Topology.of(RingCodec.decode(bytes));
     }

@@ -35,8 +35,8 @@
  * dev.rondo.cluster.ring.Plan} that changes it; {@link dev.rondo.cluster.ring.TopologyCodec}
  * encodes it.
  *
- * <p>The package may use {@link dev.rondo.cluster.NodeId} and {@link dev.rondo.storage.key.Slots},
- * and nothing else of this project.
+ * <p>The package may use {@link dev.rondo.cluster.NodeId}, {@link dev.rondo.storage.key.Slots} and
+ * {@link dev.rondo.storage.bytes.SplitMix}, and nothing else of this project.
  *
  * <p>In this module it may use {@code transport}, for the fields of its codecs.
  */

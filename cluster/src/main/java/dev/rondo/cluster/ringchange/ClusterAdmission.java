@@ -85,7 +85,8 @@ public final class ClusterAdmission {
     return ring.nodes().stream().map(RingNode::id).allMatch(live::contains);
   }
 
-  private static boolean serves(Ring ring, Set<NodeId> live) {
+  /** Whether some nodes are a majority of each slot's replicas. */
+  static boolean serves(Ring ring, Set<NodeId> live) {
     return ring.ranges().stream()
         .map(Ring.SlotRange::replicas)
         .allMatch(

@@ -14,6 +14,7 @@ import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.ring.Donors;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.transport.Message;
@@ -61,6 +62,7 @@ public final class ClusterMerge {
       RingHolder rings,
       Replica local,
       Membership membership,
+      DonorRegistration registration,
       RowHandover rows,
       Keyspace keyspace,
       Scheduler scheduler,
@@ -120,6 +122,13 @@ public final class ClusterMerge {
     } else if (before.ring().contains(self)) {
       save(pending.and(before.ring(), self));
       formerRing = before.ring();
+      // the other nodes of that ring have other rows, and may fail before they follow
+      node.rings()
+          .record(
+              Donors.of(
+                  node.membership().view().liveOthers().stream()
+                      .filter(before.ring()::contains)
+                      .toList()));
       var unused = node.scheduler().schedule(FOLLOW_MILLIS, () -> formerRing = null);
     } else if (!isInProgress()) {
       save(FormerSlots.ofSingleNode()); // it was no replica, but may have flush times
@@ -145,6 +154,11 @@ public final class ClusterMerge {
 
   /** Begins a merge that is due; called regularly. */
   public void tick() {
+    // these take the lock of the ring, whose listeners take this object's lock
+    node.registration().update(isInProgress());
+    if (!isInProgress() || running != null || !node.registration().confirm()) {
+      return;
+    }
     Run run;
     synchronized (this) {
       if (!isInProgress()

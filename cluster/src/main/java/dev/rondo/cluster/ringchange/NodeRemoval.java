@@ -6,6 +6,7 @@ import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.gossip.Membership;
 import dev.rondo.cluster.gossip.MembershipView;
 import dev.rondo.cluster.hintedhandoff.HintDelivery;
+import dev.rondo.cluster.ring.Donors;
 import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.Substitution;
 import dev.rondo.cluster.ring.Topology;
@@ -46,12 +47,16 @@ public final class NodeRemoval {
     boolean hasSlots =
         topology != null && (topology.ring().contains(node) || topology.origin().contains(node));
     boolean isMember = view.member(node) != null && !view.hasLeft(node);
+    boolean isDonor = rings.donors().and(view.donors()).contains(node);
+    if (isDonor) {
+      rings.record(Donors.forgotten(node));
+    }
     if (topology != null && topology.identity().hasReplaced(node)) {
-      return isMember ? ForgetResult.DONE : ForgetResult.UNKNOWN; // see tick
+      return isMember || isDonor ? ForgetResult.DONE : ForgetResult.UNKNOWN; // see tick
     }
     if (topology == null || !hasSlots) {
       membership.declareLeft(node);
-      return isMember ? ForgetResult.DONE : ForgetResult.UNKNOWN;
+      return isMember || isDonor ? ForgetResult.DONE : ForgetResult.UNKNOWN;
     }
     if (topology.isGone(node) && !isMember) {
       return ForgetResult.UNKNOWN;

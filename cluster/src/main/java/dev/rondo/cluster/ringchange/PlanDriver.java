@@ -5,16 +5,12 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.gossip.Membership;
 import dev.rondo.cluster.gossip.MembershipView;
-import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.peer.ReplyCallback;
-import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.Plan.Phase;
 import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ring.TopologyCodec;
-import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
@@ -35,13 +31,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class PlanDriver {
   private static final Logger LOG = LoggerFactory.getLogger(PlanDriver.class);
-  private static final long TIMEOUT_MILLIS = 2000;
 
   private final NodeId self;
   private final RingHolder rings;
   private final Membership membership;
-  private final ClusterState state;
-  private final Requests requests;
+  private final RingSender sender;
   private final Timers timers;
   private final Plans plans;
   private final Predicate<Topology> isReadyHere;
@@ -84,8 +78,7 @@ public final class PlanDriver {
       NodeId self,
       RingHolder rings,
       Membership membership,
-      ClusterState state,
-      Requests requests,
+      RingSender sender,
       Timers timers,
       Plans plans,
       Predicate<Topology> isReadyHere,
@@ -93,8 +86,7 @@ public final class PlanDriver {
     this.self = self;
     this.rings = rings;
     this.membership = membership;
-    this.state = state;
-    this.requests = requests;
+    this.sender = sender;
     this.timers = timers;
     this.plans = plans;
     this.isReadyHere = isReadyHere;
@@ -149,7 +141,7 @@ public final class PlanDriver {
         tick(); // no reply will start the next phase
       }
     } else if (!toAsk.isEmpty()) {
-      byte[] bytes = TopologyCodec.encode(topology);
+      byte[] bytes = TopologyCodec.encode(topology, rings.donors());
       toAsk.forEach(node -> ask(node, topology, bytes));
     }
   }
@@ -215,17 +207,10 @@ public final class PlanDriver {
   }
 
   private void ask(NodeId node, Topology topology, byte[] bytes) {
-    requests.send(
+    sender.send(
         node,
-        state.addressOf(node),
-        ConnectionClass.BULK,
-        timers.deadlineIn(TIMEOUT_MILLIS),
-        id -> new RingMessages.TopologyUpdate(id, bytes),
-        new ReplyCallback<>(
-            RingMessages.TopologyReply.class,
-            adopted ->
-                answered(node, topology, adopted.epoch() == topology.epoch() && adopted.ready()),
-            () -> answered(node, topology, false)));
+        bytes,
+        reply -> answered(node, topology, reply.epoch() == topology.epoch() && reply.ready()));
   }
 
   private void answered(NodeId node, Topology topology, boolean isReady) {
@@ -259,7 +244,7 @@ public final class PlanDriver {
       return true; // an operator has cancelled or replaced the plan meanwhile
     }
     // Writes wait for the end of SWITCH, and gossip sends a node at most one ring a second.
-    byte[] bytes = TopologyCodec.encode(next);
+    byte[] bytes = TopologyCodec.encode(next, rings.donors());
     topology.participants().stream()
         .filter(node -> !node.equals(self))
         .forEach(node -> ask(node, next, bytes));

@@ -2,10 +2,12 @@ package dev.rondo.cluster.ringchange;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.ClusterVersion;
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.StateFile;
 import dev.rondo.cluster.gossip.SharedState;
 import dev.rondo.cluster.ring.ClusterIdentity;
+import dev.rondo.cluster.ring.Donors;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.Topology;
@@ -14,6 +16,7 @@ import dev.rondo.cluster.transport.LeaseMessages;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.RecoveryMessages;
 import dev.rondo.cluster.transport.RegionMessages;
+import dev.rondo.cluster.transport.RingMessages;
 import dev.rondo.cluster.transport.WriteMessages;
 import java.util.Arrays;
 import java.util.List;
@@ -26,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The newest ring that this node has received. Gossip spreads it. Thread-safe; {@link #ring} takes
- * no lock.
+ * The newest ring that this node has received, and the {@link Donors} of its cluster. Gossip
+ * spreads both. Thread-safe; {@link #ring} takes no lock.
  *
  * <p>A node that was declared lost while it was unreachable finds a ring without it. Its rows are
  * old, and may have been deleted since, so it takes no part any more. It keeps its old ring on
@@ -50,6 +53,7 @@ public final class RingHolder implements SharedState {
       new CopyOnWriteArrayList<>();
   private volatile BiPredicate<@Nullable Ring, Ring> mayEnter = (own, other) -> true;
   private volatile @Nullable Topology topology;
+  private volatile Donors donors = Donors.NONE;
   private volatile Value value = NONE;
   private volatile boolean declaredLost;
   private volatile boolean dismissed;
@@ -60,7 +64,8 @@ public final class RingHolder implements SharedState {
     byte[] saved = store.load();
     if (saved != null) {
       topology = TopologyCodec.decode(saved);
-      value = valueOf(topology, saved);
+      donors = TopologyCodec.decodeDonors(saved);
+      value = valueOf(topology, donors);
       if (topology.identity().version() < ClusterVersion.PREVIOUS) {
         LOG.warn(
             "this cluster is older than the previous release, 0.3.0, so it cannot take a rolling upgrade. Stop all its nodes, and start them with this version");
@@ -71,6 +76,11 @@ public final class RingHolder implements SharedState {
   /** The ring in use with its plan; null before this node has one. */
   public @Nullable Topology topology() {
     return topology;
+  }
+
+  /** The donors that are stored with the ring. */
+  public Donors donors() {
+    return donors;
   }
 
   /** Whether the others removed this node as lost, so that its rows are old. */
@@ -162,13 +172,15 @@ public final class RingHolder implements SharedState {
       return; // during a plan it arrives all the time, and decoding it is expensive
     }
     Topology decoded;
+    Donors offered;
     try {
       decoded = TopologyCodec.decode(bytes);
+      offered = TopologyCodec.decodeDonors(bytes);
     } catch (IllegalArgumentException e) {
       LOG.warn("refused a ring that cannot be decoded: {}", e.getMessage());
       return;
     }
-    adopt(decoded, bytes);
+    adopt(decoded, offered);
   }
 
   /** Uses a ring that this node made. */
@@ -178,19 +190,35 @@ public final class RingHolder implements SharedState {
 
   /** Uses a topology that this node made. */
   public void propose(Topology made) {
-    adopt(made, TopologyCodec.encode(made));
+    adopt(made, Donors.NONE);
   }
 
-  private synchronized void adopt(Topology newer, byte[] bytes) {
+  /** Merges donors into the stored ones, if the cluster version has that feature. */
+  synchronized void record(Donors more) {
+    Topology current = topology;
+    if (current != null && !merged(current, donors, more).equals(donors)) {
+      keep(current, merged(current, donors, more));
+    }
+  }
+
+  private static Donors merged(Topology topology, Donors some, Donors more) {
+    return Feature.DONORS_IN_RING.isIn(topology.identity().version())
+        ? some.merged(more)
+        : Donors.NONE;
+  }
+
+  private synchronized void adopt(Topology newer, Donors offered) {
     Topology before = topology;
+    boolean isSameCluster = before != null && newer.identity().isSameCluster(before.identity());
     if (before != null && !newer.supersedes(before)) {
+      record(isSameCluster ? offered : Donors.NONE);
       return;
     }
-    if (before != null && newer.identity().isSameCluster(before.identity())) {
+    if (before != null && isSameCluster) {
       // its proposer may not have received the latest change of the identity
       ClusterIdentity merged = newer.identity().merged(before.identity());
       if (!merged.equals(newer.identity())) {
-        propose(newer.with(merged, self));
+        adopt(newer.with(merged, self), offered);
         return;
       }
     } else if (declaredLost || !mayEnter.test(ring(), newer.ring())) {
@@ -204,27 +232,17 @@ public final class RingHolder implements SharedState {
       }
       entering.forEach(listener -> listener.accept(before, newer));
     }
-    if (!declaredLost && before != null && newer.hasLost(self, before)) {
-      declaredLost = true;
-      LOG.error(
-          "this node was declared lost, and ring {} does not include it. Its data stays on its"
-              + " disk and is not sent to other nodes, because keys may have been deleted since."
-              + " Stop it; if it may have data that no other node has, run 'rondo restore"
-              + " --data-dir'; then start it with an empty data directory",
-          newer.epoch());
+    if (before != null && newer.hasLost(self, before)) {
+      declareLost(newer);
     }
     if (newer.identity().isSubstitute(self)
         && (before == null || !before.identity().isSubstitute(self))) {
       beforeSubstituting.run();
     }
-    if (!declaredLost && !newer.isGone(self)) {
-      store.save(bytes);
-      upgradeFormatFor(newer.identity().version());
-    }
+    keep(newer, merged(newer, isSameCluster ? donors : donors.withoutEnded(), offered));
     if (before != null && before.contains(self) && !newer.contains(self) && newer.follows(before)) {
       dismissed = true;
     }
-    value = valueOf(newer, bytes);
     topology = newer;
     LOG.info("ring {}", newer);
     if (before != null
@@ -235,8 +253,41 @@ public final class RingHolder implements SharedState {
     listeners.forEach(listener -> listener.accept(before, newer));
   }
 
-  private static Value valueOf(Topology topology, byte[] bytes) {
-    return new Value(topology.epoch(), topology.ring().proposer().actor(), bytes);
+  /** Saves a topology and its donors, and hands them to gossip. */
+  @GuardedBy("this")
+  private void keep(Topology kept, Donors keptDonors) {
+    if (keptDonors.isForgotten(self)) {
+      declareLost(kept);
+    }
+    Value encoded = valueOf(kept, keptDonors);
+    if (!declaredLost && !kept.isGone(self)) {
+      store.save(encoded.bytes());
+      upgradeFormatFor(kept.identity().version());
+    }
+    donors = keptDonors;
+    value = encoded;
+  }
+
+  private void declareLost(Topology without) {
+    if (!declaredLost) {
+      declaredLost = true;
+      LOG.error(
+          "this node was declared lost, and ring {} does not include it. Its data stays on its"
+              + " disk and is not sent to other nodes, because keys may have been deleted since."
+              + " Stop it; if it may have data that no other node has, run 'rondo restore"
+              + " --data-dir'; then start it with an empty data directory",
+          without.epoch());
+    }
+  }
+
+  /**
+   * Gossip exchanges values of one epoch until their tie breaks, and so their donors, are equal.
+   */
+  private static Value valueOf(Topology topology, Donors donors) {
+    return new Value(
+        topology.epoch(),
+        topology.ring().proposer().actor() + donors.digest(),
+        TopologyCodec.encode(topology, donors));
   }
 
   /** All nodes that may coordinate writes. */
@@ -275,7 +326,12 @@ public final class RingHolder implements SharedState {
     if (request instanceof RecoveryMessages.Recover) {
       return !current.contains(from); // this node may still count the one that it replaces
     }
-    return (current.isGone(from) || current.identity().hasReplaced(from))
+    if (request instanceof RingMessages.TopologyUpdate) {
+      return donors.isForgotten(from); // the reply would let it begin a handover
+    }
+    return (current.isGone(from)
+            || current.identity().hasReplaced(from)
+            || donors.isForgotten(from))
         && (request instanceof WriteMessages.Batch || request instanceof WriteMessages.Write);
   }
 }

@@ -3,7 +3,8 @@
  * ring. {@code Bootstrap} creates it, {@code RingKeeper} admits waiting nodes; {@code RingAdmin}
  * takes an operator's requests. {@code PlanDriver} leads each plan through its phases. {@code
  * ClusterAdmission} decides whether a node enters a cluster. {@code ClusterMerge} then brings its
- * rows, for which requests wait at the {@code HandoverBarrier}.
+ * rows, once {@code DonorRegistration} has recorded that. Requests wait for them at the {@code
+ * HandoverBarrier}.
  *
  * <p>The package {@code ring} computes the new ring, and {@code movement} moves the rows.
  *

@@ -207,6 +207,25 @@ final class TopologyTest {
   }
 
   @Test
+  void bytesOfDonorsAreFixed() {
+    Donors donors = Donors.forgotten(new NodeId(9)).merged(Donors.of(List.of(new NodeId(10))));
+    byte[] plain = TopologyCodec.encode(joining());
+    byte[] bytes = TopologyCodec.encode(joining(), donors);
+
+    assertThat(HexFormat.of().formatHex(bytes))
+        .isEqualTo(
+            "080002"
+                + "000000000000000a00000001"
+                + "00000000000000097ffffffe"
+                + HexFormat.of().formatHex(plain));
+    assertThat(TopologyCodec.decode(bytes)).isEqualTo(joining());
+    assertThat(TopologyCodec.decodeDonors(bytes)).isEqualTo(donors);
+    assertThat(TopologyCodec.encode(joining(), Donors.NONE)).isEqualTo(plain);
+    assertThatThrownBy(() -> TopologyCodec.decode(Arrays.copyOf(bytes, 20)))
+        .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
   void malformedBytesAreRefused() {
     byte[] good = TopologyCodec.encode(joining());
     for (int i = 1; i < 5; i++) {

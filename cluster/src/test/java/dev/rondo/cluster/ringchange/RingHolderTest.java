@@ -6,8 +6,10 @@ import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.KeptInMemory;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.ring.ClusterIdentity;
+import dev.rondo.cluster.ring.Donors;
 import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.RingCodec;
 import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.TokenAllocator;
 import dev.rondo.cluster.ring.Topology;
@@ -17,10 +19,11 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of the cluster version when a newer ring arrives. */
+/** What becomes of the cluster version and the donors when a newer ring arrives. */
 final class RingHolderTest {
   private static final NodeId SELF = new NodeId(1);
   private static final NodeId OTHER = new NodeId(2);
+  private static final NodeId DONOR = new NodeId(3);
   private static final List<RingNode> NODES =
       List.of(new RingNode(SELF, 1, "", ""), new RingNode(OTHER, 1, "", ""));
   private static final Ring OLD =
@@ -77,6 +80,53 @@ final class RingHolderTest {
     rings.offer(TopologyCodec.encode(Topology.of(OLD).with(identity, OTHER)));
 
     assertThat(rings.ring().identity()).isEqualTo(identity);
+  }
+
+  @Test
+  void donorsSurviveANewerRingAndArriveWithAnOlderOne() {
+    Topology older = afterRestart();
+    rings.record(Donors.of(List.of(DONOR)));
+    rings.offer(TopologyCodec.encode(concurrentPlan().cancel(OTHER)));
+    rings.offer(TopologyCodec.encode(older, Donors.of(List.of(OTHER))));
+
+    assertThat(new RingHolder(SELF, file).donors().active()).containsExactly(OTHER, DONOR);
+    assertThat(afterRestart().epoch()).isGreaterThan(older.epoch());
+  }
+
+  @Test
+  void anEndedHandoverIsRevivedOnlyByItsDonor() {
+    rings.record(Donors.of(List.of(DONOR)));
+    rings.record(rings.donors().nextStepOf(DONOR));
+    rings.record(Donors.of(List.of(DONOR)));
+    assertThat(rings.donors().active()).isEmpty();
+
+    rings.record(rings.donors().nextStepOf(DONOR));
+    assertThat(rings.donors().active()).containsExactly(DONOR);
+
+    rings.record(Donors.forgotten(DONOR));
+    rings.record(rings.donors().nextStepOf(DONOR));
+    assertThat(rings.donors().and(List.of(DONOR))).isEmpty();
+  }
+
+  @Test
+  void onlyActiveDonorsAreCarriedToTheWinningCluster() {
+    rings.record(Donors.of(List.of(DONOR)).merged(Donors.forgotten(OTHER)));
+
+    rings.propose(OLD.with(ClusterIdentity.of(OTHER, ClusterVersion.CURRENT)));
+
+    assertThat(rings.donors()).isEqualTo(Donors.of(List.of(DONOR)));
+  }
+
+  @Test
+  void thePreviousReleaseCanReadTheRingUntilTheUpgradeIsComplete() {
+    KeptInMemory saved = new KeptInMemory();
+    RingHolder holder = new RingHolder(SELF, saved);
+    holder.propose(OLD);
+
+    holder.record(Donors.of(List.of(DONOR)));
+
+    assertThat(saved.load()).isEqualTo(RingCodec.encode(OLD)).isEqualTo(holder.current().bytes());
+    assertThat(holder.current().tieBreak()).isEqualTo(OLD.proposer().actor());
   }
 
   @Test

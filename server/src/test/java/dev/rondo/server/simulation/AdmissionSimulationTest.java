@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a node brings from outside does no harm to a cluster, and its keys are not lost. */
 final class AdmissionSimulationTest {
@@ -49,7 +50,7 @@ final class AdmissionSimulationTest {
         "the nodes have met",
         LIMIT,
         () ->
-            cluster.members.stream()
+            cluster.running().stream()
                 .allMatch(
                     node ->
                         node.node().ring() != null
@@ -156,23 +157,72 @@ final class AdmissionSimulationTest {
         });
   }
 
+  private static void restart(SimCluster cluster, List<SimMember> nodes) {
+    nodes.forEach(SimMember::crash);
+    nodes.forEach(SimMember::start);
+    cluster.simulation.runFor(Duration.ofSeconds(5));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void lostDonorBlocksOnlyUnknownKeysUntilItIsForgotten(boolean restarts) {
+    Seeds.run(
+        Seeds.count(1, 3),
+        simulation -> {
+          SimCluster cluster = serving(simulation);
+          List<SimMember> restarted = restarts ? cluster.present() : List.of();
+          SimMember single = startDonor(cluster);
+          assertThat(cluster.ask(single, "GET k0").text()).isEqualTo("1");
+          single.vanish();
+          restart(cluster, restarted);
+          assertThat(reply(cluster, "GET session")).isEqualTo("ada");
+          assertThat(reply(cluster, "GET unknown"))
+              .startsWith("CLUSTERDOWN keys are still being handed over");
+          cluster.forget(cluster.member(0), single);
+          simulation.runFor(Duration.ofSeconds(2));
+          restart(cluster, restarted);
+          for (SimMember member : cluster.present()) {
+            assertThat(cluster.ask(member, "GET unknown").text()).isEqualTo(Answer.NIL);
+          }
+        });
+  }
+
   @Test
-  void lostDonorBlocksOnlyUnknownKeysUntilItIsForgotten() {
+  void forgottenDonorThatReturnsRevivesNoKey() {
     Seeds.run(
         Seeds.count(1, 3),
         simulation -> {
           SimCluster cluster = serving(simulation);
           SimMember single = startDonor(cluster);
-
-          cluster.lose(single);
-          simulation.runFor(Duration.ofSeconds(3));
-
-          assertThat(reply(cluster, "GET session")).isEqualTo("ada");
-          assertThat(reply(cluster, "GET unknown"))
-              .startsWith("CLUSTERDOWN keys are still being handed over");
+          single.crash();
           cluster.forget(cluster.member(0), single);
-          simulation.runFor(Duration.ofSeconds(1));
-          assertThat(reply(cluster, "GET unknown")).isEqualTo(Answer.NIL);
+          simulation.runFor(Duration.ofSeconds(2));
+          String keys = String.join(" ", manyKeys().keySet());
+          String left = reply(cluster, "EXISTS " + keys);
+          assertThat(Integer.parseInt(left)).isLessThan(KEYS);
+          restart(cluster, cluster.present());
+          single.start();
+          simulation.runFor(Duration.ofSeconds(5));
+          assertThat(reply(cluster, "EXISTS " + keys)).isEqualTo(left);
+          assertThat(single.node().members().self().hasLeft()).isTrue();
+        });
+  }
+
+  @Test
+  void nodeThatWasDownLearnsOfADonorThatIsDown() {
+    Seeds.run(
+        Seeds.count(1, 3),
+        simulation -> {
+          SimCluster cluster = serving(simulation);
+          SimMember late = cluster.member(2);
+          late.crash();
+          SimMember single = startDonor(cluster);
+          assertThat(cluster.ask(single, "GET k0").text()).isEqualTo("1");
+          single.crash();
+          restart(cluster, cluster.running());
+          late.start();
+          simulation.runUntil("it serves", LIMIT, () -> late.node().state().isReady());
+          assertThat(late.node().state().donors()).containsExactly(single.id());
         });
   }
 

@@ -41,6 +41,7 @@ enum Fault {
   SLOW_DISK("the disk of %s is slow"),
   FULL_DISK("the disk of %s is full"),
   SCARCE_MEMORY("%s has little memory for transactions"),
+  RESTART_OTHERS("%s is down while all other nodes restart"),
 
   // These depend on earlier or later steps, so a schedule carries them out itself.
   RESTART_ALL("all nodes restart, and %s is among the first"),
@@ -62,6 +63,9 @@ enum Fault {
 
   /** How long {@link #SLOW_CPU} lasts. */
   static final Duration THROTTLING = Duration.ofSeconds(8);
+
+  /** After this time, the nodes of {@link #RESTART_OTHERS} have served for some seconds. */
+  static final Duration OUTAGE = Duration.ofSeconds(8);
 
   /** Up to the time of a failover, and a little more. */
   private static final LinkQuality SLOW =
@@ -129,6 +133,10 @@ enum Fault {
         node.ifRunning(node::crash);
         node.start();
       }
+      case RESTART_OTHERS -> {
+        stop.accept(random.nextBoolean() ? node::crash : node::vanish);
+        restartRunning(cluster, random);
+      }
       case PAUSE -> pause.accept(node::pause);
       case SUSPEND -> pause.accept(node::suspend);
       case CUT_ONE_LINK -> cut.accept(() -> network.cut(one, other));
@@ -160,6 +168,17 @@ enum Fault {
       case SCARCE_MEMORY ->
           lasting.accept(() -> node.isMemoryScarce = true, () -> node.isMemoryScarce = false);
       default -> throw new IllegalArgumentException(this + " needs a schedule");
+    }
+  }
+
+  /** All stop before the first one starts, so the cluster knows only what is on their disks. */
+  private static void restartRunning(SimCluster cluster, RandomGenerator random) {
+    for (SimMember node : cluster.running()) {
+      if (!cluster.left.contains(node)) {
+        node.crash();
+        long nanos = Duration.ofMillis(1 + random.nextInt(1000)).toNanos();
+        var unused = cluster.simulation.after(nanos, "a restart", () -> cluster.startIfDown(node));
+      }
     }
   }
 

@@ -2,8 +2,10 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.linearizability.Call;
 import dev.rondo.cluster.linearizability.Model;
+import dev.rondo.cluster.ring.Ring;
 import dev.rondo.server.metadata.Metadata;
 import dev.rondo.server.metadata.Namespace;
 import java.time.Duration;
@@ -11,7 +13,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** Data directories with a past, which a run of {@link RandomFaults} starts beside its cluster. */
 final class Outsiders {
@@ -30,15 +34,36 @@ final class Outsiders {
     this.random = cluster.simulation.newRandom();
   }
 
-  /** Forms the cluster of a single node and empty ones, which start in any order. */
+  /**
+   * Forms the cluster of a single node and empty ones, which start in any order. In every other
+   * run, a node goes down soon after the first of the keys is served, and all others restart.
+   */
   void growFromOneNode() {
     SimMember single = cluster.member(random.nextInt(cluster.members.size()));
     single.runAlone(newKeys(single), metadata -> {});
     for (SimMember node : cluster.members) {
-      later(random.nextInt(random.nextBoolean() ? 300 : 12_000), node::start);
+      later(random.nextInt(random.nextBoolean() ? 300 : 12_000), () -> cluster.startIfDown(node));
     }
-    visit(single, 0);
-    cluster.simulation.runFor(Duration.ofSeconds(13));
+    RandomGenerator faults = cluster.simulation.randomFor("faults during growth");
+    long endNanos = cluster.simulation.nowNanos() + Duration.ofSeconds(13).toNanos();
+    Visits visits = new Visits(single);
+    visits.next();
+    if (faults.nextBoolean()) {
+      cluster.simulation.runUntil("it starts", Duration.ofMinutes(1), single.machine::isRunning);
+      single.slowDisk(20 + faults.nextInt(100)); // otherwise its handover takes a millisecond
+      cluster.simulation.runUntil(
+          "a key is served, or all have started",
+          Duration.ofMinutes(1),
+          Duration.ofMillis(1),
+          () -> visits.wasServed() || cluster.simulation.nowNanos() >= endNanos);
+      cluster.simulation.runFor(Duration.ofMillis(faults.nextInt(200)));
+      SimMember down =
+          faults.nextBoolean() ? single : cluster.member(faults.nextInt(cluster.members.size()));
+      Fault.RESTART_OTHERS.inject(cluster, List.of(down), faults, endsWithHealing -> {});
+      cluster.simulation.runFor(Fault.OUTAGE);
+    }
+    cluster.simulation.runFor(
+        Duration.ofNanos(Math.max(0, endNanos - cluster.simulation.nowNanos())));
     cluster.heal();
     check();
   }
@@ -47,7 +72,7 @@ final class Outsiders {
   void startTriedOut(SimMember node, boolean hasKeys) {
     node.runAlone(hasKeys ? newKeys(node) : Map.of(), Outsiders::tryOut, true);
     node.start();
-    visit(node, 0);
+    new Visits(node).next();
   }
 
   /** Starts a node on a directory of a cluster that is gone. */
@@ -76,17 +101,57 @@ final class Outsiders {
     return values;
   }
 
-  /** The single node's clients use one key after the other, as soon as it has a ring. */
-  private void visit(SimMember node, int number) {
-    String key = "of" + node + ":" + number;
-    Traffic traffic = brought.get(key);
-    if (traffic != null) {
-      boolean serves = node.machine.isRunning() && node.node().ring() != null;
-      if (serves) {
-        traffic.begin(node, USES.get(random.nextInt(USES.size())).replace("#", key));
-      }
-      later(1 + random.nextInt(20), () -> visit(node, serves ? number + 1 : number));
+  /**
+   * The clients of a single node use one key after the other, as soon as it has a ring. While it is
+   * down, they fail over to the other nodes of the cluster in which it has served them.
+   */
+  private final class Visits {
+    private final SimMember single;
+    private final List<Exchange> sentInCluster = new ArrayList<>();
+    private @Nullable NodeId entered;
+    private int number;
+
+    Visits(SimMember single) {
+      this.single = single;
     }
+
+    boolean wasServed() {
+      return sentInCluster.stream().anyMatch(sent -> sent.hasEnded() && sent.answer().isDone());
+    }
+
+    void next() {
+      String key = "of" + single + ":" + number;
+      Traffic traffic = brought.get(key);
+      if (traffic == null) {
+        return;
+      }
+      SimMember at = single.machine.isRunning() ? single : substitute();
+      NodeId present = at == null ? null : clusterOf(at);
+      if (at != null && present != null) {
+        if (!present.equals(entered)) {
+          entered = present;
+          sentInCluster.clear();
+        }
+        sentInCluster.add(
+            traffic.begin(at, USES.get(random.nextInt(USES.size())).replace("#", key)));
+        number++;
+      }
+      later(1 + random.nextInt(20), this::next);
+    }
+
+    private @Nullable SimMember substitute() {
+      List<SimMember> nodes =
+          cluster.serving().stream()
+              .filter(
+                  node -> node.node().state().isReady() && Objects.equals(clusterOf(node), entered))
+              .toList();
+      return nodes.isEmpty() || !wasServed() ? null : nodes.get(random.nextInt(nodes.size()));
+    }
+  }
+
+  private static @Nullable NodeId clusterOf(SimMember node) {
+    Ring ring = node.node().ring();
+    return ring == null ? null : ring.identity().founder();
   }
 
   private void later(int millis, Runnable what) {

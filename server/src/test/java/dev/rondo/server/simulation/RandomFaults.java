@@ -50,7 +50,8 @@ final class RandomFaults {
           Fault.FULL_DISK,
           Fault.PARTITION,
           Fault.LOSE_POWER,
-          Fault.SCARCE_MEMORY);
+          Fault.SCARCE_MEMORY,
+          Fault.RESTART_OTHERS);
 
   /** How many kinds a seed has on average, besides its focus. */
   private static final int OTHER_KINDS = 4;
@@ -173,6 +174,7 @@ final class RandomFaults {
     Consumer<Consumer<Runnable>> begin = end -> fault.inject(cluster, List.of(node), random, end);
     isVictimIsolated |= fault == Fault.PARTITION && node == victim;
     lastFor(fault == Fault.SLOW_CPU ? Fault.THROTTLING : Duration.ZERO);
+    lastFor(fault == Fault.RESTART_OTHERS ? Fault.OUTAGE : Duration.ZERO);
     switch (fault) {
       case PAUSE -> begin.accept(end -> later(500 + random.nextInt(2500), end));
       case LOSE_POWER ->

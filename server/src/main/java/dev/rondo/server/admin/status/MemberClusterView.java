@@ -112,19 +112,11 @@ public final class MemberClusterView implements ClusterView {
           .forEach(
               placed ->
                   nodes.computeIfAbsent(
-                      placed.id(),
-                      id ->
-                          new Layout.Node(
-                              id,
-                              id.toString(),
-                              placed.dataCentre(),
-                              placed.rack(),
-                              Layout.State.DOWN,
-                              0,
-                              true,
-                              events.nameOf(id),
-                              events.downSinceMillis(id))));
+                      placed.id(), id -> unmet(id, placed.dataCentre(), placed.rack())));
     }
+    List<NodeId> donors = node.state().donors();
+    donors.forEach(
+        donor -> nodes.computeIfAbsent(donor, id -> unmet(id, view.self().dataCentre(), "")));
     return new Layout(
         view.self().id(),
         nodes.values().stream().sorted(BY_PLACE).toList(),
@@ -137,7 +129,21 @@ public final class MemberClusterView implements ClusterView {
         topology != null && topology.identity().version() < ClusterVersion.CURRENT,
         topology != null && topology.identity().isProvisional(),
         view.strangers().stream().map(stranger -> stranger.clientAddress().toString()).toList(),
-        view.donors());
+        donors);
+  }
+
+  /** A node that gossip has not named since this node's start. */
+  private Layout.Node unmet(NodeId id, String dataCentre, String rack) {
+    return new Layout.Node(
+        id,
+        id.toString(),
+        dataCentre,
+        rack,
+        Layout.State.DOWN,
+        0,
+        true,
+        events.nameOf(id),
+        events.downSinceMillis(id));
   }
 
   private Layout.Node describe(Member member, MembershipView view, long clockOffsetMillis) {
