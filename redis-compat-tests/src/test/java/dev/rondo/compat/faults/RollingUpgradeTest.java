@@ -88,30 +88,53 @@ class RollingUpgradeTest {
     oldBackupIsRestored();
   }
 
-  /**
-   * The clients use the east, whose LOCAL levels get their leases when the last node is upgraded.
-   */
+  private static RondoCluster startTwoRegions(Release release) {
+    RondoProcess.requirePackaged();
+    return RondoCluster.startFrom(
+        release.lib(),
+        2 * NODES,
+        node -> List.of("--data-centre", node < NODES ? "east" : "west"),
+        "--consistency-read",
+        "local_quorum",
+        "--consistency-write",
+        "local_quorum");
+  }
+
+  /** The clients use the east. The rollback comes at the last moment at which it is possible. */
   @Test
   @Tag("slow")
-  void twoDataCentresTakeARollingUpgradeAndARollbackUnderLoad() throws InterruptedException {
-    RondoProcess.requirePackaged();
-    try (RondoCluster cluster =
-        RondoCluster.startFrom(
-            Release.PREVIOUS.lib(),
-            2 * NODES,
-            node -> List.of("--data-centre", node < NODES ? "east" : "west"),
-            "--consistency-read",
-            "local_quorum",
-            "--consistency-write",
-            "local_quorum")) {
+  void twoRegionsTakeARollingUpgradeAndARollbackUnderLoad() throws InterruptedException {
+    try (RondoCluster cluster = startTwoRegions(Release.PREVIOUS)) {
       RondoProcess first = cluster.node(0);
+      RondoProcess last = cluster.node(2 * NODES - 1);
       createValues(first);
-      restartUnderLocalLoad(cluster, first, first::upgrade);
-      restartUnderLocalLoad(cluster, first, () -> first.upgradeTo(Release.PREVIOUS.lib()));
-      for (RondoProcess node : cluster.nodes()) {
+      for (RondoProcess node : cluster.nodes().subList(0, 2 * NODES - 1)) {
         restartUnderLocalLoad(cluster, node, node::upgrade);
       }
+      restartUnderLocalLoad(cluster, first, () -> first.upgradeTo(Release.PREVIOUS.lib()));
+      restartUnderLocalLoad(cluster, last, last::upgrade);
+      assertThat(cluster.nodes()).noneMatch(each -> hasLogged(each, COMPLETE));
+      restartUnderLocalLoad(cluster, first, first::upgrade);
       moveLargeValues(first);
+      cluster.nodes().forEach(this::awaitOwnCopies);
+    }
+  }
+
+  /** That release has no leases for regions, so they begin before the cluster version rises. */
+  @Test
+  @Tag("slow")
+  void twoOlderRegionsAreStoppedAndStartedOnThisVersion() {
+    try (RondoCluster cluster = startTwoRegions(Release.BEFORE_PREVIOUS)) {
+      createValues(cluster.node(0));
+      useValues(cluster.node(0));
+
+      cluster.nodes().forEach(RondoProcess::terminate);
+      cluster.nodes().forEach(RondoProcess::upgrade);
+      cluster.awaitAllUp();
+      awaitCompleteUpgrade(cluster);
+
+      cluster.nodes().subList(0, NODES).forEach(this::useValues);
+      moveLargeValues(cluster.node(0));
       cluster.nodes().forEach(this::awaitOwnCopies);
     }
   }
@@ -139,7 +162,7 @@ class RollingUpgradeTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"FIRST", "BEFORE_PREVIOUS"})
+  @EnumSource(names = {"FIRST", "FIRST_NUMBERED", "BEFORE_PREVIOUS"})
   @Tag("slow")
   void anOlderClusterIsStoppedAndStartedOnThisVersion(Release older) {
     RondoProcess.requirePackaged();

@@ -14,6 +14,9 @@ import java.util.List;
 public enum Release {
   /** The oldest version whose data must open. */
   FIRST("f181f16"),
+  /** The last version whose rings have no bootstrap time, and whose metadata has other formats. */
+  FIRST_NUMBERED("b733965d"),
+
   /** The last version whose cluster has to be stopped for an upgrade. */
   BEFORE_PREVIOUS("d289f31e"),
   /** The version that this one talks to. */
