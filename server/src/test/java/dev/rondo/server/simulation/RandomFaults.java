@@ -50,8 +50,7 @@ final class RandomFaults {
           Fault.FULL_DISK,
           Fault.PARTITION,
           Fault.LOSE_POWER,
-          Fault.SCARCE_MEMORY,
-          Fault.RESTART_OTHERS);
+          Fault.SCARCE_MEMORY);
 
   /** How many kinds a seed has on average, besides its focus. */
   private static final int OTHER_KINDS = 4;
@@ -137,7 +136,7 @@ final class RandomFaults {
             .toList();
     for (int i = 0; i < pauses.size(); i++) {
       random = simulation.randomFor("round " + number + ", step " + i);
-      Fault kind = i == focused ? focus : any(possible);
+      Fault kind = variantOf(i == focused ? focus : any(possible), number + "." + i);
       SimMember node =
           random.nextInt(4) > 0 && !cluster.left.contains(victim) ? victim : any(cluster.present());
       sendRequests();
@@ -146,6 +145,13 @@ final class RandomFaults {
       simulation.runFor(pauses.get(i));
     }
     random = simulation.randomFor("after round " + number);
+  }
+
+  /** Half of the restarts of all nodes leave one of them down. */
+  private Fault variantOf(Fault kind, String step) {
+    return kind == Fault.RESTART_ALL && simulation.randomFor("outage " + step).nextBoolean()
+        ? Fault.RESTART_OTHERS
+        : kind;
   }
 
   /** Some are in flight at the next step. */
