@@ -60,7 +60,7 @@ final class WriteOutcomeTest {
       TermCheck$UncertainException        NOT_APPLIED
       ExpiryDoubt$DisputedException       NOT_APPLIED
       ReplicaClient$UnreadableException   NOT_APPLIED
-      GroupCommit$SplitException          UNKNOWN
+      GroupCommit$SplitException          NOT_APPLIED
       CommandException                    NOT_APPLIED
       InvalidValueException               NOT_APPLIED
       ReplyMemoryException                UNKNOWN

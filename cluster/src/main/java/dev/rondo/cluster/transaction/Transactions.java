@@ -70,7 +70,7 @@ public final class Transactions implements OpenTransaction.Factory {
   private final Holdings holdings;
   private final TransactionTableService tables;
   private final LeaseholderService service;
-  private final GroupCommit groups;
+  private final CommandGroups groups;
   private final Admission admission = new Admission(MAX_LOCKED_KEYS);
 
   public Transactions(
@@ -113,7 +113,7 @@ public final class Transactions implements OpenTransaction.Factory {
             counts,
             effects,
             shared.commits());
-    this.groups = new GroupCommit(timers, iterations::execute);
+    this.groups = new CommandGroups(timers, iterations::execute);
     this.intents = new OpenIntents(timers, deadlines, resolver::resolve);
     this.holdings = new Holdings(state, local, timers, intents::abandoned);
     this.tables = new TransactionTableService(timers, iterations, deadlines, coordinated);
@@ -159,8 +159,8 @@ public final class Transactions implements OpenTransaction.Factory {
     if (turn != null && isSpread) {
       turn.end(); // it has no order with later writes, which need not wait for other nodes
     }
-    GroupCommit.Runner runner =
-        new GroupCommit.Runner() {
+    CommandGroups.Starter starter =
+        new CommandGroups.Starter() {
           @Override
           public <R extends @Nullable Object> void run(Transaction<R> some, Completion<R> ended) {
             TransactionSpec spec = planOf(keys, consistency, kind, some, keyspace.replicas());
@@ -173,11 +173,11 @@ public final class Transactions implements OpenTransaction.Factory {
           }
         };
     if (isSpread && work.kind() == Transaction.Kind.WRITES && kind == KeyLocks.Kind.COMMAND) {
-      admission.run(keys.size(), done, ended -> runner.run(work, ended));
+      admission.run(keys.size(), done, ended -> starter.run(work, ended));
     } else if (!isSpread && work.kind() == Transaction.Kind.ISOLATED && work.origin() == 0) {
-      groups.run(keys, consistency.write(), runner, work, done);
+      groups.run(keys, consistency.write(), starter, work, done);
     } else {
-      runner.run(work, done); // the workers of one busy queue would fill the admission
+      starter.run(work, done); // the workers of one busy queue would fill the admission
     }
   }
 

@@ -185,6 +185,12 @@ final class CommitScene {
     return answers;
   }
 
+  /** Runs until all replicas have a further transaction record, but its executor does not know. */
+  void untilNextCommit() {
+    int copies = (entries.size() / cluster.replicas + 1) * cluster.replicas;
+    until("the commit", () -> entries.size() >= copies);
+  }
+
   // Faults.
 
   private static LinkQuality taking(int millis) {

@@ -1,31 +1,17 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.linearizability.Model;
-import dev.rondo.cluster.scratch.OpenTransaction;
-import dev.rondo.cluster.scratch.ScratchMemory;
-import dev.rondo.cluster.scratch.ScratchView;
-import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.dispatch.TransactionRunner;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.KeySpec;
-import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -34,19 +20,13 @@ import java.util.stream.Stream;
  * does the same as a script does, so only validation protects its first attempt. Both run on the
  * client's node. {@code SCRIPTINCR counter [id]} adds 1 to its keys, and is forwarded as a script
  * is. {@code SCRIPTSWAP number key...} sets its keys, and replies their former numbers. It is also
- * pipelined as a script is, and shares commits.
+ * pipelined as a script is. {@link SimScripts} runs them.
  */
 final class Payments {
-  /** More than a script gets without asking. */
-  private static final int REPLY_BYTES = 32 << 10;
 
   private Payments() {}
 
-  /**
-   * @param hasMemory whether a script gets the memory that it asks for after its changes
-   */
-  static List<CommandSpec> rows(OpenTransaction.Factory transactions, BooleanSupplier hasMemory) {
-    Runner scripts = new Runner(transactions, hasMemory);
+  static List<CommandSpec> rows(SimScripts scripts) {
     Stream<CommandSpec> paying =
         Stream.of(
                 CommandSpec.named("pay", 5, CommandGroup.STRING, Payments::asCommand),
@@ -74,7 +54,7 @@ final class Payments {
     return Stream.concat(paying, Stream.of(counting, swapping)).toList();
   }
 
-  private static void swap(Invocation call, Runner scripts) {
+  private static void swap(Invocation call, SimScripts scripts) {
     byte[] value = SimCommand.bytes(call.text(1));
     Update<String> swap = (current, nowMillis) -> Change.putString("" + balance(current), value);
     Transaction<String> work =
@@ -118,117 +98,5 @@ final class Payments {
 
   private static void asCommand(Invocation call) {
     call.transact(call.keys(), work(call), (sum, out) -> out.integer(sum));
-  }
-
-  /** Runs the scripts of one node. */
-  private static final class Runner implements TransactionRunner {
-    private final OpenTransaction.Factory transactions;
-    private final BooleanSupplier hasMemory;
-
-    Runner(OpenTransaction.Factory transactions, BooleanSupplier hasMemory) {
-      this.transactions = transactions;
-      this.hasMemory = hasMemory;
-    }
-
-    <T> void run(Invocation call, Transaction<T> work, BiConsumer<T, ReplyWriter> reply) {
-      if (!call.mayWait()) {
-        call.transact(call.keys(), work, reply);
-      } else {
-        transact(
-            call.keyspace(),
-            call.keys(),
-            call.consistency(),
-            work,
-            Completions.of(result -> call.reply(out -> reply.accept(result, out)), call::fail));
-      }
-    }
-
-    @Override
-    public <T> void transact(
-        Keyspace keyspace,
-        List<Key> keys,
-        Consistency consistency,
-        Transaction<T> work,
-        Completion<T> done) {
-      new Script<>(
-              this, work, host -> transactions.open(keyspace, keys, consistency, work, host), done)
-          .begin();
-    }
-  }
-
-  /** Where a script's thread would wait, the work stops. It begins again on the same view. */
-  private static final class Script<T> implements OpenTransaction.Host {
-    private static final class Waits extends Error {
-      private static final long serialVersionUID = 1L;
-    }
-
-    private final Runner runner;
-    private final Transaction<T> work;
-    private final OpenTransaction open;
-    private final Completion<T> done;
-    private CompletableFuture<?> awaited;
-
-    Script(
-        Runner runner,
-        Transaction<T> work,
-        Function<OpenTransaction.Host, OpenTransaction> opening,
-        Completion<T> done) {
-      this.runner = runner;
-      this.work = work;
-      this.done = done;
-      this.open = opening.apply(this);
-    }
-
-    void begin() {
-      open.begin(Completions.of(read -> run(open.newView()), this::fail));
-    }
-
-    private void run(ScratchView view) {
-      T result;
-      try (ScratchMemory memory = new ScratchMemory(this::reserve)) {
-        result = view.run(work);
-        memory.take(REPLY_BYTES);
-      } catch (Waits waits) {
-        var unused = awaited.whenComplete((value, cause) -> run(view));
-        return;
-      } catch (RuntimeException failure) {
-        open.validate(unlessRepeated(() -> fail(failure)));
-        return;
-      }
-      open.commit(unlessRepeated(() -> succeed(result)));
-    }
-
-    private Completion<OpenTransaction.Outcome> unlessRepeated(Runnable reply) {
-      return Completions.of(
-          outcome ->
-              (outcome == OpenTransaction.Outcome.ENDED ? reply : (Runnable) this::begin).run(),
-          this::fail);
-    }
-
-    private void succeed(T result) {
-      open.close();
-      done.success(result);
-    }
-
-    private void fail(Throwable cause) {
-      open.close();
-      done.failure(cause);
-    }
-
-    @Override
-    public <A> A await(Consumer<Completion<A>> operation) {
-      CompletableFuture<A> result = new CompletableFuture<>();
-      awaited = result;
-      operation.accept(Completions.of(result::complete, result::completeExceptionally));
-      throw new Waits();
-    }
-
-    @Override
-    public boolean reserve(long bytes) {
-      return bytes <= 0 || runner.hasMemory.getAsBoolean();
-    }
-
-    @Override
-    public void committing() {}
   }
 }

@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.cluster.simulation.Simulation;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -120,5 +124,75 @@ final class SharedCommitSimulationTest {
           s.awaitEmptyTables();
           s.checkNoIntentStays();
         });
+  }
+
+  @Test
+  void groupedTransactionsRunOnceUnderFaults() {
+    Seeds.run(
+        Seeds.count(8),
+        simulation ->
+            checkEachRunsOnce(simulation, "MULTI; INCR @n; HINCRBY @ids $ 1; EXEC", "HGET @ids $"));
+  }
+
+  /** A follower's id is a key that the group has not read yet. */
+  @Test
+  void groupedScriptsRunOnceUnderFaults() {
+    Seeds.run(
+        Seeds.count(8), simulation -> checkEachRunsOnce(simulation, "SCRIPTINCR @n @$", "GET @$"));
+  }
+
+  /**
+   * Each request adds 1 to a shared counter and to a counter of its own, its id.
+   *
+   * @param read returns the counter of an id
+   */
+  private static void checkEachRunsOnce(Simulation simulation, String pattern, String read) {
+    CommitScene s = new CommitScene(simulation, 3, 3);
+    String tag = s.keyOf(s.a);
+    Traffic traffic =
+        new Traffic(s.cluster)
+            .start(
+                CLIENTS / 2,
+                List.of(pattern.replace("@", tag)),
+                Duration.ofMillis(20),
+                Duration.ofSeconds(12));
+    RandomGenerator random = simulation.randomFor("shared commits");
+    s.pass(600 + random.nextInt(100));
+    s.untilNextCommit();
+    s.cutOff(s.a);
+    s.pass(5000); // A gives up finding out its outcome
+    s.endFaults();
+    s.pass(600 + random.nextInt(100));
+    s.cutOff(s.a);
+    s.pass(random.nextInt(2000));
+    s.endFaults();
+    s.pass(600 + random.nextInt(100));
+    long commits =
+        s.cluster.running().stream()
+            .mapToLong(each -> each.node().keyspace().counts().commits())
+            .sum();
+    assertThat(traffic.exchanges().stream().filter(Exchange::isDone).count())
+        .as("without groups, each reply would have a commit of its own")
+        .isGreaterThan(2 * commits);
+    s.a.crash();
+    s.pass(1500);
+    s.endFaults();
+    s.pass(CommitScene.FAILOVERS.toMillis());
+
+    List<Exchange> sent = List.copyOf(traffic.exchanges());
+    List<CompletableFuture<Answer>> reads =
+        IntStream.rangeClosed(1, sent.size())
+            .mapToObj(i -> read.replace("@", tag).replace("$", "" + i * SimClient.INCREMENTS))
+            .map(line -> s.begin(s.a, line))
+            .toList();
+    List<String> runs = reads.stream().map(each -> s.await(each).text()).toList();
+
+    for (int i = 0; i < sent.size(); i++) {
+      Exchange each = sent.get(i);
+      assertThat(runs.get(i))
+          .as("the runs of %s", each)
+          .isIn(each.isRefused() ? Answer.NIL : "1", each.isDone() ? "1" : Answer.NIL);
+    }
+    assertThat(traffic.ask("GET " + tag + "n")).isEqualTo("" + Collections.frequency(runs, "1"));
   }
 }

@@ -154,7 +154,7 @@ final class SimFrontEnd implements ForwardHandler {
             new TransactionCommands().rows(),
             new ConsistencyCommands().rows(),
             new PubSubCommands(subscriptions, subscribers.newBroadcast(), () -> true, false).rows(),
-            Payments.rows(node.keyspace(), hasMemory),
+            Payments.rows(new SimScripts(node.keyspace(), scheduler, hasMemory)),
             new KeyCommands(DATABASES, clock, random, key -> -1, scheduler::schedule, log).rows())
         .flatMap(List::stream)
         .toList();

@@ -5,6 +5,7 @@ import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.scratch.GroupCommit;
 import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.cluster.scratch.ScratchView;
 import dev.rondo.server.command.CommandException;
@@ -29,16 +30,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One transaction with scripts, with all its attempts. A script may run in a {@link ScriptGroup}.
+ * One transaction with scripts, with all its attempts.
+ *
+ * <p>A script may run a {@link GroupCommit} in each attempt. The candidates are the scripts that
+ * wait with the same first key; they are of other clients, because a client has only one script in
+ * flight for a key. If the commit is not made, the followers return to the queue as if they had not
+ * run. A follower that is slow, is killed or fails then runs alone. Scripts that only read, and
+ * MULTI, always run alone.
  */
 final class ScriptRun<T extends @Nullable Object>
-    implements ScriptQueue.Task, OpenTransaction.Host {
+    implements ScriptQueue.Task,
+        OpenTransaction.Host,
+        GroupCommit.Member,
+        GroupCommit.Runner<ScriptRun<?>> {
   private static final Logger LOG = LoggerFactory.getLogger(ScriptRun.class);
 
   private static final long MAX_WAIT_MILLIS = 30_000;
 
   /** After this time a thread that waits lets others take over. */
   private static final long POLL_MILLIS = 25;
+
+  /** No script joins a group after this time, because the earlier ones wait for their replies. */
+  private static final long MAX_GROUP_NANOS = 100_000_000;
 
   /**
    * What a client asks for.
@@ -59,7 +72,12 @@ final class ScriptRun<T extends @Nullable Object>
   private final Set<Key> declared;
   private final Completion<T> done;
   private final Execution execution;
-  private final ScriptGroup group;
+
+  /** The group that it leads in its present attempt. */
+  private GroupCommit<ScriptRun<?>> group;
+
+  /** When its work began in the present attempt. */
+  private long workNanos;
 
   /** Null until it has an attempt of its own. From then on it may have locks. */
   private volatile @Nullable OpenTransaction open;
@@ -70,7 +88,7 @@ final class ScriptRun<T extends @Nullable Object>
   /** On whose view it runs; itself unless it follows. */
   private ScriptRun<?> leader = this;
 
-  /** Of its last run as a follower. */
+  /** Delivers the result of its last run. */
   private Runnable reply = () -> {};
 
   private boolean wasTooSlow;
@@ -89,7 +107,7 @@ final class ScriptRun<T extends @Nullable Object>
     this.request = request;
     this.declared = new LinkedHashSet<>(request.keys());
     this.done = done;
-    this.group = new ScriptGroup(scriptThreads);
+    this.group = groupOf(List.of());
     this.isAlone =
         !request.isOneScript() || declared.isEmpty() || request.work().kind().onlyReads();
     this.execution =
@@ -131,7 +149,7 @@ final class ScriptRun<T extends @Nullable Object>
     try {
       attempt();
     } catch (RuntimeException | Error e) {
-      failTogether(e);
+      group.failure(e);
     }
   }
 
@@ -154,20 +172,17 @@ final class ScriptRun<T extends @Nullable Object>
   private void attempt() {
     Consistency levels = execution.consistency();
     OpenTransaction transaction = transaction();
-    if (!isAlone) {
-      group.choose(this);
-    }
+    group = groupOf(isAlone ? List.of() : candidates());
     var unused = this.<Done>await(transaction::begin);
     ScratchView view = transaction.newView();
-    long begunNanos = scriptThreads.nanoTime();
-    T result;
+    workNanos = scriptThreads.nanoTime();
     try {
-      result = view.run(request.work());
+      keep(view.run(request.work()));
     } catch (RuntimeException failure) {
       if (levels.equals(execution.consistency())) {
         transaction.validate(unlessRepeated(() -> fail(failure)));
       } else {
-        repeatAlone();
+        repeatAlone(List.of());
       }
       return;
     }
@@ -175,21 +190,25 @@ final class ScriptRun<T extends @Nullable Object>
     if (stop != null && !request.isOneScript() && (view.isChanged() || execution.awaitsCommit())) {
       throw stop.failure(); // the other commands' replies describe changes that are discarded
     } else if (stop != null) {
-      succeed(result);
-    } else if (group.run(this, view, begunNanos) || transaction.isDoomed()) {
-      commit(transaction, result); // that of a doomed attempt only leads to the next one
+      succeed();
+    } else if (group.runFollowers(view) || transaction.isDoomed()) {
+      commit(transaction); // that of a doomed attempt only leads to the next one
     } else {
-      repeatAlone();
+      repeatAlone(group.disband());
     }
+  }
+
+  private void keep(T result) {
+    reply = () -> done.success(result);
   }
 
   /**
    * A group keeps its turn until it is committed: the next one would only conflict with it. But the
    * commit may wait for the lock of a script that waits for that turn.
    */
-  private void commit(OpenTransaction transaction, T result) {
-    Completion<OpenTransaction.Outcome> committed = unlessRepeated(() -> succeed(result));
-    if (group.isEmpty()) {
+  private void commit(OpenTransaction transaction) {
+    Completion<OpenTransaction.Outcome> committed = unlessRepeated(() -> group.success(Done.DONE));
+    if (group.followers().isEmpty()) {
       transaction.commit(committed);
       return;
     }
@@ -218,46 +237,35 @@ final class ScriptRun<T extends @Nullable Object>
           if (outcome == OpenTransaction.Outcome.ENDED) {
             whenEnded.run();
           } else {
-            repeat();
+            repeat(group.disband());
           }
         },
-        this::failTogether);
+        group::failure);
   }
 
-  private void repeat() {
+  /** Returns to the head of the queue, in front of its former followers. */
+  private void repeat(List<ScriptRun<?>> followers) {
     execution.applying(false);
-    group.disband();
+    for (int i = followers.size() - 1; i >= 0; i--) {
+      followers.get(i).returnToQueue();
+    }
     scriptThreads.repeat(this);
   }
 
   /** Discards the view, which has the changes of followers. */
-  private void repeatAlone() {
+  private void repeatAlone(List<ScriptRun<?>> followers) {
     isAlone = true;
     close();
-    repeat();
+    repeat(followers);
   }
 
-  private void succeed(T result) {
-    List<ScriptRun<?>> followers = group.take();
-    try {
-      end(() -> execution.done(() -> done.success(result)));
-    } finally {
-      followers.forEach(follower -> follower.reply.run());
-    }
+  @Override
+  public void succeed() {
+    end(() -> execution.done(reply));
   }
 
-  /** One member may be the cause. So if nothing was done, each gets the result of its own run. */
-  private void failTogether(Throwable cause) {
-    if (!group.isEmpty() && ScriptGroup.didNothing(cause)) {
-      group.followers().forEach(follower -> follower.isAlone = true);
-      repeatAlone();
-    } else {
-      fail(cause);
-      group.take().forEach(follower -> follower.fail(cause));
-    }
-  }
-
-  private void fail(Throwable cause) {
+  @Override
+  public void fail(Throwable cause) {
     execution.failed();
     end(() -> done.failure(cause));
   }
@@ -280,10 +288,43 @@ final class ScriptRun<T extends @Nullable Object>
     }
   }
 
+  // As the leader of a group.
+
+  private GroupCommit<ScriptRun<?>> groupOf(List<ScriptRun<?>> candidates) {
+    return new GroupCommit<>(this, this, List.of(), candidates);
+  }
+
+  private List<ScriptRun<?>> candidates() {
+    List<ScriptRun<?>> candidates = new ArrayList<>();
+    for (ScriptQueue.Task task : scriptThreads.waitingBehind(this, GroupCommit.MAX_MEMBERS)) {
+      if (task instanceof ScriptRun<?> run && run.mayFollow(this)) {
+        candidates.add(run);
+      }
+    }
+    return candidates;
+  }
+
+  @Override
+  public boolean claim(ScriptRun<?> candidate) {
+    return scriptThreads.nanoTime() - workNanos <= MAX_GROUP_NANOS
+        && scriptThreads.withdraw(candidate, () -> candidate.mayFollow(this));
+  }
+
+  @Override
+  public boolean follow(ScriptRun<?> follower, Transaction.View view) {
+    return follower.runBehind(this, view);
+  }
+
+  @Override
+  public void runAlone(ScriptRun<?> self, List<ScriptRun<?>> followers) {
+    followers.forEach(follower -> follower.isAlone = true);
+    repeatAlone(followers);
+  }
+
   // As a follower in a group.
 
   /** Whether one commit is right for both. */
-  boolean mayFollow(ScriptRun<?> other) {
+  private boolean mayFollow(ScriptRun<?> other) {
     return !isAlone
         && open == null
         && request.keys().get(0).equals(other.request.keys().get(0))
@@ -297,18 +338,22 @@ final class ScriptRun<T extends @Nullable Object>
    *
    * @return false if it has not reached its end. It then runs alone next time
    */
-  boolean follow(ScriptRun<?> other, ScratchView view) {
+  private boolean runBehind(ScriptRun<?> other, Transaction.View view) {
     leader = other;
     begin();
     try {
-      T result = scriptThreads.runHere(execution, () -> view.run(request.work()));
-      reply = () -> succeed(result);
+      scriptThreads.runHere(execution, () -> keep(request.work().run(view)));
       isAlone = wasTooSlow || execution.stopped() != null || other.transaction().isDoomed();
     } catch (RuntimeException | Error failure) {
       LOG.debug("a script failed in a group, and will run alone", failure);
       isAlone = true;
     }
     return !isAlone;
+  }
+
+  @Override
+  public Fence fence() {
+    return request.work().fence();
   }
 
   /** A slow follower would hold up the replies of those before it. */
@@ -319,7 +364,7 @@ final class ScriptRun<T extends @Nullable Object>
   }
 
   /** Its run as a follower was discarded. */
-  void returnToQueue() {
+  private void returnToQueue() {
     leader = this;
     scriptThreads.ended(execution);
     execution.reset();
@@ -335,15 +380,18 @@ final class ScriptRun<T extends @Nullable Object>
 
   @Override
   public void committing() {
-    execution.applying(true);
-    group.followers().forEach(follower -> follower.execution.applying(true));
+    List<ScriptRun<?>> followers = group.followers();
+    try {
+      execution.applying(true);
+      followers.forEach(follower -> follower.execution.applying(true));
+    } catch (CommandException cancelled) {
+      throw followers.isEmpty() ? cancelled : new GroupCommit.SplitException(cancelled);
+    }
   }
 
   @Override
   public Fence fence(Fence own) {
-    List<Fence> all = new ArrayList<>(List.of(own));
-    group.followers().forEach(follower -> all.add(follower.request.work().fence()));
-    return Fence.allOf(all);
+    return group.fence();
   }
 
   /** Waits for an operation on the keyspace, which only script threads may do. */

@@ -60,11 +60,11 @@ public final class ScriptThread {
   }
 
   /** Runs the work of another execution within the running task. */
-  <T extends @Nullable Object> T runAs(Execution other, Supplier<T> work) {
+  void runAs(Execution other, Runnable work) {
     Execution own = execution;
     execution = other;
     try {
-      return work.get();
+      work.run();
     } finally {
       execution = own;
     }

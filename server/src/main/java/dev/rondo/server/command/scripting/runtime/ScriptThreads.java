@@ -137,8 +137,8 @@ public final class ScriptThreads implements AutoCloseable {
   }
 
   /** Runs the work of a task that was withdrawn, on the calling script thread. */
-  <T extends @Nullable Object> T runHere(Execution execution, Supplier<T> work) {
-    return Objects.requireNonNull(current()).runAs(execution, work);
+  void runHere(Execution execution, Runnable work) {
+    Objects.requireNonNull(current()).runAs(execution, work);
   }
 
   @GuardedBy("this")

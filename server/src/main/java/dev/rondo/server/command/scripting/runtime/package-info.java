@@ -6,7 +6,7 @@
  * the script change a {@link dev.rondo.cluster.scratch.ScratchView} of them, and applies the
  * changes in one transaction if no other client has changed the keys. Otherwise the script runs
  * again, and other writes to its keys wait. Scripts that wait with the same first key share one
- * commit, in a {@link dev.rondo.server.command.scripting.runtime.ScriptGroup}. {@link
+ * commit, in a {@link dev.rondo.cluster.scratch.GroupCommit}. {@link
  * dev.rondo.server.command.scripting.runtime.ScriptThreads} has the threads. A {@link
  * dev.rondo.server.command.scripting.runtime.ScriptCache} keeps scripts by their SHA-1.
  *

@@ -19,6 +19,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.redis.lua.Dialect;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
+import dev.rondo.storage.WriteOutcome;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
@@ -300,7 +301,11 @@ class ScriptGroupTest {
                 append("a"),
                 appendAndOnce("x", () -> victim.complete(running())),
                 appendAndOnce("c", () -> victim.join().request(Execution.Stop.KILLED))));
-    assertThatThrownBy(results.remove(1)::join).hasMessageContaining("Script killed");
+    assertThatThrownBy(results.remove(1)::join)
+        .hasMessageContaining("Script killed")
+        .cause()
+        .as("a batch must not run it again")
+        .returns(WriteOutcome.UNKNOWN, WriteOutcome::of);
     assertThat(replies(results)).containsExactly("a", "ac");
     assertThat(stored()).isEqualTo("ac");
   }
@@ -325,6 +330,13 @@ class ScriptGroupTest {
   @Test
   void whatTheMembersWriteIsBoundedButNotTheSizeOfTheirCollections() {
     replies(startTogether(List.of(add(0, 3000), add(3000, 1), add(3001, 1), add(3002, 1))));
+    assertThat(commits).hasValue(2);
+  }
+
+  @Test
+  void aLargeFollowerGetsACommitOfItsOwn() {
+    replies(startTogether(List.of(add(0, 1), add(1, 3000))));
+
     assertThat(commits).hasValue(2);
   }
 

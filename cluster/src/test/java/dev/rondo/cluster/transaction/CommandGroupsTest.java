@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-final class GroupCommitTest implements GroupCommit.Runner {
+final class CommandGroupsTest implements CommandGroups.Starter {
   private static final List<Key> KEYS = List.of(new Key(0, new byte[] {'x'}));
 
   private static final Fence CLOSED =
@@ -34,7 +34,8 @@ final class GroupCommitTest implements GroupCommit.Runner {
         }
       };
 
-  private final GroupCommit groups = new GroupCommit(new Timers(() -> 0, () -> {}), Runnable::run);
+  private final CommandGroups groups =
+      new CommandGroups(new Timers(() -> 0, () -> {}), Runnable::run);
 
   /** The transactions in flight. A success runs and commits one. */
   private final Queue<Completion<Done>> open = new ArrayDeque<>();
@@ -115,6 +116,14 @@ final class GroupCommitTest implements GroupCommit.Runner {
   void groupThatMayHaveCommittedDoesNotRunAgain() {
     beginGroupWith(view -> "c");
     open.remove().failure(ClusterException.timeout("no answer"));
+    assertThat(open).isEmpty();
+    assertThat(replies).containsExactly("a", "failed", "failed");
+  }
+
+  @Test
+  void refusalOfTheCommonKeysIsNotRetriedByEachMember() {
+    beginGroupWith(view -> "c");
+    open.remove().failure(ClusterException.unavailable("no majority"));
     assertThat(open).isEmpty();
     assertThat(replies).containsExactly("a", "failed", "failed");
   }

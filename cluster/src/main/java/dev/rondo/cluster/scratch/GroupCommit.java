@@ -1,0 +1,197 @@
+package dev.rondo.cluster.scratch;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.keyspace.Fence;
+import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.keyspace.UsedKey;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
+import dev.rondo.storage.WriteOutcome;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Transactions on a busy key that share one commit. The followers run in turn on the view of the
+ * leader, and this completion gives all members the outcome. None of them was answered before
+ * another began, so any order is right.
+ *
+ * <p>A {@link Runner} has the queue and the threads: one for MULTI blocks, and one for scripts. One
+ * thread at a time.
+ */
+public final class GroupCommit<M extends GroupCommit.Member> implements Completion<Done> {
+  public static final int MAX_MEMBERS = 64;
+
+  /** No candidate joins after the members have written this much. */
+  private static final long FULL_BYTES = 1 << 20;
+
+  /**
+   * Far below the limit of a transaction record, so that a group commits in the same mode as its
+   * members.
+   */
+  private static final long MAX_BYTES = 2 * FULL_BYTES;
+
+  /** The transaction of one client. */
+  public interface Member {
+    Fence fence();
+
+    /** Delivers the result of its last run. */
+    void succeed();
+
+    void fail(Throwable cause);
+  }
+
+  /** What runs the members of a group. */
+  public interface Runner<M> {
+    /** Takes a candidate from its queue; returns false if it cannot join any more. */
+    default boolean claim(M candidate) {
+      return true;
+    }
+
+    /** Runs a follower; returns false if it has not reached its end. */
+    boolean follow(M follower, Transaction.View view);
+
+    /** Whether each member would meet a failure alone, too. */
+    default boolean concernsAll(Throwable cause) {
+      return false;
+    }
+
+    /** Gives each member a transaction of its own. That of the group has changed nothing. */
+    void runAlone(M leader, List<M> followers);
+  }
+
+  /** Ends a group before its commit, so that its members run alone. */
+  public static final class SplitException extends RuntimeException
+      implements WriteOutcome.Carrier {
+    private static final long serialVersionUID = 1L;
+
+    public SplitException(@Nullable Throwable cause) {
+      super(null, cause, false, false);
+    }
+
+    @Override
+    public WriteOutcome outcome() {
+      return WriteOutcome.NOT_APPLIED;
+    }
+  }
+
+  /** A sender that does not answer must not hold up the members of other senders. */
+  private record GroupFence(Fence all) implements Fence {
+    @Override
+    public void check() {
+      all.check();
+    }
+
+    @Override
+    public void await(Completion<Done> done) {
+      all.await(Completions.of(done::success, cause -> done.failure(new SplitException(cause))));
+    }
+  }
+
+  private final Runner<M> runner;
+  private final M leader;
+  private final List<M> followers;
+  private final Queue<M> candidates;
+
+  /**
+   * To be called before the keys are read: a transaction that arrives later must not see older
+   * versions, nor an earlier time.
+   *
+   * @param followers are members from the start
+   * @param candidates stay in their queue until the group has room for them
+   */
+  public GroupCommit(Runner<M> runner, M leader, List<M> followers, List<M> candidates) {
+    this.runner = runner;
+    this.leader = leader;
+    this.followers = new ArrayList<>(followers);
+    this.candidates = new ArrayDeque<>(candidates);
+  }
+
+  /**
+   * Runs the followers, and then the candidates that fit, on a view where the leader has run.
+   *
+   * @return false if one has not reached its end, so that the view must be discarded
+   * @throws SplitException if the group has written too much
+   */
+  public boolean runFollowers(Transaction.View view) {
+    for (int i = 0; i < followers.size() || admitsCandidate(view); i++) {
+      if (!runner.follow(followers.get(i), view)) {
+        return false;
+      }
+    }
+    if (!followers.isEmpty() && writtenBytes(view) > MAX_BYTES) {
+      throw new SplitException(null);
+    }
+    return true;
+  }
+
+  private boolean admitsCandidate(Transaction.View view) {
+    if (candidates.isEmpty()
+        || followers.size() + 1 >= MAX_MEMBERS
+        || writtenBytes(view) > FULL_BYTES) {
+      return false;
+    }
+    for (M next = candidates.poll(); next != null; next = candidates.poll()) {
+      if (runner.claim(next)) {
+        return followers.add(next);
+      }
+    }
+    return false;
+  }
+
+  private static long writtenBytes(Transaction.View view) {
+    return view instanceof ScratchView changes ? UsedKey.bytesOf(changes.usedKeys()) : 0;
+  }
+
+  /** The followers, in their order. */
+  public List<M> followers() {
+    return List.copyOf(followers);
+  }
+
+  /** The fence of the commit, which is open while those of all members are. */
+  public Fence fence() {
+    if (followers.isEmpty()) {
+      return leader.fence();
+    }
+    Fence all =
+        Fence.allOf(
+            Stream.concat(Stream.of(leader), followers.stream()).map(Member::fence).toList());
+    return all.equals(Fence.NONE) ? all : new GroupFence(all);
+  }
+
+  /** Removes and returns the followers, so that no later outcome reaches them. */
+  public List<M> disband() {
+    List<M> former = followers();
+    followers.clear();
+    candidates.clear();
+    return former;
+  }
+
+  @Override
+  public void success(Done committed) {
+    List<M> others = disband();
+    try {
+      leader.succeed();
+    } finally {
+      others.forEach(Member::succeed);
+    }
+  }
+
+  /**
+   * One member may be the cause. So if nothing was applied, each gets the result of its own run.
+   */
+  @Override
+  public void failure(Throwable cause) {
+    List<M> others = disband();
+    boolean mayRunAgain = WriteOutcome.of(cause) == WriteOutcome.NOT_APPLIED;
+    if (mayRunAgain && !others.isEmpty() && !runner.concernsAll(cause)) {
+      runner.runAlone(leader, others);
+    } else {
+      leader.fail(cause);
+      others.forEach(follower -> follower.fail(cause));
+    }
+  }
+}
