@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -21,9 +20,6 @@ import java.util.stream.Stream;
 /** The findings that come from comparing the nodes, or that usually concern all of them. */
 final class ClusterChecks {
   private static final Duration STUCK_AFTER = Duration.ofMinutes(5);
-
-  /** For a node of the previous release, which has no {@code backup-max-age}. */
-  private static final Duration BACKUP_OLD_AFTER = Duration.ofHours(36);
 
   /** Below 5,000 commands per second, forwarding costs too little CPU time to matter. */
   private static final long BUSY_COMMANDS_PER_MINUTE = 300_000;
@@ -220,11 +216,7 @@ final class ClusterChecks {
                     Check.BACKUP_MISSING.found(
                         "There is no backup of %s.".formatted(nodes), BACKUP_REMEDY, command)));
     long oldest = answers.values().stream().mapToLong(this::backupAgeMillis).max().orElse(0);
-    nodesWhere(
-            facts ->
-                backupAgeMillis(facts)
-                    > Objects.requireNonNullElse(
-                        facts.backupMaxAgeMillis(), BACKUP_OLD_AFTER.toMillis()))
+    nodesWhere(facts -> backupAgeMillis(facts) > facts.backupMaxAgeMillis())
         .ifPresent(
             nodes ->
                 findings.accept(

@@ -12,14 +12,13 @@ import org.jspecify.annotations.Nullable;
  * @param isServing false while it joins, catches up or stops
  * @param keys in all databases, copies included
  * @param hints for each node that misses writes
- * @param limits of all databases together, and of each that has data or a limit; null from the
- *     previous release
- * @param maxClients the limit of clients; null from release 0.1.0
+ * @param limits of all databases together, and of each that has data or a limit
+ * @param maxClients the limit of clients
  * @param pod null without {@code kubernetes-statefulset}
- * @param leases null without a cluster, and from release 0.1.0
+ * @param leases null without a cluster
  * @param certificateExpiresMillis of the certificate that expires first; null without TLS
  * @param backupMillis when it last wrote its part of a backup; null for never
- * @param backupMaxAgeMillis {@code backup-max-age}; null from the previous release
+ * @param backupMaxAgeMillis {@code backup-max-age}
  * @param isBusOpen whether it admits other nodes without a secret
  * @param hasPreviousSecret null unless {@code cluster-previous-secret} is set
  * @param outdatedUsers those whose configuration on it is not in effect; null for none
@@ -41,15 +40,15 @@ public record Facts(
     Disk disk,
     Memory memory,
     List<Hints> hints,
-    @Nullable List<Limit> limits,
-    @Nullable Long maxClients,
+    List<Limit> limits,
+    long maxClients,
     @Nullable Pod pod,
     @Nullable Leases leases,
     @Nullable Repair repair,
     @Nullable Move move,
     @Nullable Long certificateExpiresMillis,
     @Nullable Long backupMillis,
-    @Nullable Long backupMaxAgeMillis,
+    long backupMaxAgeMillis,
     boolean isBusOpen,
     @Nullable Boolean hasPreviousSecret,
     @Nullable List<String> outdatedUsers,
@@ -67,7 +66,7 @@ public record Facts(
    * @param reservedBytes the setting {@code min-free-disk}
    * @param isFull whether commands that add data are refused because the disk is full
    * @param isWritable false when it is full or has failed
-   * @param compressionPercent the compression ratio, times 100; null from release 0.2.0
+   * @param compressionPercent the compression ratio, times 100
    * @param savedBytes by compression; null if the node does not compress new values
    */
   public record Disk(
@@ -76,7 +75,7 @@ public record Facts(
       long reservedBytes,
       boolean isFull,
       boolean isWritable,
-      @Nullable Long compressionPercent,
+      long compressionPercent,
       @Nullable Long savedBytes) {}
 
   /**
@@ -195,11 +194,10 @@ public record Facts(
    *
    * @param slots that it has to fetch
    * @param stillMillis for how long it has seen no progress
-   * @param bytes that it has fetched; null from release 0.1.0
-   * @param millis for how long it has fetched; the same
+   * @param bytes that it has fetched
+   * @param millis for how long it has fetched
    */
-  public record Move(
-      long slotsDone, long slots, long stillMillis, @Nullable Long bytes, @Nullable Long millis) {}
+  public record Move(long slotsDone, long slots, long stillMillis, long bytes, long millis) {}
 
   /**
    * A transaction whose keys wait for its end.

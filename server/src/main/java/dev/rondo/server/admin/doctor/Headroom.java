@@ -57,7 +57,7 @@ public record Headroom(Survey survey, int percent, boolean needsAnswers) impleme
   }
 
   private Optional<String> shortage(Facts facts, ToLongFunction<Size> growth) {
-    for (Facts.Limit limit : limitsOf(facts)) {
+    for (Facts.Limit limit : facts.limits()) {
       long more =
           limit.maxBytes() == 0
               ? 0
@@ -118,17 +118,9 @@ public record Headroom(Survey survey, int percent, boolean needsAnswers) impleme
   }
 
   private static long storedBytes(Facts facts, String setting) {
-    return limitsOf(facts).stream()
+    return facts.limits().stream()
         .filter(limit -> limit.setting().equals(setting))
         .mapToLong(Facts.Limit::storedBytes)
         .sum();
-  }
-
-  /** Release 0.1.0 reports {@code maxmemory} only if it may evict nothing. */
-  private static List<Facts.Limit> limitsOf(Facts facts) {
-    Facts.Memory memory = facts.memory();
-    return Objects.requireNonNullElse(
-        facts.limits(),
-        List.of(new Facts.Limit("maxmemory", memory.storedBytes(), memory.limitBytes())));
   }
 }

@@ -252,7 +252,7 @@ final class NodeChecks {
   }
 
   private void clients(Facts facts) {
-    if (facts.maxClients() != null && facts.clients() >= facts.maxClients()) {
+    if (facts.clients() >= facts.maxClients()) {
       found(
           Check.MAXCLIENTS_REACHED,
           "%s refuses new connections, because it has reached its limit of %s."

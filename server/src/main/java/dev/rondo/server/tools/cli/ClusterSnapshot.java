@@ -149,7 +149,7 @@ final class ClusterSnapshot implements AutoCloseable {
     var unused = askIgnoringErrors(request("STEP", Stream.of("CANCEL")));
   }
 
-  /** The ring of each participant, except those that run the previous release. */
+  /** The ring of each participant, except those that run release 0.2.0 or an earlier one. */
   List<BackupRing> rings() {
     return askIgnoringErrors("BACKUP", "RING").stream()
         .map(reply -> JsonReader.read(reply.toString(), BackupRing.class))

@@ -50,11 +50,11 @@ class HeadroomTest {
 
   @Test
   void oneSmallDiskIsEnough() {
-    allHave("disk", new Facts.Disk(60 * MB, 50 * MB, 10 * MB, false, true, null, null));
+    allHave("disk", new Facts.Disk(60 * MB, 50 * MB, 10 * MB, false, true, 100, null));
     assertThat(veto(true)).isEmpty();
     facts.put(
         new NodeId(2),
-        Layouts.facts("disk", new Facts.Disk(60 * MB, 50 * MB, 30 * MB, false, true, null, null)));
+        Layouts.facts("disk", new Facts.Disk(60 * MB, 50 * MB, 30 * MB, false, true, 100, null)));
     assertThat(veto(true)).contains("rondo-1", "usable disk: 80.0 MB").doesNotContain("rondo-0");
   }
 
@@ -69,13 +69,13 @@ class HeadroomTest {
   private static Facts saving(@Nullable Long savedBytes) {
     return Layouts.facts(
         Map.of(
-            "disk", new Facts.Disk(60 * MB, 50 * MB, 10 * MB, false, true, 300L, savedBytes),
+            "disk", new Facts.Disk(60 * MB, 50 * MB, 10 * MB, false, true, 300, savedBytes),
             "memory", new Facts.Memory((savedBytes == null ? 60 : 180) * MB, 0, 0, 0, 0, null)));
   }
 
   @Test
   void theReplicasOfALostNodeGiveItsSize() {
-    allHave("memory", new Facts.Memory(72, 0, 100, 0, 0, null));
+    allHave("limits", List.of(new Facts.Limit("maxmemory", 72, 100)));
     facts.remove(new NodeId(4));
     assertThat(veto(false)).contains("maxmemory: 100 bytes");
   }

@@ -27,13 +27,14 @@ import org.junit.jupiter.api.Test;
 class VerdictTest {
   static final String FACTS =
       """
-      {"version":"0.1.0","uptime-millis":5,"is-serving":true,"keys":7,"clients":1,\
-      "disk":{"data-bytes":1,"free-bytes":900,"reserved-bytes":10,"is-full":false,"is-writable":true},\
+      {"version":"0.3.0","uptime-millis":5,"is-serving":true,"keys":7,"clients":1,\
+      "disk":{"data-bytes":1,"free-bytes":900,"reserved-bytes":10,"is-full":false,"is-writable":true,"compression-percent":100},\
       "memory":{"stored-bytes":1,"cache-bytes":2,"limit-bytes":0,"reads":3,"disk-reads":0},\
       "hints":[{"target":"0000000000000002","count":1,"bytes":9,"is-overflown":false}],\
+      "limits":[],"max-clients":100,\
       "repair":{"slots-done":1,"slots":2,"is-urgent":false,"differences":0,"age-millis":4,"interval-millis":5},\
-      "move":{"slots-done":1,"slots":2,"still-millis":600000},\
-      "backup-millis":0,"is-bus-open":false,"settings":{"databases":"16"}}""";
+      "move":{"slots-done":1,"slots":2,"still-millis":600000,"bytes":1,"millis":1},\
+      "backup-millis":0,"backup-max-age-millis":129600000,"is-bus-open":false,"settings":{"databases":"16"}}""";
 
   private Level level = Level.Named.QUORUM;
   private Layout.@Nullable Change change;
