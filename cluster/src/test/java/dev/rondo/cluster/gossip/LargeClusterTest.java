@@ -45,7 +45,7 @@ final class LargeClusterTest {
 
   private void staysWithinThePacketBudget(int size) {
     Seeds.run(
-        1,
+        Seeds.count(1),
         simulation -> {
           AtomicInteger longest = new AtomicInteger();
           Cluster cluster = watched(simulation, size, longest).formed();
@@ -115,7 +115,7 @@ final class LargeClusterTest {
   @Test
   void sharedStateSpreadsAndTheNewestWins() {
     Seeds.run(
-        20,
+        Seeds.count(20, 20),
         simulation -> {
           AtomicInteger longest = new AtomicInteger();
           Cluster cluster = watched(simulation, 6, longest).formed();

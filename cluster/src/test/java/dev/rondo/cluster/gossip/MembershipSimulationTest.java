@@ -36,7 +36,8 @@ final class MembershipSimulationTest {
     Seeds.run(
         Seeds.count(5, 40),
         simulation -> {
-          Cluster cluster = calm(simulation, 3 + (int) (simulation.seed() % 5));
+          Cluster cluster =
+              calm(simulation, simulation.schedule().variant("nodes", List.of(3, 4, 5, 6, 7)));
           simulation.always("nobody is down", () -> cluster.downs == 0);
           simulation.runFor(Duration.ofSeconds(10));
         });
@@ -68,7 +69,8 @@ final class MembershipSimulationTest {
     Seeds.run(
         Seeds.count(5, 40),
         simulation -> {
-          Cluster cluster = calm(simulation, 2 + (int) (simulation.seed() % 4));
+          Cluster cluster =
+              calm(simulation, simulation.schedule().variant("nodes", List.of(2, 3, 4, 5)));
           simulation.runFor(Duration.ofSeconds(3));
           Peer vanished = cluster.peer(1);
           vanished.node.vanish();
@@ -82,7 +84,8 @@ final class MembershipSimulationTest {
     Seeds.run(
         Seeds.count(5, 40),
         simulation -> {
-          Cluster cluster = calm(simulation, 3 + (int) (simulation.seed() % 3));
+          Cluster cluster =
+              calm(simulation, simulation.schedule().variant("nodes", List.of(3, 4, 5)));
           Peer observer = cluster.peer(0);
           Peer observed = cluster.peer(1);
           simulation.always("nobody is down", () -> cluster.downs == 0);
@@ -100,7 +103,8 @@ final class MembershipSimulationTest {
     Seeds.run(
         Seeds.count(5, 40),
         simulation -> {
-          Cluster cluster = calm(simulation, 2 + (int) (simulation.seed() % 4));
+          Cluster cluster =
+              calm(simulation, simulation.schedule().variant("nodes", List.of(2, 3, 4, 5)));
           simulation.runFor(Duration.ofSeconds(2));
           Peer paused = cluster.peer(1);
           long before = paused.view().self().incarnation();
@@ -148,14 +152,14 @@ final class MembershipSimulationTest {
         Seeds.count(5, 40),
         simulation -> {
           Cluster cluster = calm(simulation, 3);
-          Peer restarted = cluster.peer((int) (simulation.seed() % 3));
+          Peer restarted = cluster.peer(simulation.schedule().sweep(3));
           restarted.node.crash();
-          simulation.runFor(Duration.ofMillis(50 * (1 + simulation.seed() % 100)));
-          if (simulation.seed() % 2 == 0) {
+          simulation.runFor(Duration.ofMillis(50L * (1 + simulation.schedule().sweep(100))));
+          if (simulation.schedule().variant("clock set back")) {
             restarted.node.jumpWallClock(Duration.ofHours(-1)); // a lower incarnation than before
           }
           restarted.seeds =
-              List.of(cluster.peer((int) ((simulation.seed() + 1) % 3)).node.address());
+              List.of(cluster.peer((simulation.schedule().sweep(3) + 1) % 3).node.address());
           restarted.start();
           cluster.awaitAllLive(CONVERGENCE);
           simulation.runFor(Duration.ofSeconds(3));
@@ -187,7 +191,7 @@ final class MembershipSimulationTest {
         Seeds.count(5, 40),
         simulation -> {
           Cluster cluster = calm(simulation, 6);
-          int left = 1 + (int) (simulation.seed() % 3);
+          int left = simulation.schedule().variant("isolated nodes", List.of(1, 2, 3));
           List<Peer> group = cluster.peers.subList(0, left);
           cluster.network.isolate(group.stream().map(peer -> peer.node).toList());
           simulation.runFor(Duration.ofSeconds(8));

@@ -38,7 +38,7 @@ final class MembershipTest {
   void stateAndShareSpread() {
     LeaseShare share = new LeaseShare(LeaseShare.Phase.SLOW, 7);
     Seeds.run(
-        20,
+        Seeds.count(20, 20),
         simulation -> {
           Cluster cluster = Cluster.of(simulation, 4).formed();
           cluster.peer(1).membership.setState(MemberState.LEAVING);
@@ -61,7 +61,7 @@ final class MembershipTest {
   @Test
   void departedMemberIsForgottenByAll() {
     Seeds.run(
-        10,
+        Seeds.count(10, 10),
         simulation -> {
           Cluster cluster = new Cluster(simulation, Cluster.forgettingAfter(2000));
           for (int i = 1; i <= 4; i++) {

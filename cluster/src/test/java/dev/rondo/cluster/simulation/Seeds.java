@@ -1,10 +1,13 @@
 package dev.rondo.cluster.simulation;
 
 import dev.rondo.storage.Effort;
-import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,58 +24,103 @@ public final class Seeds {
   public static final String COUNT_PROPERTY = "rondo.simulation.seeds";
 
   /** The first seed to run instead of 1, so that several machines can share a long run. */
-  private static final String FROM_PROPERTY = "rondo.simulation.from";
+  public static final String FROM_PROPERTY = "rondo.simulation.from";
 
-  /** Added to each seed, so that a run has other seeds than the runs before it. */
-  private static final String OFFSET_PROPERTY = "rondo.simulation.offset";
-
-  /** The second since 1970 from which on no seed begins. */
-  private static final String UNTIL_PROPERTY = "rondo.simulation.until";
+  /** The ids of the only steps to play, with commas between them; see {@link Schedule#plays}. */
+  private static final String STEPS_PROPERTY = "rondo.simulation.steps";
 
   /** After so many failed seeds no more are tried. Rule removal needs only one. */
   private static final int MAX_FAILURES = Integer.getInteger("rondo.simulation.failures", 10);
 
+  /** How many further seeds may run until every variant has been played. */
+  private static final int MAX_SEEDS_FOR_VARIANTS = 30;
+
+  /** The scenarios that {@link #collect} has found on this thread. */
+  private static final ThreadLocal<List<Scenario>> COLLECTED = new ThreadLocal<>();
+
+  /** A number of seeds. It is a type so that no scenario can ignore {@value #COUNT_PROPERTY}. */
+  public static final class Count {
+    private final int seeds;
+
+    private Count(int seeds) {
+      this.seeds = seeds;
+    }
+  }
+
   private Seeds() {}
 
-  /**
-   * How many seeds to run: so many in a full search, and a sixteenth in an ordinary build. The
-   * system property {@value #COUNT_PROPERTY} overrides both.
-   */
-  public static int count(int full) {
+  /** {@code full} seeds with {@code -Pslow}, and a sixteenth of them in an ordinary build. */
+  public static Count count(int full) {
     return count((full + 15) / 16, full);
   }
 
-  /** The same for a scenario whose first seeds choose its variants. */
-  public static int count(int ordinary, int full) {
-    return Integer.getInteger(COUNT_PROPERTY, Effort.of(ordinary, full));
+  /** The numbers of seeds of an ordinary build, and of one with {@code -Pslow}. */
+  public static Count count(int ordinary, int full) {
+    return new Count(Effort.of(ordinary, full));
+  }
+
+  /** Returns the scenarios of some tests, which must run on this thread, and plays none. */
+  public static List<Scenario> collect(Runnable tests) {
+    List<Scenario> scenarios = new ArrayList<>();
+    COLLECTED.set(scenarios);
+    try {
+      tests.run();
+    } finally {
+      COLLECTED.remove();
+    }
+    return scenarios;
   }
 
   /**
    * Runs a scenario under the seeds 1 to {@code count}, several at a time, because each has its own
-   * simulation.
+   * simulation. Further seeds follow until each {@linkplain Schedule#variant variant} was played.
    */
-  public static void run(int count, Consumer<Simulation> scenario) {
-    String only = System.getProperty(PROPERTY);
-    StackTraceElement test = caller();
-    if (only != null) {
-      Stream.of(only.split(",")).forEach(seed -> run(Long.parseLong(seed), scenario, test));
+  public static void run(Count count, Consumer<Simulation> body) {
+    Scenario scenario = Scenario.ofCaller(body);
+    if (COLLECTED.get() != null) {
+      COLLECTED.get().add(scenario);
       return;
     }
     SortedMap<Long, AssertionError> failures = new ConcurrentSkipListMap<>();
-    long offset = Long.getLong(OFFSET_PROPERTY, 0);
-    LongStream.rangeClosed(Math.min(count, Integer.getInteger(FROM_PROPERTY, 1)), count)
-        .map(seed -> seed + offset)
-        .parallel()
-        .forEach(
-            seed -> {
-              try {
-                if (failures.size() < MAX_FAILURES && hasTime()) {
-                  run(seed, scenario, test);
-                }
-              } catch (AssertionError failure) {
-                failures.put(seed, failure);
-              }
-            });
+    Coverage coverage = new Coverage();
+    LongConsumer play =
+        seed -> {
+          if (failures.size() < MAX_FAILURES) {
+            Scenario.Run run = scenario.run(seed, onlySteps());
+            coverage.add(run.schedule());
+            if (run.failure() != null) {
+              failures.put(seed, new AssertionError(run.describe(), run.failure()));
+            }
+          }
+        };
+    String only = System.getProperty(PROPERTY);
+    int last = Integer.getInteger(COUNT_PROPERTY, count.seeds);
+    if (only != null) {
+      Stream.of(only.split(",")).mapToLong(Long::parseLong).forEach(play);
+    } else {
+      LongStream.rangeClosed(Math.min(last, Integer.getInteger(FROM_PROPERTY, 1)), last)
+          .parallel()
+          .forEach(play);
+    }
+    if (only == null && System.getProperty(COUNT_PROPERTY) == null) {
+      for (int seed = last + 1;
+          failures.isEmpty() && !coverage.missingVariants().isEmpty();
+          seed++) {
+        if (seed > last + MAX_SEEDS_FOR_VARIANTS) {
+          throw new AssertionError("no seed plays the variants " + coverage.missingVariants());
+        }
+        play.accept(seed);
+      }
+    }
+    throwIfAny(failures);
+  }
+
+  private static @Nullable Set<String> onlySteps() {
+    String steps = System.getProperty(STEPS_PROPERTY);
+    return steps == null ? null : Set.copyOf(List.of(steps.split(",")));
+  }
+
+  private static void throwIfAny(SortedMap<Long, AssertionError> failures) {
     if (!failures.isEmpty()) {
       AssertionError first = failures.values().iterator().next();
       AssertionError all =
@@ -81,54 +129,5 @@ public final class Seeds {
       failures.values().stream().skip(1).forEach(all::addSuppressed);
       throw all;
     }
-  }
-
-  private static boolean hasTime() {
-    return Instant.now().getEpochSecond() < Long.getLong(UNTIL_PROPERTY, Long.MAX_VALUE);
-  }
-
-  private static void run(
-      long seed, Consumer<Simulation> scenario, @Nullable StackTraceElement test) {
-    Simulation simulation = new Simulation(seed);
-    try {
-      scenario.accept(simulation);
-    } catch (AssertionError | RuntimeException e) {
-      throw new AssertionError(describe(simulation, e, test), e);
-    }
-  }
-
-  private static String describe(
-      Simulation simulation, Throwable failure, @Nullable StackTraceElement test) {
-    String className = test == null ? "<the test>" : simpleName(test.getClassName());
-    String method = test == null ? "" : "#" + test.getMethodName();
-    return """
-        seed %d failed after %d events, at %.3f ms: %s
-        run it again with:
-          mvn%s -pl server -am test -Dtest='%s%s' -Dsurefire.failIfNoSpecifiedTests=false -D%s=%d
-        the last events:
-        %s"""
-        .formatted(
-            simulation.seed(),
-            simulation.happened(),
-            simulation.nowNanos() / 1e6,
-            failure.getMessage(),
-            Effort.IS_FULL ? " -Pslow" : "",
-            className,
-            method,
-            PROPERTY,
-            simulation.seed(),
-            simulation.lastEvents());
-  }
-
-  private static String simpleName(String className) {
-    return className.substring(className.lastIndexOf('.') + 1);
-  }
-
-  /** The test that called {@link #run(int, Consumer)}. */
-  private static @Nullable StackTraceElement caller() {
-    return Stream.of(new Throwable().getStackTrace())
-        .filter(element -> element.getClassName().endsWith("Test"))
-        .reduce((inner, outer) -> outer)
-        .orElse(null);
   }
 }

@@ -159,7 +159,7 @@ public final class SimNetwork {
 
   /** Nothing that one node sends reaches the other any more. */
   public void cutOneWay(SimNode from, SimNode to) {
-    simulation.trace("cut " + from.id() + " -> " + to.id(), 0);
+    simulation.traceFault("cut " + from.id() + " -> " + to.id(), 0);
     link(from, to).isCut = true;
   }
 

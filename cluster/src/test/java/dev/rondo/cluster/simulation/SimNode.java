@@ -64,7 +64,7 @@ public final class SimNode {
     }
     network.breakConnectionsOf(this); // those of a life that vanished: this run does not know them
     life++;
-    simulation.trace("start " + id, life);
+    simulation.traceFault("start " + id, life);
     inbox = process.apply(this);
   }
 
@@ -76,7 +76,7 @@ public final class SimNode {
 
   /** Ends the process without closing its connections: the machine lost its power, or its cable. */
   public void vanish() {
-    simulation.trace("end " + id, life);
+    simulation.traceFault("end " + id, life);
     wake();
     inbox = null;
     paused = false;
@@ -86,7 +86,7 @@ public final class SimNode {
 
   /** Stops the process as SIGSTOP does: what comes in waits. */
   public void pause() {
-    simulation.trace("pause " + id, life);
+    simulation.traceFault("pause " + id, life);
     paused = true;
   }
 
@@ -107,7 +107,7 @@ public final class SimNode {
 
   /** Lets it continue, first with what has waited. */
   public void resume() {
-    simulation.trace("resume " + id, life);
+    simulation.traceFault("resume " + id, life);
     wake();
     paused = false;
     while (!paused && !whilePaused.isEmpty()) {

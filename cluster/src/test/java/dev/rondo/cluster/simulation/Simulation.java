@@ -7,9 +7,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A discrete-event simulation with virtual time and seeded randomness. Events run one after the
@@ -61,6 +63,7 @@ public final class Simulation {
       };
 
   private final long seed;
+  private final Schedule schedule;
   private final SplittableRandom random;
   private final SplittableRandom ties;
   private final PriorityQueue<Event> queue = new PriorityQueue<>(ORDER);
@@ -73,6 +76,14 @@ public final class Simulation {
   private long traceHash = 0xcbf29ce484222325L;
 
   public Simulation(long seed) {
+    this(seed, null);
+  }
+
+  /**
+   * @param onlySteps the ids of the steps to play; null for all
+   */
+  Simulation(long seed, @Nullable Set<String> onlySteps) {
+    this.schedule = new Schedule(seed, onlySteps);
     this.seed = seed;
     this.random = new SplittableRandom(seed);
     this.ties = random.split();
@@ -81,6 +92,11 @@ public final class Simulation {
 
   public long seed() {
     return seed;
+  }
+
+  /** Chooses and records what this run plays. */
+  public Schedule schedule() {
+    return schedule;
   }
 
   /** A new source of randomness that depends on the seed and on how many were asked for before. */
@@ -124,6 +140,14 @@ public final class Simulation {
     lastEvents.add(new Traced(nowNanos, what));
     if (lastEvents.size() > EVENTS_SHOWN) {
       lastEvents.removeFirst();
+    }
+  }
+
+  /** As {@link #trace}, for a fault or its end. */
+  void traceFault(String what, long detail) {
+    trace(what, detail);
+    if (nowNanos > 0) { // not the first start of the nodes
+      schedule.fault(what, nowNanos);
     }
   }
 

@@ -175,7 +175,7 @@ final class SimulationTest {
     assertThatThrownBy(
             () ->
                 Seeds.run(
-                    3,
+                    Seeds.count(3, 3),
                     world -> {
                       world.always("the seed is not 2", () -> world.seed() != 2);
                       world.after(5, "something", () -> {});

@@ -3,8 +3,10 @@
  * network. The package {@code dev.rondo.server.simulation} runs whole nodes on it.
  *
  * <pre>
- *   Seeds        many seeds, one scenario; says how to run a failing one again
+ *   Search       fresh seeds of many scenarios; a Reduction shortens a failed run
+ *   Seeds        the first seeds of one Scenario; says how to run a failing one again
  *     '-- Simulation     virtual time, the queue, the invariants, the trace's hash
+ *           |-- Schedule       the variants, steps and faults of the run
  *           |-- SimNode        a process: starts, is paused, crashes, starts again; its clocks
  *           |     '-- SimScheduler   its timers
  *           '-- SimNetwork     delays, loses, doubles and cuts what nodes send

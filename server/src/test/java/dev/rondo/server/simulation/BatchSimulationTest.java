@@ -183,7 +183,7 @@ final class BatchSimulationTest {
           simulation.runFor(Duration.ofMillis(10)); // beyond the margin for clocks in RetryGuard
 
           List<Answer> answers = send(cluster, "SET %s new");
-          simulation.runFor(Duration.ofMillis(simulation.seed() % 4));
+          simulation.runFor(Duration.ofMillis(simulation.schedule().sweep(4)));
           if (crashes) {
             cluster.member(1).crash();
           } else {
@@ -203,7 +203,8 @@ final class BatchSimulationTest {
         simulation -> {
           SimCluster cluster = formed(simulation, 3);
           SimConnection loader = cluster.member(0).connect(Witness.NONE, Level.Named.QUORUM);
-          long resumeNanos = Duration.ofMillis(500 + simulation.seed() * 37 % 300).toNanos();
+          long resumeNanos =
+              Duration.ofMillis(500 + simulation.schedule().sweep(300) * 37L % 300).toNanos();
           simulation.after(Duration.ofMillis(50).toNanos(), "pause", cluster.member(1)::pause);
           simulation.after(resumeNanos, "resume", cluster.member(1)::resume);
 
@@ -298,7 +299,7 @@ final class BatchSimulationTest {
           SimCluster cluster = formed(simulation, 3);
 
           List<Answer> answers = send(cluster, "INCR %s");
-          simulation.runFor(Duration.ofMillis(simulation.seed() % 4));
+          simulation.runFor(Duration.ofMillis(simulation.schedule().sweep(4)));
           cluster.network.breakConnectionsOf(cluster.member(1).machine);
 
           int done = Collections.frequency(await(cluster, answers), "1");

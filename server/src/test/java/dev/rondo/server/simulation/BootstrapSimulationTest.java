@@ -120,7 +120,7 @@ final class BootstrapSimulationTest {
           }
           cluster.network.heal();
           simulation.runUntil("the rings have met", LIMIT, () -> identity(empty).equals(identity));
-          if (simulation.seed() % 2 == 0) {
+          if (simulation.schedule().variant("donor crashes")) {
             empty.crash(); // before it has handed anything over
             empty.start();
           }
@@ -173,7 +173,7 @@ final class BootstrapSimulationTest {
           SimMember single = cluster.member(2);
           single.runAlone(Map.of("own", "1"), metadata -> {});
 
-          if (simulation.seed() % 2 == 0) {
+          if (simulation.schedule().variant("seeds start apart")) {
             startApart(cluster, List.of(cluster.member(0), cluster.member(1)));
           }
           cluster.heal();

@@ -173,7 +173,7 @@ final class CentresSimulationTest {
               Duration.ofSeconds(3));
           simulation.runFor(Duration.ofSeconds(1));
           cluster.network.heal();
-          simulation.runFor(Duration.ofMillis(100 * (simulation.seed() % 40)));
+          simulation.runFor(Duration.ofMillis(100L * simulation.schedule().sweep(40)));
           breakConnectionsBetween(cluster);
           simulation.runFor(afterwards);
           cluster.heal();

@@ -51,8 +51,8 @@ final class ClientScriptSimulationTest {
   /** How many of a seed's failed scripts are printed. */
   private static final int SHOWN = Integer.getInteger("rondo.simulation.shown", 3);
 
-  /** A prime: its multiples visit all schedules, and neighbours differ everywhere. */
-  private static final long STRIDE = 1_000_003;
+  private static final int SMALL_SET = 30;
+  private static final int LARGE_SET_SEEDS = 4;
 
   /** Without fallback nodes, each acknowledged write has a majority, whatever is cut. */
   private static final Shape THREE = Shape.of(3, 3, QUORUM);
@@ -96,11 +96,11 @@ final class ClientScriptSimulationTest {
       List<Share> shares,
       Function<Transcript, @Nullable String> judge) {
     long seed = simulation.seed();
-    FaultSchedule schedule =
-        schedules.get(Math.floorMod((seed - 1) % schedules.size() * STRIDE, schedules.size()));
+    FaultSchedule schedule = simulation.schedule().enumerated(schedules);
     // each schedule begins elsewhere in its enumeration
     long round =
         Math.abs(Math.floorDiv(seed - 1, schedules.size()) + (seed - 1) % schedules.size());
+    simulation.schedule().distinguish("the scripts of round " + round);
     FaultInjector injector = new FaultInjector(simulation, shape);
     List<ClientScript> scripts = new ArrayList<>();
     for (Share share : shares) {
@@ -111,7 +111,8 @@ final class ClientScriptSimulationTest {
                 place, scripts.size(), share.subjects(), schedule, injector.letters(), seed));
       }
     }
-    return new ScenarioRunner(injector, schedule, scripts).play(judge);
+    return new ScenarioRunner(injector, schedule.playedIn(simulation.schedule()), scripts)
+        .play(judge);
   }
 
   private static void assertNone(List<String> failed) {
@@ -131,13 +132,18 @@ final class ClientScriptSimulationTest {
     assertNone(play(simulation, shape, schedules, OF_ONE_NODE, Transcript::unlikeOneNode));
   }
 
+  /** An ordinary build plays {@code seeds} schedules, and a full one also all of a small set. */
+  private static Seeds.Count count(int seeds, List<FaultSchedule> schedules) {
+    return Seeds.count(seeds, schedules.size() <= SMALL_SET ? schedules.size() : LARGE_SET_SEEDS);
+  }
+
   private static void actAsOneNode(int seeds, Shape shape, List<FaultSchedule> schedules) {
-    Seeds.run(Seeds.count(seeds, seeds), simulation -> actAsOneNode(simulation, shape, schedules));
+    Seeds.run(count(seeds, schedules), simulation -> actAsOneNode(simulation, shape, schedules));
   }
 
   private static void areMerged(int seeds, Shape shape, List<FaultSchedule> schedules) {
     Seeds.run(
-        Seeds.count(seeds),
+        count(seeds, schedules),
         simulation ->
             assertNone(play(simulation, shape, schedules, MERGED, MergedValue::mistakeIn)));
   }
@@ -160,7 +166,7 @@ final class ClientScriptSimulationTest {
         FaultSchedule.of(join(SEVER.of("AB"), MUTE.of("A"), DELAY.of("BA"), PAUSE.of("A")));
     List<FaultSchedule> schedules =
         Effort.IS_FULL ? FaultSchedule.all(THAT_KEEP_DISKS, 1, 3) : List.of(rare);
-    actAsOneNode(Effort.of(1, 2), THREE, schedules);
+    actAsOneNode(1, THREE, schedules);
   }
 
   @Test
@@ -174,7 +180,7 @@ final class ClientScriptSimulationTest {
         FaultSchedule.all(join(CUTS, LOSE_POWER.of("A", "B", "C")), 2, 2).stream()
             .filter(schedule -> schedule.steps().stream().filter(Step::losesData).count() == 1)
             .toList();
-    actAsOneNode(Effort.of(3, 4), THREE, schedules);
+    actAsOneNode(3, THREE, schedules);
   }
 
   @Test
@@ -215,7 +221,7 @@ final class ClientScriptSimulationTest {
     Seeds.run(
         Seeds.count(2),
         simulation -> {
-          Shape shape = shapes.get(Math.floorMod(simulation.seed(), shapes.size()));
+          Shape shape = simulation.schedule().variant("shape", shapes);
           List<Step> faults = shape.nodes() == 3 ? THAT_KEEP_DISKS : OF_FIVE;
           actAsOneNode(
               simulation, shape, List.of(FaultSchedule.storm(faults, simulation.newRandom())));
@@ -230,14 +236,17 @@ final class ClientScriptSimulationTest {
         simulation -> {
           FaultSchedule schedule =
               FaultSchedule.storm(join(THAT_KEEP_DISKS, losses, losses), simulation.newRandom());
-          actAsOneNode(simulation, simulation.seed() % 2 == 0 ? FIVE : THREE, List.of(schedule));
+          actAsOneNode(
+              simulation,
+              simulation.schedule().variant("shape", List.of(FIVE, THREE)),
+              List.of(schedule));
         });
   }
 
   @Test
   void writesAtOneAreMerged() {
     Shape shape = new Shape(3, 3, List.of(""), QUORUM, ONE);
-    areMerged(2, shape, FaultSchedule.all(join(CUTS, VANISH.of("A"), MUTE.of("A")), 1, 2));
+    areMerged(1, shape, FaultSchedule.all(join(CUTS, VANISH.of("A"), MUTE.of("A")), 1, 2));
   }
 
   @Test

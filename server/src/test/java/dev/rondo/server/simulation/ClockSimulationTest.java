@@ -28,8 +28,8 @@ final class ClockSimulationTest {
         simulation -> {
           SimCluster cluster =
               SimCluster.of(simulation, size).slowPercent(10).sloppy(false).fixedShares().build();
-          Duration by = Duration.ofHours(simulation.seed() % 2 == 0 ? 2 : -2);
-          SimMember member = cluster.member((int) simulation.seed() % size);
+          Duration by = Duration.ofHours(simulation.schedule().variant("hours", List.of(2, -2)));
+          SimMember member = cluster.member(simulation.schedule().sweep(size));
           scenario.accept(cluster, new Wrong(member, by));
           checkAllAreThere(cluster);
           for (SimMember each : cluster.members) {

@@ -78,7 +78,7 @@ final class CommitCostSimulationTest {
   @Test
   void transactionsStayWithinTheirRoundTripsAndMessages() {
     Seeds.run(
-        1,
+        Seeds.count(1),
         simulation -> {
           CommitScene s = new CommitScene(simulation, 3, 3);
           s.evenLinks(HOP_MILLIS);

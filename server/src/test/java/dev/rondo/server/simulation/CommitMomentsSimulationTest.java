@@ -164,7 +164,7 @@ final class CommitMomentsSimulationTest {
     Seeds.run(
         Seeds.count(1),
         simulation -> {
-          int turn = Math.floorMod(simulation.seed() - 1 + firstTurn, 3);
+          int turn = (simulation.schedule().variant("layout", List.of(2, 0, 1)) + firstTurn) % 3;
           CommitScene s = new CommitScene(simulation, turn == 0 ? 3 : 5, turn == 2 ? 5 : 3);
           List<Case> cases = begin(s, share);
           fault.accept(s, s.a);

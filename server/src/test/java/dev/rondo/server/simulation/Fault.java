@@ -89,6 +89,10 @@ enum Fault {
     return Stream.of(nodes).map(each -> new Step(this, each, Step.USUAL_MILLIS, false)).toList();
   }
 
+  boolean isOfLink() {
+    return text.contains("the link");
+  }
+
   boolean isOfClock() {
     return this == CLOCK_RATE || this == CLOCK_JUMP;
   }

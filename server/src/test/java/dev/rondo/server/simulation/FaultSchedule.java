@@ -1,5 +1,6 @@
 package dev.rondo.server.simulation;
 
+import dev.rondo.cluster.simulation.Schedule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -54,6 +55,16 @@ record FaultSchedule(List<Step> steps) {
 
   private static List<Step> with(List<Step> first, Step last) {
     return Stream.concat(first.stream(), Stream.of(last)).toList();
+  }
+
+  /** This schedule with a calm step in place of each one that a reduction omits. */
+  FaultSchedule playedIn(Schedule run) {
+    List<Step> played = new ArrayList<>();
+    for (Step step : steps.subList(0, steps.size() - 1)) {
+      boolean plays = run.plays("s" + played.size(), step + ", for " + step.millis() + " ms");
+      played.add(plays ? step : END.lasting(step.millis(), step.overlaps()));
+    }
+    return of(played);
   }
 
   /** When a step begins, after the first one began. */

@@ -29,6 +29,11 @@ final class Faults {
   private final long endNanos;
   private final boolean oneAtATime;
 
+  /** The number of this storm in its cluster, and how many faults it has chosen. */
+  private final int storm;
+
+  private int faults;
+
   /** When the last harm ends. */
   private long harmedUntilNanos;
 
@@ -38,6 +43,7 @@ final class Faults {
     this.simulation = cluster.simulation;
     this.random = simulation.newRandom();
     this.kinds = kinds;
+    this.storm = cluster.storms++;
     this.endNanos = simulation.nowNanos() + duration.toNanos();
   }
 
@@ -88,6 +94,13 @@ final class Faults {
     simulation.trace("harm " + harm + " " + one + " " + other, 0);
     int size =
         harm != Fault.PARTITION ? 2 : oneAtATime ? 1 : 1 + random.nextInt(shuffled.size() - 1);
+    boolean isOfOne = harm != Fault.PARTITION && !harm.isOfLink();
+    List<SimMember> harmed = shuffled.subList(0, isOfOne ? 1 : size);
+    String id = "f" + storm + "." + faults++;
+    if (!simulation.schedule().plays(id, harm.describe(harmed))) {
+      var unused = length(); // so that the later faults stay the same
+      return;
+    }
     harm.inject(
         cluster,
         shuffled.subList(0, size),

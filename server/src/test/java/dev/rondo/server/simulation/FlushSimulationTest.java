@@ -34,7 +34,7 @@ final class FlushSimulationTest {
     boolean isRenewing;
 
     Scene(Simulation simulation) {
-      int nodes = simulation.seed() % 3 == 0 ? 5 : 3;
+      int nodes = simulation.schedule().variant("nodes", List.of(5, 3, 3));
       this.simulation = simulation;
       this.cluster =
           SimCluster.of(simulation, nodes)
@@ -171,7 +171,7 @@ final class FlushSimulationTest {
               scene.cluster.members.stream()
                   .filter(each -> each != scene.c)
                   .toArray(SimMember[]::new));
-          switch ((int) (scene.simulation.seed() / 2 % 3)) {
+          switch (scene.simulation.schedule().variant("fault", List.of(0, 0, 1, 1, 2, 2))) {
             case 0 -> scene.c.crash();
             case 1 -> scene.c.pause();
             default -> scene.cluster.network.isolate(List.of(scene.c.machine));
@@ -212,7 +212,7 @@ final class FlushSimulationTest {
           List<String> renewed = KEYS.subList(0, 6);
           renewed.forEach(
               key -> assertThat(scene.ask(scene.c, "EXPIRE " + key + " 99")).isEqualTo("1"));
-          if (scene.simulation.seed() % 2 == 0) {
+          if (scene.simulation.schedule().variant("crash")) {
             scene.a.crash();
           }
 

@@ -68,7 +68,7 @@ final class InterruptionSimulationTest {
           cluster.network.cut(asked.machine, cluster.member(1).machine);
           simulation.runFor(Duration.ofSeconds(2));
           cluster.network.heal();
-          simulation.runFor(Duration.ofMillis(1400 + simulation.seed() % 8 * 100));
+          simulation.runFor(Duration.ofMillis(1400 + simulation.schedule().sweep(8) * 100L));
           cluster.network.cut(asked.machine, cluster.member(2).machine);
 
           SimCommand command = new SimCommand(1, Kind.GET_AND_SET, key, "v", Level.Named.QUORUM);

@@ -438,7 +438,8 @@ final class MovementSimulationTest {
         simulation -> {
           SimCluster cluster = formed(SimCluster.of(simulation, 3).fixedShares().build());
           SimMember lost = cluster.member(2);
-          SimMember lagging = cluster.member(Math.floorMod(simulation.seed(), 2));
+          SimMember lagging =
+              cluster.member(simulation.schedule().variant("lagging node", List.of(0, 1)));
           String name = cluster.keyOf(lost, "k");
           Key key = new Key(0, SimCommand.bytes(name));
           cluster.awaitTime();

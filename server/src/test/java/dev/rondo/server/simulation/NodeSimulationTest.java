@@ -124,7 +124,7 @@ final class NodeSimulationTest {
     Seeds.run(
         Seeds.count(15),
         simulation -> {
-          int size = 3 + (int) (simulation.seed() % 3);
+          int size = simulation.schedule().variant("nodes", List.of(3, 4, 5));
           SimCluster cluster =
               formed(
                   SimCluster.of(simulation, size)
@@ -149,7 +149,7 @@ final class NodeSimulationTest {
     Seeds.run(
         Seeds.count(1, 40),
         simulation -> {
-          int size = 3 + (int) (simulation.seed() % 3);
+          int size = simulation.schedule().variant("nodes", List.of(3, 4, 5));
           SimCluster cluster =
               formed(
                   SimCluster.of(simulation, size)
@@ -337,7 +337,7 @@ final class NodeSimulationTest {
     Seeds.run(
         Seeds.count(2),
         simulation -> {
-          int size = 3 + (int) (simulation.seed() % 3);
+          int size = simulation.schedule().variant("nodes", List.of(3, 4, 5));
           SimCluster cluster = SimCluster.of(simulation, size).seeds(2).fixedShares().build();
           cluster.network.isolate(List.of(cluster.member(0).machine));
           cluster.members.forEach(SimMember::start);

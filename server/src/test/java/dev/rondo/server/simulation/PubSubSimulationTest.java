@@ -202,7 +202,7 @@ final class PubSubSimulationTest {
   @Test
   void otherRegionsGetEverything() {
     Seeds.run(
-        1,
+        Seeds.count(1),
         simulation -> {
           Scene s =
               started(

@@ -75,7 +75,8 @@ final class PurgeSimulationTest {
           send(cluster, Kind.DEL, SESSIONS);
           simulation.runFor(SETTLE_AGE.plusSeconds(1));
           assertThat(tombstones(cluster)).isPositive();
-          Level level = simulation.seed() % 2 == 0 ? Level.Named.QUORUM : Level.Named.ONE;
+          Level level =
+              simulation.schedule().variant("level", List.of(Level.Named.QUORUM, Level.Named.ONE));
           writeHotKey(cluster, 16, level, Duration.ZERO, Duration.ofMinutes(1));
           simulation.runFor(Duration.ofMillis(100));
 

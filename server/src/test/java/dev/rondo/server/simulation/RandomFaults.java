@@ -80,6 +80,9 @@ final class RandomFaults {
   private final Pipelines pipelines;
   private final List<String> done = new ArrayList<>();
 
+  /** Lets further clients send requests. */
+  Runnable beforeStep = () -> {};
+
   // Of the round.
   private RandomGenerator random;
   private SimMember victim;
@@ -98,7 +101,8 @@ final class RandomFaults {
     this.cluster = cluster;
     this.simulation = cluster.simulation;
     this.visitors = visitors;
-    this.focus = KINDS.get(Math.floorMod(simulation.seed() - 1, KINDS.size()));
+    this.focus =
+        KINDS.get(Math.floorMod(simulation.schedule().sweep(KINDS.size()) - 1, KINDS.size()));
     this.kinds =
         KINDS.stream()
             .filter(
@@ -122,7 +126,9 @@ final class RandomFaults {
     }
     int focused = random.nextInt(number + 1) % pauses.size();
     boolean mayUndo = kinds.contains(Fault.UNDO) && !NOT_BEFORE_AN_UNDO.contains(focus);
-    if (mayUndo && random.nextInt(4) < (focus == Fault.UNDO ? 3 : 1)) {
+    if (mayUndo
+        && random.nextInt(4) < (focus == Fault.UNDO ? 3 : 1)
+        && simulation.schedule().plays("r" + number, "an accidental flush")) {
       note("an accidental flush");
       simulation.runFor(Duration.ofSeconds(5)); // until all requests have ended
       visitors.allowMissingRows();
@@ -139,9 +145,12 @@ final class RandomFaults {
       Fault kind = variantOf(i == focused ? focus : any(possible), number + "." + i);
       SimMember node =
           random.nextInt(4) > 0 && !cluster.left.contains(victim) ? victim : any(cluster.present());
+      beforeStep.run();
       sendRequests();
-      note(kind.describe(node));
-      step(kind, node);
+      if (simulation.schedule().plays("r" + number + "." + i, kind.describe(node))) {
+        note(kind.describe(node));
+        step(kind, node);
+      }
       simulation.runFor(pauses.get(i));
     }
     random = simulation.randomFor("after round " + number);
@@ -423,6 +432,7 @@ final class RandomFaults {
   /** One node fails, which no request may notice for long. */
   void failOver() {
     SimMember node = any(cluster.present());
+    beforeStep.run();
     note("at last, " + node + " fails");
     stop(node);
   }

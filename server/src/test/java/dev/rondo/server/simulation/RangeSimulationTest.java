@@ -68,8 +68,7 @@ final class RangeSimulationTest {
       coordinator = cluster.member((int) replicas.get(0).actor() - 1);
       stale = cluster.member((int) replicas.get(2).actor() - 1);
       old = written(StoredRow.ABSENT.entry(), 98, ITEMS);
-      // with even seeds the difference needs a draft
-      Entry present = written(old, 98, simulation.seed() % 2 == 0 ? 8 : 1);
+      Entry present = written(old, 98, simulation.schedule().variant("needs a draft") ? 8 : 1);
       cluster.members.forEach(member -> member.alter(KEY, member == stale ? old : present));
       cluster.network.addTap(
           (from, to, connectionClass, message) -> {
@@ -317,7 +316,7 @@ final class RangeSimulationTest {
           Duration storm = Duration.ofSeconds(10);
           SimCluster cluster =
               SimCluster.of(simulation, 3)
-                  .sloppy(simulation.seed() % 2 == 0)
+                  .sloppy(simulation.schedule().variant("fallback nodes"))
                   .slowPercent(20)
                   .fixedShares()
                   .formed();

@@ -93,10 +93,11 @@ final class RecoverySimulationTest {
         simulation -> {
           SimCluster cluster = formed(simulation, 3);
           List<String> keys = keys(cluster);
-          loseFields(cluster, keys, cluster.member(1 + (int) (simulation.seed() & 1)));
+          loseFields(
+              cluster, keys, cluster.member(simulation.schedule().variant("node", List.of(1, 2))));
           cluster.network.heal();
           cluster.member(0).start();
-          if (simulation.seed() % 3 == 0) {
+          if (simulation.schedule().variant("second power failure", List.of(true, false, false))) {
             simulation.runFor(Duration.ofMillis(2000 + simulation.newRandom().nextInt(500)));
             cluster.member(0).losePower();
             cluster.member(0).start();
@@ -115,7 +116,8 @@ final class RecoverySimulationTest {
     Seeds.run(
         Seeds.count(2),
         simulation -> {
-          SimCluster cluster = formed(simulation, 3 + 2 * (int) (simulation.seed() & 1));
+          SimCluster cluster =
+              formed(simulation, simulation.schedule().variant("nodes", List.of(3, 5)));
           List<String> keys = keys(cluster);
           for (String key : keys) {
             run(cluster, cluster.member(0), "SET %s 1", List.of(key));
@@ -325,7 +327,7 @@ final class RecoverySimulationTest {
   @Test
   void onlyReplicaDoesNotWait() {
     Seeds.run(
-        1,
+        Seeds.count(1),
         simulation -> {
           SimCluster cluster = formed(simulation, 1);
           cluster.member(0).losePower();

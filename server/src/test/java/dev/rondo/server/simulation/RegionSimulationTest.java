@@ -241,7 +241,7 @@ final class RegionSimulationTest {
     World world = new World(simulation);
     List<Disaster> all = List.of(Disaster.values());
     simulation.runFor(Duration.ofSeconds(3));
-    world.play(all.get(Math.floorMod(simulation.seed(), all.size())));
+    world.play(simulation.schedule().variant("disaster", all));
     if (Effort.IS_FULL) {
       world.play(world.anyOf(all));
     }

@@ -89,7 +89,7 @@ final class RepairSimulationTest {
   @Test
   void onePassMakesUpForDroppedHints() {
     Seeds.run(
-        1,
+        Seeds.count(1),
         simulation -> {
           SimCluster cluster = formed(simulation, 3, false, ASKED);
           HintStore hints = cluster.member(0).hints;

@@ -43,7 +43,7 @@ final class RequestCostSimulationTest {
   @ValueSource(ints = {3, 5, 10, 22})
   void requestsAreSentToTheCoordinatorAndItsReplicas(int nodes) {
     Seeds.run(
-        1,
+        Seeds.count(1),
         simulation -> {
           SimCluster cluster =
               SimCluster.of(simulation, nodes).sloppy(false).fixedShares().formed();

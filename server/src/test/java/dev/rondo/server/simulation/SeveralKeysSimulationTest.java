@@ -5,6 +5,7 @@ import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.storage.Effort;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -75,7 +76,7 @@ final class SeveralKeysSimulationTest {
     Seeds.run(
         Seeds.count(count),
         simulation -> {
-          int turn = Math.floorMod(simulation.seed(), 3);
+          int turn = simulation.schedule().variant("layout", List.of(0, 1, 2));
           test.accept(new Scene(simulation, turn == 2 ? 3 : 5, turn == 0 ? 5 : 3));
         });
   }

@@ -27,7 +27,7 @@ final class SharedCommitSimulationTest {
   @Test
   void transactionsOnTheSameKeysFormNoConvoy() {
     Seeds.run(
-        1,
+        Seeds.count(1),
         simulation -> {
           CommitScene s = new CommitScene(simulation, 3, 3);
           String tag = s.keyOf(s.a);
@@ -47,7 +47,7 @@ final class SharedCommitSimulationTest {
   @Test
   void watchSeesTheEarlierMembersOfItsGroup() {
     Seeds.run(
-        1,
+        Seeds.count(1),
         simulation -> {
           CommitScene s = new CommitScene(simulation, 3, 3);
           String tag = s.keyOf(s.a);
@@ -69,7 +69,7 @@ final class SharedCommitSimulationTest {
   @Test
   void transactionsOfDifferentSlotsShareTableWrites() {
     Seeds.run(
-        1,
+        Seeds.count(1),
         simulation -> {
           CommitScene s = new CommitScene(simulation, 3, 3);
           Traffic traffic = new Traffic(s.cluster);

@@ -8,6 +8,7 @@ import dev.rondo.cluster.gossip.MembershipView;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.node.NodeSettings;
 import dev.rondo.cluster.quorum.RequestSettings;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ringchange.ForgetResult;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -60,8 +62,14 @@ final class SimCluster {
 
   private boolean sharesMetadata;
 
+  /** Adds parts to each node that starts from now on. */
+  BiConsumer<SimMember, Replica> afterStart = (member, replica) -> {};
+
   /** Clients that were ever started. */
   int clients;
+
+  /** Storms of {@link Faults} that were ever started. */
+  int storms;
 
   /** When the last client stops sending. */
   private long clientsEndNanos;
@@ -255,6 +263,7 @@ final class SimCluster {
     member.rack = rack;
     member.pipelineOrder = options.pipelineOrder;
     member.sharesMetadata = sharesMetadata;
+    member.afterStart = (started, replica) -> afterStart.accept(started, replica);
     LinkQuality wan = new LinkQuality(options.wanDelay, options.wanDelay.plusMillis(1), 0, 0);
     for (SimMember other : present()) {
       if (!options.wanDelay.isZero() && !other.dataCentre().equals(centre)) {
@@ -272,7 +281,7 @@ final class SimCluster {
 
   private NodeSettings settings(boolean mayFound) {
     // few scenarios have the load of a busy node, so with every other seed none is needed
-    int busyWrites = simulation.seed() % 2 == 0 ? 0 : RequestSettings.BUSY_WRITES;
+    int busyWrites = simulation.schedule().sweep(2) == 0 ? 0 : RequestSettings.BUSY_WRITES;
     return new NodeSettings(
         replicas,
         1,

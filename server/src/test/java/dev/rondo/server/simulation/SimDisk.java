@@ -5,6 +5,7 @@ import dev.rondo.cluster.StateFile;
 import dev.rondo.cluster.simulation.SimBodyFiles;
 import dev.rondo.cluster.simulation.SimLog;
 import dev.rondo.cluster.simulation.SimTable;
+import dev.rondo.server.keyspace.expiry.ExpiredKeys;
 import dev.rondo.server.metadata.MemoryDisk;
 import dev.rondo.storage.commit.DiskGuard;
 import dev.rondo.storage.engine.DiskStore;
@@ -97,6 +98,9 @@ final class SimDisk {
   /** Users, functions and shared settings. */
   MemoryDisk metadata = new MemoryDisk();
 
+  /** Passes on what the sweeper of the running process finds. */
+  final ExpiredKeys expiredKeys = new ExpiredKeys();
+
   /** Whether the free space is below the limit. */
   boolean isFull;
 
@@ -124,7 +128,7 @@ final class SimDisk {
 
   /** Opens the store of a process that starts now. */
   DiskStore open(InstantSource clock, SimThreads threads) {
-    DiskStore store = open(table, log, bodies, random.nextLong(), clock, threads);
+    DiskStore store = open(table, log, bodies, random.nextLong(), expiredKeys, clock, threads);
     if (actor % 2 != 0) { // so replicas with and without compression meet
       store.compression().enable(DICTIONARY_LIFETIME);
     }
@@ -145,6 +149,7 @@ final class SimDisk {
       SimLog itsLog,
       SimBodyFiles itsBodies,
       long seed,
+      ExpiryRules.ExpiryListener expired,
       InstantSource clock,
       SimThreads threads) {
     DiskGuard guard =
@@ -165,7 +170,7 @@ final class SimDisk {
                 threads,
                 limits,
                 new SimMachine("boot " + boots, hasLostWitness)),
-            new ExpiryRules((key, entry) -> false, (key, entry) -> {}));
+            new ExpiryRules((key, entry) -> false, expired));
     store.pauseExpiry(true);
     threads.afterTask(() -> check(store, guard));
     return store;
@@ -187,7 +192,14 @@ final class SimDisk {
       SimThreads idle = new SimThreads((millis, task) -> () -> {}, new SplittableRandom(0));
       InstantSource epoch = InstantSource.fixed(Instant.EPOCH);
       DiskStore store =
-          open(table.afterCrash(0, () -> false), log.copy(), bodies.copy(), 0, epoch, idle);
+          open(
+              table.afterCrash(0, () -> false),
+              log.copy(),
+              bodies.copy(),
+              0,
+              (key, entry) -> {},
+              epoch,
+              idle);
       copy = new StoreProbe(store, idle);
       copiedAt = log.end();
     }

@@ -41,6 +41,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -79,6 +80,9 @@ final class SimMember implements Inbox {
 
   /** Whether it pulls metadata from its next start on. Most scenarios count or drop messages. */
   boolean sharesMetadata;
+
+  /** Adds parts to each run of the node. */
+  BiConsumer<SimMember, Replica> afterStart = (member, replica) -> {};
 
   private final Simulation simulation;
   private final History history;
@@ -346,6 +350,7 @@ final class SimMember implements Inbox {
           if (sharesMetadata) {
             frontEnd.shareMetadata();
           }
+          afterStart.accept(this, replica);
           beginExpiry(real, time);
           return this;
         });

@@ -12,7 +12,7 @@ final class SnapshotReadSimulationTest {
   @Test
   void readerValidatesRowsThatAreYoungerThanTheRead() {
     Seeds.run(
-        1,
+        Seeds.count(1),
         simulation -> {
           CommitScene s = new CommitScene(simulation, 3, 3);
           String x = s.keyOf(s.c);
@@ -36,7 +36,7 @@ final class SnapshotReadSimulationTest {
   @Test
   void readerWhoseClockIsBehindShowsNoKeyThatHasExpiredAtItsLeaseholder() {
     Seeds.run(
-        1,
+        Seeds.count(1),
         simulation -> {
           CommitScene s = new CommitScene(simulation, 3, 3);
           String x = s.keyOf(s.b);

@@ -81,7 +81,9 @@ final class UndoSimulationTest {
   private static void play(Consumer<Scene> events) {
     Seeds.run(
         Seeds.count(2, 30),
-        simulation -> events.accept(new Scene(simulation, simulation.seed() % 3 == 0 ? 5 : 3)));
+        simulation ->
+            events.accept(
+                new Scene(simulation, simulation.schedule().variant("nodes", List.of(5, 3, 3)))));
   }
 
   /** Renames one key back and forth between slots, until the flush has removed it. */

@@ -208,6 +208,11 @@ final class Visitors {
     }
   }
 
+  /** Whether a flush or an eviction may have removed keys. */
+  boolean mayHaveLostKeys() {
+    return wasFlushed || mayBeEvicted;
+  }
+
   /** From now on a session may vanish while it has a TTL. */
   void allowEviction() {
     mayBeEvicted = true;

@@ -102,9 +102,8 @@ final class WrongClockSimulationTest {
         });
   }
 
-  /** Ahead with odd seeds, behind with even ones. */
   private static Duration error(Scene scene) {
-    return scene.simulation.seed() % 2 == 1 ? DAY : DAY.negated();
+    return scene.simulation.schedule().variant("error", List.of(DAY.negated(), DAY));
   }
 
   @Test
@@ -166,7 +165,7 @@ final class WrongClockSimulationTest {
         scene -> {
           String key = scene.keys.get(0);
           scene.jumpAll(DAY);
-          boolean returnsInService = scene.simulation.seed() % 2 == 0;
+          boolean returnsInService = scene.simulation.schedule().variant("returns in service");
           if (returnsInService) {
             scene.jumpAll(DAY.negated());
           }

@@ -1,0 +1,31 @@
+name: Simulation
+
+on:
+  schedule:
+    - cron: "43 0 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  search:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 330 # the last seeds and their reductions end after the search
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - name: Search with fresh seeds
+        shell: bash # with pipefail
+        run: scripts/simulate --minutes 240 --keep-going | tee simulation.log
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: simulation
+          path: simulation.log
