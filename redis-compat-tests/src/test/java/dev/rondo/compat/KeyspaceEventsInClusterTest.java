@@ -33,8 +33,6 @@ class KeyspaceEventsInClusterTest {
     try (EventCollector one = EventCollector.on(cluster.node(0), "*");
         EventCollector other = EventCollector.on(cluster.node(1), "*");
         RawClient client = cluster.node(0).connect()) {
-      // The successor publishes only the expiries of keys that it has.
-      assertThat(client.call("CONSISTENCY", "ALL")).isEqualTo(Reply.line("+OK"));
       // in a pipeline, because an expiry just before the failover may be published twice
       String ttl = "" + Effort.of(4_000, 8_000);
       assertThat(

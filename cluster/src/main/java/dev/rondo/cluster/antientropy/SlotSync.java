@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fills this node's copy of some slots from another replica. Plans and recovery both use it, and a
- * copy counts as complete only by its result. It compares Merkle trees, so a copy that is nearly
- * complete costs little. Unreadable rows are skipped. Thread-safe.
+ * Fills this node's copy of some slots from another replica. Plans, recovery and takeovers use it,
+ * and a copy counts as complete only by its result. It compares Merkle trees, so a copy that is
+ * nearly complete costs little. Unreadable rows are skipped. Thread-safe.
  */
 public final class SlotSync {
   private static final Logger LOG = LoggerFactory.getLogger(SlotSync.class);
@@ -65,7 +65,10 @@ public final class SlotSync {
     this.settings = settings;
   }
 
-  /** Syncs for a plan. A node that recovers does not answer, because its rows may be old. */
+  /**
+   * Syncs for a plan or a takeover. A node that recovers does not answer, because its rows may be
+   * old.
+   */
   public void forPlan(NodeId peer, BitSet slots, Bandwidth bandwidth, Consumer<Result> done) {
     new Run(peer, Purpose.PLAN, SyncRule.MERGE, bandwidth, PLAN_SLOTS_AT_ONCE).start(slots, done);
   }

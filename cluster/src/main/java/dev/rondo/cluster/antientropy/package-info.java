@@ -13,7 +13,8 @@
  * dev.rondo.cluster.antientropy.RepairService} answers the requests on the other nodes.
  *
  * <p>{@link dev.rondo.cluster.antientropy.SlotSync} uses the same comparison in one direction, to
- * fill a replica in a plan or in a recovery.
+ * fill a replica in a plan or in a recovery, and a new leaseholder ({@link
+ * dev.rondo.cluster.antientropy.TakeoverSync}).
  *
  * <p>When all members have given a {@link dev.rondo.cluster.antientropy.Promises promise} about
  * writes up to an event, and a later comparison found all replicas of a slot equal up to it, the

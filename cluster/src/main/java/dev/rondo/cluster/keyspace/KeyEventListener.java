@@ -36,7 +36,8 @@ public interface KeyEventListener {
   /**
    * A key has expired and was removed, by a write or by the sweeper.
    *
-   * @param ended the expired entry; may be unloaded
+   * @param ended the expired entry; may be unloaded. It is a tombstone if another replica has
+   *     removed a version that this one never had
    */
   void expired(Key key, Entry ended);
 }

@@ -244,7 +244,7 @@ public final class Leases implements SlotLeases {
   }
 
   /** The slots that this node holds the lease of, without those that are up to date. */
-  synchronized BitSet notUpToDate() {
+  public synchronized BitSet notUpToDate() {
     return states.notUpToDate();
   }
 

@@ -2,6 +2,7 @@ package dev.rondo.cluster.node;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.antientropy.AntiEntropy;
+import dev.rondo.cluster.antientropy.TakeoverSync;
 import dev.rondo.cluster.flush.FlushMember;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.forward.Forwarder;
@@ -309,6 +310,13 @@ public final class Node {
   /** Compares and repairs replicas. */
   public AntiEntropy repair() {
     return repair.antiEntropy;
+  }
+
+  /** Fetches what this node lacks as a new leaseholder; one for each scope. */
+  public List<TakeoverSync> takeovers() {
+    return regions().exist()
+        ? List.of(repair.takeover, repair.takeoverInRegion)
+        : List.of(repair.takeover);
   }
 
   /** Whether this node's copy counts after a loss of writes. */

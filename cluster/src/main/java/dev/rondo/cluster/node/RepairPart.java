@@ -3,6 +3,7 @@ package dev.rondo.cluster.node;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.antientropy.AntiEntropy;
 import dev.rondo.cluster.antientropy.Bandwidth;
+import dev.rondo.cluster.antientropy.TakeoverSync;
 import dev.rondo.cluster.antientropy.WriteSources;
 import dev.rondo.cluster.recovery.Recovery;
 import dev.rondo.cluster.region.RegionProgress;
@@ -16,6 +17,8 @@ final class RepairPart {
   final Recovery recovery;
   final RegionProgress progress;
   final AntiEntropy antiEntropy;
+  final TakeoverSync takeover;
+  final TakeoverSync takeoverInRegion;
 
   /**
    * @param isMoving whether slots move
@@ -41,6 +44,19 @@ final class RepairPart {
     state.isRecovering(recovery::isRecovering);
     node.rings.beforeSubstituting(recovery::beginAsSubstitute);
     state.ofRegion().isRecovering(recovery::isRecoveringInRegion);
+    Bandwidth bandwidth =
+        new Bandwidth(
+            settings::moveBytesPerSecond, Node.TICK_MILLIS, world.nanoClock(), world.scheduler());
+    this.takeover =
+        new TakeoverSync(
+            state, data.cluster.leases, data.cluster.leases::notUpToDate, node.sync, bandwidth);
+    this.takeoverInRegion =
+        new TakeoverSync(
+            state.ofRegion(),
+            data.region.leases,
+            data.region.leases::notUpToDate,
+            node.sync,
+            bandwidth);
     this.progress =
         new RegionProgress(
             new RegionProgress.Dependencies(
@@ -49,11 +65,7 @@ final class RepairPart {
                 node.timers,
                 data.streams,
                 node.sync,
-                new Bandwidth(
-                    settings::moveBytesPerSecond,
-                    Node.TICK_MILLIS,
-                    world.nanoClock(),
-                    world.scheduler()),
+                bandwidth,
                 recovery::isMerging,
                 incarnation));
     state.ofRegion().isServing(progress::isServing);

@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -80,7 +81,7 @@ public final class RegionProgress {
   @GuardedBy("this")
   private final Set<Integer> comparing = new HashSet<>();
 
-  /** The last answers of this region's other nodes. */
+  /** The last answers of the other nodes. */
   @GuardedBy("this")
   private final Map<NodeId, Report> peers = new HashMap<>();
 
@@ -110,6 +111,18 @@ public final class RegionProgress {
   /** One for each other region; none in a cluster without regions. */
   public List<RegionLag> lags() {
     return state.regions().others().stream().map(this::lagOf).toList();
+  }
+
+  /** The longest lag that a live node of any region has reported, as it may be by now. */
+  public synchronized long longestReportedLagMillis() {
+    long longest = 0;
+    for (NodeId node : state.live(List.copyOf(peers.keySet()))) {
+      Report report = Objects.requireNonNull(peers.get(node));
+      for (Lag lag : report.progress().lags()) {
+        longest = Math.max(longest, now() - report.askedMillis() + lag.millis());
+      }
+    }
+    return longest;
   }
 
   /**
@@ -197,8 +210,8 @@ public final class RegionProgress {
 
   private synchronized void answered(Region region, NodeId node, Progress reply, long millis) {
     noteRecovering(node, reply.isRecovering());
+    peers.put(node, new Report(reply, millis));
     if (state.isNear(node)) {
-      peers.put(node, new Report(reply, millis));
       isServing |= reply.isServing();
     } else if (canCompareWith(node)) {
       watermarkOf(region).reported(node, reply.stream(), reply.backlogMillis(), millis);
@@ -207,7 +220,7 @@ public final class RegionProgress {
 
   /** Returns what to do outside the lock. */
   private synchronized List<Runnable> decide(Regions regions) {
-    peers.keySet().retainAll(regions.nodes());
+    peers.keySet().removeIf(node -> regions.find(each -> each.nodes().contains(node)) == null);
     watermarks.keySet().retainAll(regions.others().stream().map(Region::number).toList());
     List<Runnable> steps = new ArrayList<>();
 

@@ -39,8 +39,8 @@ public abstract class RowWrite<T extends @Nullable Object> implements Mutation<T
   }
 
   /**
-   * A write whose version another replica has made. Its only event is the expiry of the entry that
-   * it replaces.
+   * A write whose version another replica has made. Its only event is an expiry: of the entry that
+   * it replaces, or of one that reaches this node only as a tombstone.
    */
   static <T extends @Nullable Object> RowWrite<T> ofMerge(
       Mutation<T> merge, long nowMillis, boolean observed) {
@@ -53,6 +53,17 @@ public abstract class RowWrite<T extends @Nullable Object> implements Mutation<T
       @Override
       Outcome<T> computeOutcome(@Nullable Entry stored) {
         return merge.apply(stored);
+      }
+
+      @Override
+      @Nullable Entry expiredBy(@Nullable Entry stored) {
+        Entry merged = written();
+        boolean wasMissed =
+            merged != null
+                && merged.isTombstone()
+                && merged.isExpired(nowMillis)
+                && (stored == null || stored.expireAtMillis() != merged.expireAtMillis());
+        return wasMissed ? merged : super.expiredBy(stored);
       }
     };
   }
@@ -94,11 +105,13 @@ public abstract class RowWrite<T extends @Nullable Object> implements Mutation<T
   public final Outcome<T> apply(@Nullable Entry stored) {
     outcome = computeOutcome(stored);
     before = stored;
-    expired =
-        observed && stored != null && changes() && isExpired(stored) && !isExpired(written())
-            ? stored.unloaded()
-            : null;
+    expired = observed && changes() ? expiredBy(stored) : null;
     return outcome;
+  }
+
+  /** The entry whose expiry this node detects by the change; null for none. */
+  @Nullable Entry expiredBy(@Nullable Entry stored) {
+    return stored != null && isExpired(stored) && !isExpired(written()) ? stored.unloaded() : null;
   }
 
   private boolean isExpired(@Nullable Entry entry) {

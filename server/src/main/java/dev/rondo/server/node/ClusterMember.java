@@ -64,6 +64,7 @@ import dev.rondo.server.edge.tls.Tls;
 import dev.rondo.server.keyspace.blocking.AwaitedKeys;
 import dev.rondo.server.keyspace.blocking.BlockedClients;
 import dev.rondo.server.keyspace.events.KeyspaceNotifications;
+import dev.rondo.server.keyspace.events.MemberExpiries;
 import dev.rondo.server.metadata.Exchange;
 import dev.rondo.server.metadata.Metadata;
 import dev.rondo.server.process.ThreadScheduler;
@@ -161,7 +162,8 @@ final class ClusterMember implements OtherNodes {
         new SharedUsers(clients.users().users(), metadata, base.background(), exchange);
     this.settings =
         new ClusterWideSettings(config, node, metadata, exchange, sharedUsers, scheduler);
-    this.expiries = new MemberExpiries(node, replica, config, clock);
+    this.expiries =
+        new MemberExpiries(node, replica, () -> MemberExpiries.writesLocally(config), clock);
     this.subscribers = new SubscriberService(peers, clients.subscriptions());
     this.notifications =
         new KeyspaceNotifications(
@@ -516,7 +518,7 @@ final class ClusterMember implements OtherNodes {
 
   private void tick() {
     var unused = scheduler.schedule(TICK_MILLIS, this::tick);
-    expiries.tick(notifications::ended);
+    expiries.tick(notifications);
     settings.tick();
     confirmUsers();
     clusterView.tick();

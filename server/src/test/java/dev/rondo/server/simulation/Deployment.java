@@ -43,6 +43,13 @@ record Deployment(
                 Level.Named.LOCAL_QUORUM)));
   }
 
+  /** As {@link #any}, but one cluster in three has two regions and LOCAL writes. */
+  static Deployment oftenWithRegions(Simulation simulation) {
+    return simulation.schedule().variant("regions", List.of(false, false, true))
+        ? of(simulation, 2, Level.Named.LOCAL_QUORUM)
+        : any(simulation);
+  }
+
   static Deployment withRegions(Simulation simulation) {
     return of(
         simulation,

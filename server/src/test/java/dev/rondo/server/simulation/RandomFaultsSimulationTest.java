@@ -17,6 +17,44 @@ final class RandomFaultsSimulationTest {
     Seeds.run(Seeds.count(3, 46), RandomFaultsSimulationTest::play);
   }
 
+  /**
+   * Notifications make new leaseholders fetch rows, which could hide mistakes from other checks.
+   */
+  @Test
+  void expiriesArePublishedWhateverOperatorsAndMachinesDo() {
+    Seeds.run(Seeds.count(1, 24), RandomFaultsSimulationTest::playWithExpiries);
+  }
+
+  private static void playWithExpiries(Simulation simulation) {
+    Deployment deployment = Deployment.oftenWithRegions(simulation);
+    SimCluster cluster = deployment.build(simulation);
+    cluster.shareMetadata();
+    ExpiryEvents expiries = new ExpiryEvents(cluster);
+    Outsiders outsiders = new Outsiders(cluster);
+    FormedRings.formed(cluster);
+
+    Visitors visitors = new Visitors(cluster);
+    RandomFaults faults = new RandomFaults(cluster, visitors, outsiders);
+    expiries.start(visitors::mayHaveLostKeys);
+    faults.beforeStep = expiries::burst;
+    simulation.runFor(Duration.ofSeconds(1));
+    try {
+      for (int round = 0; round < 3 - deployment.regions().size(); round++) {
+        faults.round(round);
+        faults.repair();
+      }
+      faults.failOver();
+      simulation.runFor(Duration.ofSeconds(5));
+      cluster.heal();
+      expiries.check();
+      visitors.checkHistories();
+    } catch (AssertionError | RuntimeException failure) {
+      throw new AssertionError(
+          "%s\nin %s, after:\n%s%s".formatted(failure, deployment, faults, cluster.describe()),
+          failure);
+    }
+  }
+
   private static void play(Simulation simulation) {
     Deployment deployment = Deployment.any(simulation);
     SimCluster cluster = deployment.build(simulation);

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.LeaseShare;
 import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.server.keyspace.events.UnpublishedExpiries.Expiry;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
@@ -11,6 +12,7 @@ import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -21,26 +23,27 @@ import java.util.function.BiConsumer;
  * Decides which node of a cluster publishes that a key has expired: all replicas notice it, and the
  * coordinator of the key's slot publishes it.
  *
- * <p>A node that becomes the coordinator because the previous one failed publishes the expiries
- * since then and from the {@value #OVERLAP_MILLIS} ms before, when the previous one may already
- * have failed unnoticed. So expiries that the previous one published in its last second are
- * published twice. For this, every node remembers recent expiries that it did not publish.
+ * <p>A node that becomes the coordinator publishes the expiries since then and from the {@value
+ * #OVERLAP_MILLIS} ms before, when the previous one may already have failed unnoticed. So expiries
+ * that the previous one published in its last second are published twice. After the failure of a
+ * node it also publishes those that any node may have postponed. For this, every node remembers the
+ * expiries that it left to others, until they can be neither.
  *
  * <p>An expired entry may return from a replica that noticed the expiry later, and expire again. So
  * published expiries are remembered for some time, and older ones are not published.
  */
-public final class ClusterExpiryPublisher implements ExpiryPublisher {
+final class ClusterExpiryPublisher implements ExpiryPublisher {
   /** The time before a takeover whose expiries are published again. */
   static final long OVERLAP_MILLIS = 1000;
 
   /** How long published expiries are remembered at least, unless there are too many. */
   static final long MEMORY_MILLIS = 60_000;
 
-  /**
-   * The limit on remembered expiries of other coordinators. Up to twice as many published ones are
-   * kept.
-   */
-  static final int MAX_REMEMBERED = 100_000;
+  /** Up to twice this many published expiries are remembered. */
+  private static final int MAX_PUBLISHED = 100_000;
+
+  /** For how many ticks a node may still hold back an expiry after its postponement has ended. */
+  static final int POSTPONEMENT_TICKS = 8;
 
   private static final long NOT_OURS = Long.MAX_VALUE;
 
@@ -51,7 +54,15 @@ public final class ClusterExpiryPublisher implements ExpiryPublisher {
   private final long[] oursSinceMillis = new long[Slots.COUNT];
 
   @GuardedBy("this")
-  private final Deque<Ended> ofOthers = new ArrayDeque<>();
+  private final UnpublishedExpiries ofOthers;
+
+  /** The arguments of the latest ticks. */
+  @GuardedBy("this")
+  private final Deque<Long> postponedSinceMillis = new ArrayDeque<>();
+
+  /** The other members that were live and caught up at the last tick. */
+  @GuardedBy("this")
+  private List<NodeId> serving = List.of();
 
   @GuardedBy("this")
   private Set<Published> published = new HashSet<>();
@@ -65,11 +76,10 @@ public final class ClusterExpiryPublisher implements ExpiryPublisher {
   @GuardedBy("this")
   private List<Object> lastView = List.of();
 
-  private record Ended(Key key, Entry entry) {}
-
   private record Published(Key key, long endMillis) {}
 
-  public ClusterExpiryPublisher(ClusterState state, InstantSource clock) {
+  ClusterExpiryPublisher(ClusterState state, InstantSource clock, long maxBytes) {
+    this.ofOthers = new UnpublishedExpiries(maxBytes);
     this.state = state;
     this.clock = clock;
     Arrays.fill(oursSinceMillis, NOT_OURS);
@@ -78,75 +88,75 @@ public final class ClusterExpiryPublisher implements ExpiryPublisher {
   @Override
   public synchronized boolean publishesHere(Key key, Entry ended) {
     if (oursSinceMillis[key.slot()] == NOT_OURS) {
-      if (ofOthers.size() == MAX_REMEMBERED) {
-        ofOthers.removeFirst();
+      Expiry expiry = new Expiry(key, ended);
+      boolean isDone = ofOthers.offer(expiry);
+      while (!isDone) { // the oldest is the most likely to be published
+        isDone = ofOthers.takeWhile(oldest -> true, 1).isEmpty() || ofOthers.offer(expiry);
       }
-      ofOthers.addLast(new Ended(key, ended.unloaded()));
       return false;
     }
-    return notePublished(key, ended);
+    return ended.endMillis() >= clock.millis() - MEMORY_MILLIS
+        && isOurs(key, ended)
+        && notePublished(key, ended);
+  }
+
+  @GuardedBy("this")
+  private boolean isOurs(Key key, Entry ended) {
+    return ended.endMillis() >= oursSinceMillis[key.slot()];
   }
 
   @GuardedBy("this")
   private boolean notePublished(Key key, Entry ended) {
-    long end = ended.endMillis();
     long now = clock.millis();
-    if (now - rotatedAtMillis > MEMORY_MILLIS || published.size() == MAX_REMEMBERED) {
+    if (now - rotatedAtMillis > MEMORY_MILLIS || published.size() == MAX_PUBLISHED) {
       publishedBefore = published;
       published = new HashSet<>();
       rotatedAtMillis = now;
     }
-    Published expiry = new Published(key, end);
-    return end >= oursSinceMillis[key.slot()] - OVERLAP_MILLIS
-        && end >= now - MEMORY_MILLIS
-        && !publishedBefore.contains(expiry)
-        && published.add(expiry);
+    Published expiry = new Published(key, ended.endMillis());
+    return !publishedBefore.contains(expiry) && published.add(expiry);
   }
 
   /**
-   * Checks for new coordinators; called several times a second.
+   * Checks for new coordinators; called four times a second.
    *
+   * @param postponedSinceMillis any node may be holding back the expiries from this time on
    * @param publish receives the expiries that this node has to publish now
    */
-  public void tick(BiConsumer<Key, Entry> publish) {
-    for (Ended ended : takenOver()) {
-      publish.accept(ended.key(), ended.entry());
+  void tick(long postponedSinceMillis, BiConsumer<Key, Entry> publish) {
+    for (Expiry expiry : takenOver(postponedSinceMillis)) {
+      publish.accept(expiry.key(), expiry.ended());
     }
   }
 
   @SuppressWarnings("GuardedBy") // the lambdas run at once, under the lock
-  private synchronized List<Ended> takenOver() {
-    long now = clock.millis();
-    forgetOld(now);
-    if (!viewChanged()) {
+  private synchronized List<Expiry> takenOver(long latestPostponedSinceMillis) {
+    postponedSinceMillis.addLast(latestPostponedSinceMillis);
+    if (postponedSinceMillis.size() > POSTPONEMENT_TICKS) {
+      postponedSinceMillis.removeFirst();
+    }
+    long recentMillis = clock.millis() - OVERLAP_MILLIS;
+    long unpublishedMillis = Math.min(recentMillis, Collections.min(postponedSinceMillis));
+    ofOthers.takeWhile(
+        oldest -> oldest.ended().endMillis() < unpublishedMillis - OVERLAP_MILLIS,
+        Integer.MAX_VALUE);
+    List<NodeId> before = serving;
+    serving = state.liveOthers().stream().filter(state::isCaughtUp).toList();
+    boolean hasFailed = !serving.containsAll(before);
+    if (!viewChanged() && !hasFailed) {
       return List.of();
     }
     for (int slot = 0; slot < oursSinceMillis.length; slot++) {
       // not the holder of the lease, which may change without a change of the view
-      if (!state.self().equals(state.preferred(slot, state.replicas(slot)))) {
-        oursSinceMillis[slot] = NOT_OURS;
-      } else if (oursSinceMillis[slot] == NOT_OURS) {
-        oursSinceMillis[slot] = now;
-      }
+      boolean isOurs = state.self().equals(state.preferred(slot, state.replicas(slot)));
+      oursSinceMillis[slot] =
+          isOurs
+              ? Math.min(oursSinceMillis[slot], hasFailed ? unpublishedMillis : recentMillis)
+              : NOT_OURS;
     }
-    List<Ended> ours = new ArrayList<>();
-    ofOthers.removeIf(
-        ended -> {
-          boolean isOurs = oursSinceMillis[ended.key().slot()] != NOT_OURS;
-          if (isOurs && notePublished(ended.key(), ended.entry())) {
-            ours.add(ended);
-          }
-          return isOurs;
-        });
-    return ours;
-  }
-
-  @GuardedBy("this")
-  private void forgetOld(long now) {
-    while (!ofOthers.isEmpty()
-        && ofOthers.getFirst().entry().endMillis() < now - 2 * OVERLAP_MILLIS) {
-      ofOthers.removeFirst();
-    }
+    return ofOthers.takeAll(expiry -> isOurs(expiry.key(), expiry.ended())).stream()
+        .filter(expiry -> notePublished(expiry.key(), expiry.ended()))
+        .toList();
   }
 
   /** Whether ring or membership have changed. */

@@ -61,7 +61,7 @@ public final class KeyspaceNotifications implements KeyEventListener {
   }
 
   /** Publishes an expiry, without checking that this node coordinates the slot. */
-  public void ended(Key key, Entry ended) {
+  void ended(Key key, Entry ended) {
     if (ended.endsWithFields()) {
       // the hash's last field expired, which deletes the key (Redis 7.4)
       happened(key, KeyEvent.FIELDS_EXPIRED);

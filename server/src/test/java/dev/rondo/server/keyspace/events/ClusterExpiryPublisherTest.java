@@ -25,10 +25,13 @@ final class ClusterExpiryPublisherTest {
   private static final NodeId FORMER = new NodeId(2);
   private static final Key KEY = key("k");
 
+  private static final int MAX_BYTES = 100_000;
+
+  private long postponedSinceMillis = Long.MAX_VALUE;
   private final Set<NodeId> gone = new HashSet<>();
   private long now = 1_000_000;
   private final ClusterExpiryPublisher turns =
-      new ClusterExpiryPublisher(new View(), () -> Instant.ofEpochMilli(now));
+      new ClusterExpiryPublisher(new View(), () -> Instant.ofEpochMilli(now), MAX_BYTES);
   private final List<Key> toldLater = new ArrayList<>();
 
   /** Every slot's writes are ordered by the former node, and by this one when that is gone. */
@@ -88,7 +91,7 @@ final class ClusterExpiryPublisherTest {
   }
 
   private void tick() {
-    turns.tick((key, entry) -> toldLater.add(key));
+    turns.tick(postponedSinceMillis, (key, entry) -> toldLater.add(key));
   }
 
   private void takeOver() {
@@ -135,6 +138,38 @@ final class ClusterExpiryPublisherTest {
     assertThat(turns.publishesHere(key("newer"), ended(now))).isTrue();
   }
 
+  private void postponeForTenMinutes() {
+    postponedSinceMillis = now;
+    tick();
+    turns.publishesHere(KEY, ended(now));
+    now += 600_000;
+    tick();
+  }
+
+  @Test
+  void successorPublishesWhatItsPredecessorHasPostponed() {
+    postponeForTenMinutes();
+    postponedSinceMillis = now; // the predecessor fails before it sees that, too
+    tick();
+
+    takeOver();
+
+    assertThat(toldLater).containsExactly(KEY);
+  }
+
+  @Test
+  void successorOmitsExpiriesWhosePostponementEndedEarlier() {
+    postponeForTenMinutes();
+    postponedSinceMillis = now;
+    for (int i = 0; i < ClusterExpiryPublisher.POSTPONEMENT_TICKS; i++) {
+      tick();
+    }
+
+    takeOver();
+
+    assertThat(toldLater).isEmpty();
+  }
+
   @Test
   void replacedListenerIsNotNotified() {
     takeOver();
@@ -156,10 +191,10 @@ final class ClusterExpiryPublisherTest {
   @Test
   void memoryOfExpiriesIsBounded() {
     tick();
-    for (int i = 0; i <= ClusterExpiryPublisher.MAX_REMEMBERED; i++) {
+    for (int i = 0; i <= 1000; i++) {
       turns.publishesHere(key("k" + i), ended(now));
     }
     takeOver();
-    assertThat(toldLater).hasSize(ClusterExpiryPublisher.MAX_REMEMBERED).doesNotContain(key("k0"));
+    assertThat(toldLater).hasSizeBetween(300, 500).contains(key("k1000")).doesNotContain(key("k0"));
   }
 }
