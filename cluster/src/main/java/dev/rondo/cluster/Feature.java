@@ -11,6 +11,8 @@ public enum Feature {
 
   /** The error of a forwarded command says whether its write may have been applied. */
   WRITE_OUTCOMES(12),
+  /** Rows of regions have a history, which makes their merges independent of the order. */
+  CAUSAL_HISTORIES(12),
   ;
 
   private final int version;

@@ -81,12 +81,15 @@ public record Change<T extends @Nullable Object>(T result, Effect effect, List<K
    * any more.
    *
    * @param ifExists whether the write depends on the key, and so yields to a concurrent deletion
+   * @param keepsExpiry whether the command leaves the TTL alone, as INCR does, so that a concurrent
+   *     change of the TTL stays. The expiry is then the one that the command has found
    */
   @SuppressWarnings(
       "ArrayRecordComponent") // never compared, and copying 2 KB for each write is expensive
-  public record PutString(byte[] value, long expireAtMillis, boolean ifExists) implements Effect {
+  public record PutString(byte[] value, long expireAtMillis, boolean ifExists, boolean keepsExpiry)
+      implements Effect {
     public PutString(byte[] value, long expireAtMillis) {
-      this(value, expireAtMillis, false);
+      this(value, expireAtMillis, false, false);
     }
   }
 
@@ -100,9 +103,16 @@ public record Change<T extends @Nullable Object>(T result, Effect effect, List<K
   /**
    * The key becomes a collection of the added elements with this expiry, whatever it was. It is
    * deleted if there are none.
+   *
+   * @param keepsExpiry see {@link PutString}
    */
-  public record PutCollection(DataType type, ElementEdits edits, long expireAtMillis)
-      implements Effect {}
+  public record PutCollection(
+      DataType type, ElementEdits edits, long expireAtMillis, boolean keepsExpiry)
+      implements Effect {
+    public PutCollection(DataType type, ElementEdits edits, long expireAtMillis) {
+      this(type, edits, expireAtMillis, false);
+    }
+  }
 
   /**
    * The key takes the elements of an entry without copying them, whatever it was: those of a draft,
@@ -164,6 +174,29 @@ public record Change<T extends @Nullable Object>(T result, Effect effect, List<K
     return new Change<>(result, new PutString(value, expireAtMillis));
   }
 
+  /** Makes the key a string, and leaves its TTL alone. */
+  public static <T extends @Nullable Object> Change<T> updateString(
+      T result, @Nullable Entry current, byte[] value) {
+    return new Change<>(result, new PutString(value, expiryOf(current), false, true));
+  }
+
+  /** Replaces all elements of the key, and leaves its TTL alone. */
+  public static <T extends @Nullable Object> Change<T> updateCollection(
+      T result, @Nullable Entry current, DataType type, ElementEdits edits) {
+    return new Change<>(result, new PutCollection(type, edits, expiryOf(current), true));
+  }
+
+  private static long expiryOf(@Nullable Entry current) {
+    return current == null ? Entry.NO_EXPIRY : current.expireAtMillis();
+  }
+
+  /** Whether an effect changes the contents, and neither sets nor clears the TTL. */
+  public static boolean keepsExpiry(Effect effect) {
+    return effect instanceof Edit
+        || (effect instanceof PutString string && string.keepsExpiry())
+        || (effect instanceof PutCollection collection && collection.keepsExpiry());
+  }
+
   /**
    * Overwrites some bytes of a string, which grows with zeros if it ends before them, and keeps its
    * expiry. A long string is then stored in parts, so that only the changed ones are written.
@@ -177,14 +210,13 @@ public record Change<T extends @Nullable Object>(T result, Effect effect, List<K
     }
     byte[] before = current == null ? new byte[0] : current.stringValue();
     long length = Math.max(before.length, offset + bytes.length);
-    long expireAtMillis = current == null ? Entry.NO_EXPIRY : current.expireAtMillis();
     if (length >= StringParts.MIN_STRING_BYTES) {
       ElementEdits parts = StringParts.of(before, offset, bytes);
-      return putCollection(result, DataType.STRING, parts, expireAtMillis);
+      return updateCollection(result, current, DataType.STRING, parts);
     }
     byte[] after = Arrays.copyOf(before, (int) length);
     System.arraycopy(bytes, 0, after, (int) offset, bytes.length);
-    return putString(result, after, expireAtMillis);
+    return updateString(result, current, after);
   }
 
   /** Edits a collection; without edits, the key does not change. */

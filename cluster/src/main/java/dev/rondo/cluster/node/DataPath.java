@@ -1,5 +1,6 @@
 package dev.rondo.cluster.node;
 
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.flush.FlushDrain;
@@ -91,7 +92,9 @@ final class DataPath {
             world.hints());
     cluster.keyspace.exportTo(streams.ofCluster());
     region.keyspace.exportTo(streams.ofRegion());
-    local.generations().applyWhile(() -> state.regions().exist());
+    local
+        .generations()
+        .applyWhile(() -> state.regions().exist(), () -> state.has(Feature.CAUSAL_HISTORIES));
     local.others(new PeerCopies(state, local, requests, timers, timeoutMillis));
     this.hintDelivery =
         new HintDelivery(state, local, world.hints(), requests, timers, streams, timeoutMillis);

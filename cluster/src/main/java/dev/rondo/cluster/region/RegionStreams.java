@@ -11,6 +11,7 @@ import dev.rondo.cluster.hintedhandoff.HintDelivery;
 import dev.rondo.cluster.hintedhandoff.HintDelivery.Outcome;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.replica.ContestedKeys;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.BatchCodec;
 import dev.rondo.cluster.replication.Outgoing;
@@ -29,6 +30,7 @@ import dev.rondo.cluster.transport.RegionMessages;
 import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
+import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.HintStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +52,7 @@ public final class RegionStreams implements HintDelivery.RegionTargets {
 
   private final RegionState state;
   private final HintStore hints;
+  private final ContestedKeys contested;
   private final Timers timers;
   private final Iterations iterations;
   private final WriteService.Importer here;
@@ -85,6 +88,7 @@ public final class RegionStreams implements HintDelivery.RegionTargets {
       HintStore hints) {
     this.state = state;
     this.hints = hints;
+    this.contested = local.merges().contested();
     this.timers = timers;
     this.iterations = iterations;
     this.here = here;
@@ -264,8 +268,16 @@ public final class RegionStreams implements HintDelivery.RegionTargets {
   /** Called every 10 to 50 ms. */
   public void tick(long nowNanos) {
     queues.tick(nowNanos);
+    contested.take().forEach(this::exportMerged);
     for (Region region : state.regions().others()) {
       backlogOf(region).noteLive(state.live(region.nodes()).size(), timers.monotonicMillis());
+    }
+  }
+
+  /** Every replica merges the row, and only the leaseholder sends it. */
+  private void exportMerged(Key key) {
+    if (state.self().equals(state.preferred(key.slot(), state.replicas(key.slot())))) {
+      state.regions().others().forEach(region -> hints.add(region.hintTarget().actor(), key, null));
     }
   }
 

@@ -31,7 +31,11 @@ public final class DetachedRow {
         new Versioning(leaseOf(row.version().clock()), clock, Deletions.KEEP_TOMBSTONE);
     RowWrite<Boolean> write =
         new VersionedUpdate<>(
-            versioning, key, update, nowMillis, false, false, WritePermit.WITHOUT_LEASE, null);
+            new NewEntries(key, versioning, WritePermit.WITHOUT_LEASE, nowMillis),
+            update,
+            WriteChecks.NONE,
+            false,
+            false);
     return Objects.requireNonNullElse(write.apply(row).entry(), row);
   }
 

@@ -4,6 +4,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.Store;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param liveUpTo the entry is known to be live as long as its slot is not settled beyond this
  *     event
  * @param nowMillis since 1970
+ * @param contested learns of merges whose result other regions may need
  * @param needsElements whether the row is passed with its contents
  * @param isLarge whether a stored entry is too large to merge it in memory
  */
@@ -29,6 +31,7 @@ record EntryMerge(
     Key key,
     long liveUpTo,
     long nowMillis,
+    ContestedKeys contested,
     boolean needsElements,
     Predicate<Entry> isLarge)
     implements Mutation<EntryMerge.Result> {
@@ -61,6 +64,15 @@ record EntryMerge(
 
   @Override
   public Outcome<Result> apply(@Nullable Entry stored) {
+    Outcome<Result> outcome = merge(stored);
+    if (stored != null) {
+      Entry present = Objects.requireNonNullElse(outcome.entry(), stored);
+      contested.merged(key, incoming.version(), present.version());
+    }
+    return outcome;
+  }
+
+  private Outcome<Result> merge(@Nullable Entry stored) {
     if (incoming.version().isFlushedBy(store.flushedUpTo(key.database()))) {
       return Outcome.keep(Result.UNCHANGED);
     }

@@ -76,15 +76,7 @@ final class LocalKeyspace implements Keyspace {
       replica.preload(key, update.needsElements());
       turn.whenDue(() -> update(key, consistency, update, done));
     } else if (satisfiable(consistency.write(), "write", done)) {
-      RowWrite<T> write =
-          replica
-              .writes()
-              .versioned(
-                  key,
-                  update,
-                  replica.nowMillis(),
-                  replica.events().isListening(),
-                  WritePermit.WITHOUT_LEASE);
+      RowWrite<T> write = replica.writes().local(key, update);
       new SingleWrite<T>(replica, SingleWrite.Kind.LOCAL, key, write, update.origin(), done) {
         @Override
         void fail(Throwable cause) {

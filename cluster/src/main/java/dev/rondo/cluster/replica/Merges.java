@@ -28,6 +28,7 @@ public final class Merges {
   private final InstantSource clock;
   private final RecentDeltas recent;
   private final RangeMergeQueue queue = new RangeMergeQueue();
+  private final ContestedKeys contested = new ContestedKeys();
 
   /**
    * @param replica has the copies
@@ -125,7 +126,14 @@ public final class Merges {
     if (entry != null) {
       EntryMerge merge =
           new EntryMerge(
-              entry, store, key, EntryMerge.UNKNOWN, nowMillis, true, Merges::refuseIfTooLarge);
+              entry,
+              store,
+              key,
+              EntryMerge.UNKNOWN,
+              nowMillis,
+              contested,
+              true,
+              Merges::refuseIfTooLarge);
       attempt.write(key, RowWrite.ofMerge(merge, nowMillis, attempt.isObserved()));
     } else if (delta != null) {
       attempt.write(key, deltaMerge(key, delta));
@@ -193,6 +201,7 @@ public final class Merges {
             key,
             settledUpTo,
             clock.millis(),
+            contested,
             needsElements,
             replica.encoding()::isLarge),
         Completions.then(
@@ -226,7 +235,26 @@ public final class Merges {
         new RangeMergeQueue.Line(key, source.isFar()),
         settledUpTo == NOT_COMPARED,
         ended -> new RangeMerge(replica, key, settledUpTo, ended).start(source, wanted),
-        done);
+        wanted.isRegional()
+            ? Completions.then(done, changed -> noteContested(key, wanted, changed, done))
+            : done);
+  }
+
+  private void noteContested(
+      Key key, RowVersion incoming, boolean changed, Completion<Boolean> done) {
+    replica.stored(
+        key,
+        false,
+        Completions.<@Nullable Entry>then(
+            done,
+            stored -> {
+              contested.merged(key, incoming, Entry.versionOf(stored));
+              done.success(changed);
+            }));
+  }
+
+  public ContestedKeys contested() {
+    return contested;
   }
 
   /** Whether a write, read or hint waits until the ranges of a key are merged. */

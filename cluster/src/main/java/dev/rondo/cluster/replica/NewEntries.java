@@ -8,6 +8,7 @@ import dev.rondo.cluster.vectorclock.Versioning;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.HeadFields;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.entry.TreeElements;
@@ -40,8 +41,8 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
       return newContents(
           stored,
           current,
-          Entry.versionOf(stored),
           put.expireAtMillis(),
+          put.keepsExpiry(),
           put.type(),
           dot -> MapElements.of(put.edits(), dot));
     }
@@ -52,8 +53,8 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
           : newContents(
               stored,
               current,
-              Entry.versionOf(stored),
               adopt.expireAtMillis(),
+              false,
               adopt.source().type(),
               dot -> UnloadedElements.ofCopy(adopt.source(), dot.hybridTime()));
     }
@@ -78,15 +79,23 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
     long time = timeAfter(stored);
     RowVersion next = versioning.advance(Entry.versionOf(stored), time, nowMillis);
     Elements value = SingleElement.of(dotOf(next, time), put.value());
-    return replacing(stored, current, DataType.STRING, next, time, put.expireAtMillis(), value);
+    return replacing(
+        stored,
+        current,
+        DataType.STRING,
+        next,
+        time,
+        put.expireAtMillis(),
+        put.keepsExpiry(),
+        value);
   }
 
   /** A new version with other contents and another expiry; null when it is empty or has expired. */
   private @Nullable Entry newContents(
       @Nullable Entry stored,
       @Nullable Entry current,
-      RowVersion seen,
       long expireAtMillis,
+      boolean keepsExpiry,
       DataType type,
       Function<Dot, Elements> make) {
     if (nowMillis > expireAtMillis) {
@@ -94,7 +103,7 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
     }
 
     long time = timeAfter(stored);
-    RowVersion next = versioning.advance(seen, time, nowMillis);
+    RowVersion next = versioning.advance(Entry.versionOf(stored), time, nowMillis);
     Elements elements = make.apply(dotOf(next, time));
     if (elements.isEmpty()) {
       return null;
@@ -102,7 +111,7 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
     if (elements instanceof MapElements collection) {
       collection.requireFitsFrame(); // it is in memory as a whole
     }
-    return replacing(stored, current, type, next, time, expireAtMillis, elements);
+    return replacing(stored, current, type, next, time, expireAtMillis, keepsExpiry, elements);
   }
 
   private Entry replacing(
@@ -112,12 +121,24 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
       RowVersion next,
       long time,
       long expireAtMillis,
+      boolean keepsExpiry,
       Elements elements) {
-    // a string that loses to this one in a merge must not leave its expiry
+    if (keepsExpiry && current != null) {
+      return new Entry(
+          type,
+          next,
+          current.expireAtMillis(),
+          current.expiryHybridTime(),
+          current.createdMillis(),
+          elements);
+    }
+    // A value that loses to this one in a merge must not leave its expiry. A command that only
+    // creates the key clears none, so that the TTL of a concurrent creation stays.
+    boolean clears = !keepsExpiry && (type == DataType.STRING || current != null);
     boolean expirySet =
         expireAtMillis != Entry.NO_EXPIRY
             || (stored != null && stored.expiryHybridTime() != 0)
-            || (type == DataType.STRING && versioning.deletions() == Deletions.KEEP_TOMBSTONE);
+            || (clears && versioning.deletions() == Deletions.KEEP_TOMBSTONE);
     long created =
         current == null ? HybridInstant.of(time).millisWithLead() : current.createdMillis();
     return new Entry(type, next, expireAtMillis, expirySet ? time : 0, created, elements);
@@ -148,8 +169,8 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
       return newContents(
           stored,
           current,
-          Entry.versionOf(stored),
           Entry.NO_EXPIRY,
+          true,
           edit.type(),
           dot -> MapElements.of(edit.edits(), dot));
     }
@@ -160,6 +181,18 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
       requireFitsFrame(larger);
     }
     return left.isEmpty() ? null : withContents(current, next, left);
+  }
+
+  /**
+   * A hash after an edit of the fields in its head; null if the edit needs the body.
+   *
+   * @param view the {@linkplain HeadFields#view fields} on which the edit was decided
+   */
+  @Nullable Entry editedHead(Entry head, Entry view, Change.Edit edit) {
+    long time = timeAfter(head);
+    RowVersion next = versioning.advance(head.version(), time, nowMillis);
+    Elements edited = HeadFields.edit(head, view, edit.edits(), dotOf(next, time));
+    return edited == null ? null : withContents(head, next, edited);
   }
 
   private static @Nullable Entry restored(@Nullable Entry edited, long expireAtMillis) {
@@ -174,7 +207,7 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
             edited.elements());
   }
 
-  static Entry withContents(Entry current, RowVersion next, Elements contents) {
+  private static Entry withContents(Entry current, RowVersion next, Elements contents) {
     return new Entry(
         current.type(),
         next,
@@ -192,7 +225,7 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
     }
   }
 
-  Dot dotOf(RowVersion version, long hybridTime) {
+  private Dot dotOf(RowVersion version, long hybridTime) {
     return new Dot(versioning.actor(), version.clock().counterOf(versioning.actor()), hybridTime);
   }
 

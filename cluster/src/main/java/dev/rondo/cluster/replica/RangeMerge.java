@@ -186,7 +186,15 @@ final class RangeMerge {
   /** Replaces the row, unless it has seen a write meanwhile that the result misses. */
   private void install(Entry result, Runnable again) {
     EntryMerge merge =
-        new EntryMerge(result, store, key, liveUpTo, replica.nowMillis(), false, stored -> true);
+        new EntryMerge(
+            result,
+            store,
+            key,
+            liveUpTo,
+            replica.nowMillis(),
+            replica.merges().contested(),
+            false,
+            stored -> true);
     replica
         .merges()
         .write(

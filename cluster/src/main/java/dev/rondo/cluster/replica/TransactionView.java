@@ -106,8 +106,8 @@ final class TransactionView implements Transaction.View {
     boolean isRetry = other != null && !other.isLater();
     try {
       for (Key key : used) {
-        VersionedUpdate<Boolean> writeBack = versioned(key, VersionWriter.UNCHANGED);
-        attempt.write(key, isRetry ? writeBack.asRetry() : writeBack);
+        VersionedUpdate<Boolean> writeBack = versioned(key, VersionWriter.UNCHANGED, isRetry);
+        attempt.write(key, writeBack);
         all.add(key, writeBack);
       }
       if (all.hasEffect()) {
@@ -120,10 +120,15 @@ final class TransactionView implements Transaction.View {
     return all.applied(result, refusal, rows);
   }
 
-  private <R extends @Nullable Object> VersionedUpdate<R> versioned(Key key, Update<R> update) {
+  private <R extends @Nullable Object> VersionedUpdate<R> versioned(
+      Key key, Update<R> update, boolean isRetry) {
     return replica
         .writes()
-        .versioned(versioning, key, update, nowMillis, attempt.isObserved(), permit, null);
+        .versioned(
+            new NewEntries(key, versioning, permit, nowMillis),
+            update,
+            WriteChecks.of(replica.expiryDoubt(), null).inRetry(isRetry),
+            attempt.isObserved());
   }
 
   /** Does the work again, and abandons it at its end if that could undo what others wrote. */
@@ -219,7 +224,7 @@ final class TransactionView implements Transaction.View {
       retried.updates(key);
     }
     flushTime = 0;
-    VersionedUpdate<R> write = versioned(key, update);
+    VersionedUpdate<R> write = versioned(key, update, false);
     check(key, false);
     R result;
     try {

@@ -80,9 +80,13 @@ public final class VersionWriter {
       WritePermit permit,
       Completion<RowWrite<T>> done) {
     RowWrite<T> write =
-        versioned(key, update, replica.nowMillis(), replica.isObserved(key), permit)
-            .keepingRefusal()
-            .stoppingAtIntent(kind == SingleWrite.Kind.REPLICATED && permit.hasLease());
+        versioned(
+            new NewEntries(
+                key, versioning.as(permit.actor(versioning.actor())), permit, replica.nowMillis()),
+            update,
+            checksOf(key, update, permit)
+                .replicated(kind == SingleWrite.Kind.REPLICATED && permit.hasLease()),
+            replica.isObserved(key));
     Completion<T> last = Completions.map(done, result -> write);
     new SingleWrite<>(replica, kind, key, write, update.origin(), last).start();
   }
@@ -145,52 +149,37 @@ public final class VersionWriter {
       @Nullable RecordedEvents recorder) {
     VersionedUpdate<T> versioned =
         new VersionedUpdate<>(
-            versioning.as(actor),
-            key,
+            new NewEntries(key, versioning.as(actor), WritePermit.WITHOUT_LEASE, nowMillis),
             update,
-            nowMillis,
+            WriteChecks.of(replica.expiryDoubt(), null),
             recorder != null,
-            false,
-            WritePermit.WITHOUT_LEASE,
-            null);
-    versioned.doubting(replica.expiryDoubt()).apply(stored);
+            false);
+    versioned.apply(stored);
     if (recorder != null) {
       versioned.publish(key, recorder);
     }
     return versioned;
   }
 
-  <T extends @Nullable Object> VersionedUpdate<T> versioned(
-      Key key, Update<T> update, long nowMillis, boolean observed, WritePermit permit) {
+  /** A write of the only copy of a key, as on a single node. */
+  <T extends @Nullable Object> RowWrite<T> local(Key key, Update<T> update) {
+    WritePermit permit = WritePermit.WITHOUT_LEASE;
     return versioned(
-        versioning.as(permit.actor(versioning.actor())),
-        key,
+        new NewEntries(key, versioning, permit, replica.nowMillis()),
         update,
-        nowMillis,
-        observed,
-        permit,
-        toCheck(update.retryGuard(), permit.since()));
+        checksOf(key, update, permit),
+        replica.events().isListening());
   }
 
   <T extends @Nullable Object> VersionedUpdate<T> versioned(
-      Versioning names,
-      Key key,
-      Update<T> update,
-      long nowMillis,
-      boolean observed,
-      WritePermit permit,
-      @Nullable RetryGuard retryGuard) {
-    boolean isOnlyCopy = !update.needsVersion() && !replica.recovery().areElsewhere(key);
-    return new VersionedUpdate<T>(
-            names,
-            key,
-            update,
-            nowMillis,
-            observed,
-            isOnlyCopy,
-            permit,
-            retryGuard == null ? null : forKey(retryGuard, key))
-        .doubting(replica.expiryDoubt());
+      NewEntries entries, Update<T> update, WriteChecks checks, boolean observed) {
+    boolean isOnlyCopy = !update.needsVersion() && !replica.recovery().areElsewhere(entries.key());
+    return new VersionedUpdate<T>(entries, update, checks, observed, isOnlyCopy);
+  }
+
+  private WriteChecks checksOf(Key key, Update<?> update, WritePermit permit) {
+    RetryGuard other = toCheck(update.retryGuard(), permit.since());
+    return WriteChecks.of(replica.expiryDoubt(), other == null ? null : forKey(other, key));
   }
 
   /** Another attempt, as far as it concerns one key. */

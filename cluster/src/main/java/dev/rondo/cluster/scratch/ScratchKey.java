@@ -203,10 +203,7 @@ final class ScratchKey {
             || (current == null && mayMergeWithFlushed() && continues(contents, edit)))) {
       contents = joined(contents, edit);
     } else {
-      contents =
-          effect instanceof Change.PutString put && put.ifExists() && !onlyUpdates(entry)
-              ? new Change.PutString(put.value(), put.expireAtMillis())
-              : replacement(effect);
+      contents = replacement(effect, entry);
       expiry = null;
     }
   }
@@ -269,12 +266,22 @@ final class ScratchKey {
    * Converts an effect into one that replaces the contents, as needed when an edit targets a
    * missing key or a key of another type.
    */
-  private static Change.Effect replacement(Change.Effect effect) {
+  private Change.Effect replacement(Change.Effect effect, Entry after) {
+    // nodes of release 0.3.0 cannot decode an effect that keeps the expiry, nor a row's history
+    boolean keepsExpiry =
+        after.version().generations().history() != null
+            && expiry == null
+            && (contents == null || Change.keepsExpiry(contents))
+            && Change.keepsExpiry(effect);
     if (effect instanceof Change.Edit edit) {
-      return new Change.PutCollection(edit.type(), copy(edit.edits()), Entry.NO_EXPIRY);
+      return new Change.PutCollection(
+          edit.type(), copy(edit.edits()), Entry.NO_EXPIRY, keepsExpiry);
+    } else if (effect instanceof Change.PutString put) {
+      boolean ifExists = put.ifExists() && onlyUpdates(after);
+      return new Change.PutString(put.value(), put.expireAtMillis(), ifExists, keepsExpiry);
     }
     return effect instanceof Change.PutCollection put
-        ? new Change.PutCollection(put.type(), copy(put.edits()), put.expireAtMillis())
+        ? new Change.PutCollection(put.type(), copy(put.edits()), put.expireAtMillis(), keepsExpiry)
         : effect;
   }
 

@@ -46,6 +46,9 @@ final class LeaseholderCodec {
   private static final int EXPIRE = 5;
   private static final int UPDATE_STRING = 6;
 
+  /** A bit beside the code of an effect, from cluster version 12 on. */
+  private static final int KEEPS_EXPIRY = 0x80;
+
   // An index is a wire code, so new values must be appended.
   private static final List<KeyLocks.Kind> KINDS =
       List.of(KeyLocks.Kind.COMMAND, KeyLocks.Kind.CLONE, KeyLocks.Kind.OPTIMISTIC);
@@ -136,13 +139,14 @@ final class LeaseholderCodec {
     if (effect instanceof Change.Delete) {
       out.u8(DELETE);
     } else if (effect instanceof Change.PutString put) {
-      out.u8(put.ifExists() ? UPDATE_STRING : PUT_STRING)
+      out.u8((put.ifExists() ? UPDATE_STRING : PUT_STRING) | expiryFlag(put))
           .bytes(put.value())
           .i64(put.expireAtMillis());
     } else if (effect instanceof Change.Edit edit) {
       write(edit.edits(), out.u8(EDIT).u8(edit.type().code()));
     } else if (effect instanceof Change.PutCollection put) {
-      write(put.edits(), out.u8(PUT_COLLECTION).u8(put.type().code())).i64(put.expireAtMillis());
+      write(put.edits(), out.u8(PUT_COLLECTION | expiryFlag(put)).u8(put.type().code()))
+          .i64(put.expireAtMillis());
     } else if (effect instanceof Change.Expire expire) {
       out.u8(EXPIRE).i64(expire.expireAtMillis());
     } else {
@@ -150,15 +154,21 @@ final class LeaseholderCodec {
     }
   }
 
+  private static int expiryFlag(Change.Effect effect) {
+    return Change.keepsExpiry(effect) ? KEEPS_EXPIRY : 0;
+  }
+
   static Change.Effect effect(FieldReader in) {
-    int kind = in.u8();
+    int code = in.u8();
+    int kind = code & ~KEEPS_EXPIRY;
+    boolean keepsExpiry = code != kind;
     return switch (kind) {
       case DELETE -> new Change.Delete();
       case PUT_STRING, UPDATE_STRING ->
-          new Change.PutString(bytes(in), in.i64(), kind == UPDATE_STRING);
+          new Change.PutString(bytes(in), in.i64(), kind == UPDATE_STRING, keepsExpiry);
       case EDIT -> new Change.Edit(DataType.ofCode(in.u8()), edits(in));
       case PUT_COLLECTION ->
-          new Change.PutCollection(DataType.ofCode(in.u8()), edits(in), in.i64());
+          new Change.PutCollection(DataType.ofCode(in.u8()), edits(in), in.i64(), keepsExpiry);
       case EXPIRE -> new Change.Expire(in.i64());
       default -> throw new IllegalArgumentException("no effect " + kind);
     };

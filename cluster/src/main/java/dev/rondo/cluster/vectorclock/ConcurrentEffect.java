@@ -17,9 +17,10 @@ public final class ConcurrentEffect {
    * @param actor of the write
    */
   public static Entry merged(Entry stored, Entry written, VectorClock seen, long actor) {
+    RowVersion version = written.version();
     RowVersion alone =
-        RowVersion.of(seen.advance(actor, written.version().clock().counterOf(actor)))
-            .with(written.version().generations());
+        RowVersion.of(seen.advance(actor, version.clock().counterOf(actor)))
+            .with(version.generations());
     EntryDelta delta = EntryDelta.between(stored, written);
     Entry merged =
         delta == null
@@ -32,6 +33,6 @@ public final class ConcurrentEffect {
                     delta.expiryHybridTime(),
                     delta.changed())
                 .mergeInto(stored);
-    return merged.with(written.version());
+    return merged.with(version.with(merged.version().generations()));
   }
 }

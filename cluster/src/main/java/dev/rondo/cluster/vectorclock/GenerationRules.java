@@ -2,33 +2,66 @@ package dev.rondo.cluster.vectorclock;
 
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.CausalHistory;
 import dev.rondo.storage.version.GenerationNotes;
+import dev.rondo.storage.version.LeaseActors;
 import dev.rondo.storage.version.RowVersion;
+import dev.rondo.storage.version.VectorClock;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives the {@link GenerationNotes} of a write. Only a cluster with several regions begins to
- * keep them. Thread-safe.
+ * Derives the {@link GenerationNotes} of a write: {@code cluster/REGIONS.md}. Only a cluster with
+ * several regions begins to keep them. Thread-safe.
  */
 public final class GenerationRules {
   private volatile BooleanSupplier hasRegions = () -> false;
+  private volatile BooleanSupplier keepsHistories = () -> false;
   private volatile Predicate<Key> hasFinalDeletion = key -> false;
 
-  /** What a write does to the generation of its key. */
-  public enum Write {
-    /** It survives a concurrent deletion, unless the key's deletions are final. */
-    UPDATE,
-    /** It depends on the key's existence. */
-    CONDITIONAL_UPDATE,
+  /** What a write does to its key. */
+  public enum Kind {
+    /** It puts elements of a collection. */
+    ADDITION,
+    /** It replaces the whole value. */
+    REPLACEMENT,
+    /** It replaces the whole value only because the key exists, as SET XX does. */
+    CONDITIONAL_REPLACEMENT,
+    /** It removes elements, or changes the TTL. */
+    NO_ADDITION,
     DELETION,
-    EVICTION
+    EVICTION,
+    WRITE_BACK
   }
 
-  /** Sets the test for whether the cluster has several regions. */
-  public void applyWhile(BooleanSupplier condition) {
-    hasRegions = condition;
+  /**
+   * A write, as far as the notes depend on it.
+   *
+   * @param keepsExpiry whether its command neither sets nor clears the TTL
+   * @param term of its lease; 0 for a weak write
+   * @param seen the changes on which it was decided; null for all of the stored row
+   * @param nowMillis the cluster's time, because times of creation are compared with expiries
+   */
+  public record Write(
+      Key key,
+      Kind kind,
+      boolean keepsExpiry,
+      long actor,
+      long term,
+      @Nullable VectorClock seen,
+      long nowMillis) {}
+
+  /**
+   * Sets the tests for when writes get notes.
+   *
+   * @param regions whether the cluster has several regions
+   * @param histories whether all nodes can read a {@link CausalHistory}
+   */
+  public void applyWhile(BooleanSupplier regions, BooleanSupplier histories) {
+    hasRegions = regions;
+    keepsHistories = histories;
   }
 
   /** Sets the keys whose deletion beats all concurrent updates. */
@@ -41,61 +74,112 @@ public final class GenerationRules {
     return hasRegions.getAsBoolean() || Entry.versionOf(stored).isRegional();
   }
 
-  /** Whether a write to an existing key yields to a concurrent deletion. */
-  public boolean yields(Key key, Write write) {
-    return write != Write.UPDATE || (!key.isHidden() && hasFinalDeletion.test(key));
-  }
-
-  /**
-   * A write-back with its notes, for those whose clock shows a change: a weak one, and that of a
-   * missing row. It adds no contents that could survive a deletion.
-   */
-  public Entry notedWriteBack(@Nullable Entry stored, Entry written, long actor) {
-    return applyTo(stored)
-        ? written.with(
-            written
-                .version()
-                .with(
-                    written
-                        .version()
-                        .generations()
-                        .withYieldingWrite(actor, Entry.versionOf(stored))))
-        : written;
-  }
-
-  /**
-   * A new version with its notes.
-   *
-   * @param nowMillis the cluster's time, because generations are compared with expiries
-   */
-  public Entry noted(
-      Key key, @Nullable Entry stored, Write write, Entry written, long actor, long nowMillis) {
-    RowVersion before = Entry.versionOf(stored);
-    long generation = stored == null ? 0 : stored.createdMillis();
-    long created = written.createdMillis();
-    GenerationNotes notes = written.version().generations();
-    if (write == Write.DELETION) {
-      notes = notes.withDeleted(generation).withYieldingWrite(actor, before);
-    } else if (stored != null && stored.isLive(nowMillis)) {
-      notes =
-          yields(key, write)
-              ? notes.withYieldingWrite(actor, before)
-              : notes.withFirmWrite(actor, written.version().clock().counterOf(actor));
-      created = write == Write.EVICTION ? generation : created;
-    } else {
-      notes = generation == 0 ? notes : notes.withLapsed(generation);
-      notes =
-          written.isTombstone()
-              ? notes.withYieldingWrite(actor, before)
-              : notes.withFirmWrite(actor, written.version().clock().counterOf(actor));
-      created = written.isTombstone() ? generation : notes.next(nowMillis);
+  /** Whether a write that was decided on an existing key yields to the deletion that it finds. */
+  public boolean loses(Key key, @Nullable Entry stored, Kind kind) {
+    if (stored == null || !stored.isTombstone() || stored.hasLapsed()) {
+      return false;
     }
+    CausalHistory history = stored.version().history();
+    boolean isDeleted =
+        history.hasDeleted(history.firm())
+            || (stored.version().generations().deleted() != 0 && history.emptied().size() == 0);
+    return isDeleted && !isFirm(key, kind);
+  }
+
+  /** Whether a write to an existing key survives a concurrent deletion. */
+  private boolean isFirm(Key key, Kind kind) {
+    return (kind == Kind.ADDITION || kind == Kind.REPLACEMENT)
+        && (key.isHidden() || !hasFinalDeletion.test(key));
+  }
+
+  /** A new version with its notes, and with the time of creation of its generation. */
+  public Entry noted(@Nullable Entry stored, Entry written, Write write) {
+    boolean hasHistory =
+        keepsHistories.getAsBoolean() || written.version().generations().history() != null;
+    boolean isLive = stored != null && stored.isLive(write.nowMillis());
+    boolean creates = !isLive && !written.isTombstone() && write.kind() != Kind.WRITE_BACK;
+    boolean isFirm = creates || (isLive && isFirm(write.key(), write.kind()));
+    GenerationNotes notes =
+        hasHistory
+            ? written.version().generations().with(historyAfter(stored, written, write, isFirm))
+            : format10NotesAfter(stored, written, write, isFirm);
+    long created = written.createdMillis();
+    if (creates) {
+      created = notes.next(write.nowMillis());
+    } else if (stored != null && write.kind() == Kind.EVICTION) {
+      created = stored.createdMillis();
+    } else if (stored != null && !isLive && write.kind() != Kind.DELETION) {
+      created = stored.createdMillis(); // the key stays lapsed
+    }
+    // with a history, no ended generation can leave its TTL, so a creation need not outbid that
+    boolean hasNoTtl = hasHistory && creates && write.keepsExpiry() && !written.hasExpiry();
     return new Entry(
         written.type(),
         written.version().with(notes),
         written.expireAtMillis(),
-        written.expiryHybridTime(),
+        hasNoTtl ? 0 : written.expiryHybridTime(),
         created,
         written.elements());
+  }
+
+  private static CausalHistory historyAfter(
+      @Nullable Entry stored, Entry written, Write write, boolean isFirm) {
+    RowVersion before = Entry.versionOf(stored);
+    long actor = write.actor();
+    long counter = written.version().clock().counterOf(actor);
+    CausalHistory history = before.history();
+    long lastBallot = before.clock().counterOf(actor);
+    if (lastBallot < write.term()) {
+      history = history.withGaps(List.of(new CausalHistory.Gap(actor, write.term(), lastBallot)));
+    }
+    if (write.kind() == Kind.WRITE_BACK) {
+      return history;
+    }
+    boolean isLive = stored != null && stored.isLive(write.nowMillis());
+    VectorClock seen = write.seen() == null ? before.changes() : write.seen();
+    VectorClock seenAndOwn = seen.merge(VectorClock.EMPTY.advance(actor, counter));
+    if (write.kind() == Kind.DELETION) {
+      return history.changed(true).withDeleted(history.deleted().merge(seenAndOwn));
+    } else if (write.kind() == Kind.EVICTION || (written.isTombstone() && !isLive)) {
+      return history.changed(false);
+    } else if (written.isTombstone()) {
+      return history.changed(true).withEmptied(history.emptied().merge(seenAndOwn));
+    }
+    history =
+        history.changed(
+            !isLive
+                || write.kind() == Kind.REPLACEMENT
+                || write.kind() == Kind.CONDITIONAL_REPLACEMENT);
+    if (stored != null && !isLive) {
+      history =
+          stored.createdMillis() == 0
+              ? history.withEmptied(history.emptied().merge(seen))
+              : history.withLapsed(history.lapsed().merge(seen), false);
+    }
+    if (isFirm) {
+      // the writes of pruned nodes count as firm
+      VectorClock firm = history.firm().withFloor(written.version().clock().floor());
+      return history.withFirm(firm.merge(VectorClock.EMPTY.advance(actor, counter)));
+    }
+    return write.kind() == Kind.NO_ADDITION ? history : history.withYielding(actor, counter);
+  }
+
+  private static GenerationNotes format10NotesAfter(
+      @Nullable Entry stored, Entry written, Write write, boolean isFirm) {
+    GenerationNotes notes = written.version().generations();
+    long actor = write.actor();
+    long generation = stored == null ? 0 : stored.createdMillis();
+    if (write.kind() == Kind.WRITE_BACK) {
+      if (stored != null && LeaseActors.isLease(actor)) {
+        return notes; // its version shows no change
+      }
+    } else if (write.kind() == Kind.DELETION) {
+      notes = notes.withDeleted(generation);
+    } else if (stored != null && !stored.isLive(write.nowMillis())) {
+      notes = notes.withLapsed(generation);
+    }
+    VectorClock firm =
+        isFirm ? written.version().clock() : Entry.versionOf(stored).history().firm();
+    return notes.withFirmWrite(actor, firm.counterOf(actor));
   }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.vectorclock;
 
+import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.LeaseActors;
 import dev.rondo.storage.version.RowVersion;
@@ -61,7 +62,12 @@ public record Versioning(
         : next.withFloor(pruning.prune(next.clock(), nowMillis).floor());
   }
 
-  /** The same under another name. */
+  /** Whether the deletion of a key leaves a row: for other replicas, or for the undo of a flush. */
+  public boolean keepsTombstones(Key key) {
+    return deletions == Deletions.KEEP_TOMBSTONE || isUndoable.test(key.database());
+  }
+
+  /** This node's versioning for the writes of another actor. */
   public Versioning as(long otherActor) {
     return otherActor == actor
         ? this

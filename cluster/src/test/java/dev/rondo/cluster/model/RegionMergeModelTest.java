@@ -22,7 +22,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * All short histories of a session's hash in two regions, with the product's writes, merges and
@@ -42,6 +42,13 @@ final class RegionMergeModelTest {
     RECEIVE
   }
 
+  /** Which notes the writes keep. In an upgrade, only the login has those of format 10. */
+  private enum Form {
+    HISTORY,
+    FORMAT_10,
+    UPGRADE
+  }
+
   private record Sent(int to, Entry row, @Nullable EntryDelta delta) {}
 
   private static final class World {
@@ -50,20 +57,28 @@ final class RegionMergeModelTest {
     final List<Sent> inFlight = new ArrayList<>();
     String history = "";
     long nowMillis = 1_000_000;
+    long termMillis = nowMillis;
     long renewedUntilMillis = nowMillis + TTL_MILLIS;
     boolean wasDeleted;
     boolean wasCreated;
+    boolean wasUpdated;
+    long createdMillis;
     boolean isCreatedSinceDeletion;
 
     World(boolean isFinal) {
+      this(isFinal, Form.HISTORY);
+    }
+
+    World(boolean isFinal, Form form) {
       rules = new GenerationRules();
-      rules.applyWhile(() -> true);
+      rules.applyWhile(() -> true, () -> form == Form.HISTORY);
       rules.finalDeletionOf(key -> isFinal);
       write(
           0,
           Change.putCollection(
               true, DataType.HASH, fields(USER, "cart", "seen"), nowMillis + TTL_MILLIS));
       rows[1] = inFlight.remove(0).row();
+      rules.applyWhile(() -> true, () -> form != Form.FORMAT_10);
     }
 
     World(World before, String step) {
@@ -72,9 +87,12 @@ final class RegionMergeModelTest {
       inFlight.addAll(before.inFlight);
       history = before.history + step + "; ";
       nowMillis = before.nowMillis + 1;
+      termMillis = step.equals("failover") ? nowMillis : before.termMillis;
       renewedUntilMillis = before.renewedUntilMillis;
       wasDeleted = before.wasDeleted;
       wasCreated = before.wasCreated;
+      wasUpdated = before.wasUpdated;
+      createdMillis = before.createdMillis;
       isCreatedSinceDeletion = before.isCreatedSinceDeletion;
     }
 
@@ -92,6 +110,8 @@ final class RegionMergeModelTest {
       }
       wasDeleted |= step == Step.DELETE;
       wasCreated |= step == Step.UPDATE && !isLive;
+      wasUpdated |= step == Step.UPDATE && isLive;
+      createdMillis = step == Step.UPDATE && !isLive ? nowMillis : createdMillis;
       isCreatedSinceDeletion =
           step != Step.DELETE && (isCreatedSinceDeletion || (step == Step.UPDATE && !isLive));
       return switch (step) {
@@ -106,13 +126,15 @@ final class RegionMergeModelTest {
     boolean write(int region, Change<Boolean> change) {
       Entry before = rows[region];
       rows[region] =
-          Versions.after(
-              before,
-              change,
-              LeaseActors.ofRegion(region + 1),
-              ClockPruning.DEFAULT,
-              rules,
-              nowMillis);
+          Versions.write(
+                  before,
+                  (current, now) -> change,
+                  LeaseActors.ofRegion(region + 1),
+                  termMillis,
+                  ClockPruning.DEFAULT,
+                  rules,
+                  nowMillis)
+              .written();
       return inFlight.add(
           new Sent(
               1 - region,
@@ -169,7 +191,14 @@ final class RegionMergeModelTest {
           assertThat(row.isLive(nowMillis)).as(history + "a logout").isFalse();
         }
         if (isCreatedSinceDeletion && !history.contains("RENEW")) {
-          assertThat(row.isLive(nowMillis)).as(history + "a new key").isTrue();
+          // a new key takes the TTL of a concurrent one that is live, and of no other
+          boolean joinsLiveKey =
+              createdMillis <= renewedUntilMillis && (!wasDeleted || (wasUpdated && !isFinal));
+          assertThat(
+                  row.isLive(nowMillis)
+                      || (joinsLiveKey && row.expireAtMillis() == renewedUntilMillis))
+              .as(history + "a new key")
+              .isTrue();
         }
       }
     }
@@ -204,10 +233,16 @@ final class RegionMergeModelTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void renewedSessionsStayAndDeletedOnesNeverReturn(boolean isFinal) {
-    search(new World(isFinal).later(), Effort.of(4, 5), isFinal);
-    search(new World(isFinal), Effort.of(4, 5), isFinal);
+  @CsvSource({
+    "true, HISTORY",
+    "false, HISTORY",
+    "true, FORMAT_10",
+    "false, FORMAT_10",
+    "true, UPGRADE"
+  })
+  void renewedSessionsStayAndDeletedOnesNeverReturn(boolean isFinal, Form form) {
+    search(new World(isFinal, form).later(), Effort.of(4, 5), isFinal);
+    search(new World(isFinal, form), Effort.of(4, 5), isFinal);
   }
 
   /** A region has answered that the key is missing before the login arrives there. */

@@ -14,6 +14,10 @@ final class Updates {
   /** An update without a lease, whose events are not published. */
   static <T> VersionedUpdate<T> weak(Versioning versioning, Update<T> update, long nowMillis) {
     return new VersionedUpdate<>(
-        versioning, KEY, update, nowMillis, false, false, WritePermit.WITHOUT_LEASE, null);
+        new NewEntries(KEY, versioning, WritePermit.WITHOUT_LEASE, nowMillis),
+        update,
+        WriteChecks.NONE,
+        false,
+        false);
   }
 }

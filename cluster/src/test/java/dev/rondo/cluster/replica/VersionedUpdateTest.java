@@ -217,14 +217,11 @@ class VersionedUpdateTest {
 
   private Outcome<String> repeated(Entry stored, long since, Update<String> update) {
     return new VersionedUpdate<>(
-            versioning,
-            Updates.KEY,
+            new NewEntries(Updates.KEY, versioning, WritePermit.WITHOUT_LEASE, NOW),
             update,
-            NOW,
+            WriteChecks.of(ExpiryDoubt.NONE, new RetryGuard(since, false)),
             false,
-            false,
-            WritePermit.WITHOUT_LEASE,
-            new RetryGuard(since, false))
+            false)
         .apply(stored);
   }
 
@@ -273,32 +270,30 @@ class VersionedUpdateTest {
     Entry unreadable = StoredRow.UNREADABLE.entry();
     VersionedUpdate<Boolean> alone =
         new VersionedUpdate<>(
-            versioning, Updates.KEY, set, NOW, false, true, WritePermit.WITHOUT_LEASE, null);
+            new NewEntries(Updates.KEY, versioning, WritePermit.WITHOUT_LEASE, NOW),
+            set,
+            WriteChecks.NONE,
+            false,
+            true);
     assertThat(alone.needsVersion()).isFalse();
     assertThat(alone.apply(unreadable).action()).isEqualTo(Mutation.Action.PUT);
     assertThat(
             new VersionedUpdate<>(
-                    versioning,
-                    Updates.KEY,
+                    new NewEntries(Updates.KEY, versioning, WritePermit.WITHOUT_LEASE, NOW),
                     set,
-                    NOW,
+                    WriteChecks.NONE,
                     false,
-                    false,
-                    WritePermit.WITHOUT_LEASE,
-                    null)
+                    false)
                 .needsVersion())
         .isTrue();
     Update<Boolean> append = (current, now) -> Change.putString(true, bytes("v"));
     assertThat(
             new VersionedUpdate<>(
-                    versioning,
-                    Updates.KEY,
+                    new NewEntries(Updates.KEY, versioning, WritePermit.WITHOUT_LEASE, NOW),
                     append,
-                    NOW,
+                    WriteChecks.NONE,
                     false,
-                    true,
-                    WritePermit.WITHOUT_LEASE,
-                    null)
+                    true)
                 .needsVersion())
         .isTrue();
   }

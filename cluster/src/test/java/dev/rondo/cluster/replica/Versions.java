@@ -1,6 +1,7 @@
 package dev.rondo.cluster.replica;
 
 import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.keyspace.WritePermit;
 import dev.rondo.cluster.vectorclock.ClockPruning;
 import dev.rondo.cluster.vectorclock.Deletions;
@@ -17,24 +18,23 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes versions as a coordinator does, without a store, for the tests of other packages. */
 public final class Versions {
-  /** A leaseholder whose term has just begun, so that it writes every row back. */
-  private static final WritePermit NEW_TERM =
-      new WritePermit() {
-        @Override
-        public boolean allows(Key key, long hybridTime) {
-          return true;
-        }
+  /** A leaseholder that writes every row back, as at the beginning of its term. */
+  private record Lease(long since) implements WritePermit {
+    @Override
+    public boolean allows(Key key, long hybridTime) {
+      return true;
+    }
 
-        @Override
-        public long since() {
-          return 0;
-        }
+    @Override
+    public boolean isLeased() {
+      return since > 0;
+    }
 
-        @Override
-        public boolean needsWriteBack(Key key, RowVersion version) {
-          return true;
-        }
-      };
+    @Override
+    public boolean needsWriteBack(Key key, RowVersion version) {
+      return true;
+    }
+  }
 
   private Versions() {}
 
@@ -49,35 +49,46 @@ public final class Versions {
       long actor,
       ClockPruning pruning,
       long nowMillis) {
-    return after(row, change, actor, pruning, new GenerationRules(), nowMillis);
+    return write(row, (current, now) -> change, actor, 0, pruning, new GenerationRules(), nowMillis)
+        .written();
   }
 
-  /** The same with rules for generations. */
-  public static @Nullable Entry after(
+  /**
+   * An update that was applied to a row, with its delta.
+   *
+   * @param termMillis when the term of the lease began
+   */
+  public static <T> RowWrite<T> write(
       @Nullable Entry row,
-      Change<Boolean> change,
+      Update<T> update,
       long actor,
+      long termMillis,
       ClockPruning pruning,
       GenerationRules generations,
       long nowMillis) {
     HybridClock clock = new HybridClock(InstantSource.fixed(Instant.ofEpochMilli(nowMillis)));
-    return new VersionedUpdate<Boolean>(
-            new Versioning(
-                actor,
-                clock,
-                Deletions.KEEP_TOMBSTONE,
-                pruning,
-                () -> false,
-                database -> false,
-                generations),
-            Updates.KEY,
-            (current, now) -> change,
-            nowMillis,
+    Versioning versioning =
+        new Versioning(
+            actor,
+            clock,
+            Deletions.KEEP_TOMBSTONE,
+            pruning,
+            () -> false,
+            database -> false,
+            generations);
+    WritePermit permit =
+        LeaseActors.isLease(actor)
+            ? new Lease(HybridClock.ofMillis(termMillis))
+            : WritePermit.WITHOUT_LEASE;
+    RowWrite<T> write =
+        new VersionedUpdate<>(
+            new NewEntries(Updates.KEY, versioning, permit, nowMillis),
+            update,
+            WriteChecks.NONE,
             false,
-            false,
-            LeaseActors.isLease(actor) ? NEW_TERM : WritePermit.WITHOUT_LEASE,
-            null)
-        .apply(row)
-        .entry();
+            false);
+    write.apply(row);
+    write.computeDelta();
+    return write;
   }
 }

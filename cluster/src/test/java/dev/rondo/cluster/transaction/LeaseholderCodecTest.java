@@ -8,6 +8,8 @@ import dev.rondo.cluster.keyspace.KeyLocks;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.transaction.LeaseholderRequest.LockOwner;
+import dev.rondo.cluster.transport.FieldReader;
+import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
@@ -115,6 +117,15 @@ class LeaseholderCodecTest {
   }
 
   @Test
+  void effectThatKeepsTheExpiryHasTheHighestBit() {
+    FieldWriter out = new FieldWriter();
+    LeaseholderCodec.write(new Change.PutString(new byte[] {'v'}, 9, false, true), out);
+    byte[] bytes = out.done();
+    assertThat(HexFormat.of().formatHex(bytes)).isEqualTo("82" + "0176" + "0000000000000009");
+    assertThat(Change.keepsExpiry(LeaseholderCodec.effect(new FieldReader(bytes)))).isTrue();
+  }
+
+  @Test
   void requestInARegionHasItsOwnVersionAndNamesTheRegionInItsIntent() {
     List<UsedKey> used =
         List.of(
@@ -122,7 +133,7 @@ class LeaseholderCodecTest {
                 KEY,
                 VectorClock.EMPTY.advance(7, 8),
                 9,
-                List.of(new Change.PutString(new byte[] {'v'}, 9, true))));
+                List.of(new Change.PutString(new byte[] {'v'}, 9, true, false))));
     LeaseholderRequest request =
         new LeaseholderRequest.SetIntents(LOCK_OWNER, new WriteIntent(6, 7, 3), 4, used, true);
     String text =

@@ -59,9 +59,6 @@ record NodeData(
             DiskStore.open(
                 settings(config, memory), clock, new SecureRandom(), extras, onLoss(config)),
             DiskStore::close);
-    if (alone) {
-      store.upgradeFormat(); // a cluster does that when its rolling upgrade is complete
-    }
     store.pauseExpiry(!alone); // until the nodes agree on the time
     UnpackedLibraries.delete();
     config.onChange(StorageSettings.APPENDFSYNC, store::setFsync);

@@ -80,10 +80,19 @@ public final class CommandHarness implements AutoCloseable {
   private volatile ConsistencyPolicy policy = ConsistencyPolicy.of(Consistency.ONE);
 
   private CommandHarness(Store store, SettableClock clock, List<CommandSpec> rows) {
+    this(store, clock, rows, Deletions.PURGE, Replica::keyspace);
+  }
+
+  private CommandHarness(
+      Store store,
+      SettableClock clock,
+      List<CommandSpec> rows,
+      Deletions deletions,
+      Function<Replica, Keyspace> writer) {
     this.clock = clock;
     this.store = store;
-    this.replica = new Replica(store, clock, new HybridClock(clock), Deletions.PURGE);
-    this.keyspace = replica.keyspace();
+    this.replica = new Replica(store, clock, new HybridClock(clock), deletions);
+    this.keyspace = writer.apply(replica);
     this.dispatcher =
         Dispatcher.local(
             new CommandTable(rows),
@@ -120,6 +129,15 @@ public final class CommandHarness implements AutoCloseable {
   /** A node with these commands over a store that the test brings. */
   public static CommandHarness over(Store store, SettableClock clock, List<CommandSpec> rows) {
     return new CommandHarness(store, clock, rows);
+  }
+
+  /** A node that keeps tombstones, as a replica does, and whose commands use another keyspace. */
+  public static CommandHarness ofReplica(
+      Store store,
+      SettableClock clock,
+      List<CommandSpec> rows,
+      Function<Replica, Keyspace> writer) {
+    return new CommandHarness(store, clock, rows, Deletions.KEEP_TOMBSTONE, writer);
   }
 
   /** A session of one more client; it is authenticated and speaks RESP2. */

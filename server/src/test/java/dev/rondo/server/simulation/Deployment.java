@@ -1,5 +1,6 @@
 package dev.rondo.server.simulation;
 
+import dev.rondo.cluster.antientropy.RepairSettings;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.share.ShareSettings;
 import dev.rondo.cluster.simulation.Simulation;
@@ -27,6 +28,10 @@ record Deployment(
     boolean sharesConnections,
     PipelineOrder.Mode pipelineOrder) {
   private static final List<String> REGIONS = List.of("east", "west", "north");
+
+  /** Regions must converge without anti-entropy, so no pass begins by itself. */
+  private static final RepairSettings ONLY_WHEN_ASKED =
+      new RepairSettings(() -> 16L << 20, 3_600_000, 3_600_000, 1000, 60_000, 30_000);
 
   /** One cluster in five has two regions. */
   static Deployment any(Simulation simulation) {
@@ -99,6 +104,7 @@ record Deployment(
             .wanDelay(wanDelay)
             .sloppy(level == Level.Named.SERIAL)
             .slowPercent(slowPercent)
+            .repair(regions.size() > 1 ? ONLY_WHEN_ASKED : RepairSettings.DEFAULT)
             .build();
     cluster.level = level;
     cluster.shares = shares;

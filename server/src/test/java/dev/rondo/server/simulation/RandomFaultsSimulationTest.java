@@ -67,6 +67,7 @@ final class RandomFaultsSimulationTest {
     }
 
     Visitors visitors = new Visitors(cluster);
+    SharedKeys sharedKeys = new SharedKeys(cluster);
     RandomFaults faults = new RandomFaults(cluster, visitors, outsiders);
     simulation.runFor(Duration.ofSeconds(1));
     int rounds = Effort.of(3, 4) - deployment.regions().size(); // regions need more CPU time
@@ -77,6 +78,7 @@ final class RandomFaultsSimulationTest {
       }
       faults.checkPaymentsAndPipelines();
       visitors.checkAllAreServed();
+      sharedKeys.checkRegionsAgree();
       cluster.repair(); // brings back what only one replica has kept
       faults.failOver();
       visitors.checkAllAreServed();

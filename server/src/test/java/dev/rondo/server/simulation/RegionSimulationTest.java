@@ -42,6 +42,7 @@ final class RegionSimulationTest {
     final Map<CommandMix, Traffic> onlookers = new LinkedHashMap<>();
     final SimClient client;
     final RoamingUsers users;
+    final SharedKeys sharedKeys;
 
     /** The keys that were written at a level of the whole cluster. */
     final Map<String, Level> global = new LinkedHashMap<>();
@@ -61,6 +62,7 @@ final class RegionSimulationTest {
         onlookers.put(mix, new Traffic(cluster, LOCAL, node -> !node.dataCentre().equals(home)));
       }
       users = new RoamingUsers(cluster, regions, 40);
+      sharedKeys = new SharedKeys(cluster);
     }
 
     <T> T anyOf(List<T> some) {
@@ -128,7 +130,7 @@ final class RegionSimulationTest {
           "the regions have caught up",
           LIMIT,
           Duration.ofMillis(100),
-          () -> cluster.present().stream().allMatch(World::hasCaughtUp));
+          () -> cluster.present().stream().allMatch(SharedKeys::hasCaughtUp));
       regions.forEach(users::readAll);
     }
 
@@ -207,15 +209,10 @@ final class RegionSimulationTest {
           && !region.awaitsOtherRegions();
     }
 
-    static boolean hasCaughtUp(SimMember member) {
-      return !member.node().state().isRecovering()
-          && member.node().regionProgress().lags().stream()
-              .allMatch(lag -> lag.isKnown() && lag.millis() < 1500);
-    }
-
     void check() {
       users.stop();
       cluster.runOut(ROUND);
+      sharedKeys.checkRegionsAgree();
       simulation.runFor(Duration.ofSeconds(2));
 
       traffics.forEach(

@@ -217,7 +217,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
             collector,
             writer,
             clock,
-            () -> format.isCurrent() && !guard.isFull(),
+            () -> !guard.isFull(),
             resources.limits().minSamples());
     hints = new HintLog(table, meta, open, commits, threads, guard, settings.hintLimits(), opens);
   }

@@ -2,7 +2,6 @@ package dev.rondo.storage.entry;
 
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.RowVersion;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -407,7 +406,7 @@ public final class ArrayElements extends MapElements {
   }
 
   @Override
-  public Elements merge(RowVersion version, Elements other, RowVersion otherVersion) {
+  public Elements merge(CausalContext context, Elements other, CausalContext otherContext) {
     ArrayElements theirs = inMemory(other);
     List<byte[]> mergedKeys = new ArrayList<>(size() + theirs.size());
     List<SingleElement> merged = new ArrayList<>(size() + theirs.size());
@@ -421,7 +420,7 @@ public final class ArrayElements extends MapElements {
       byte[] key = order <= 0 ? array.key(i) : theirs.array.key(j);
       SingleElement mine = order <= 0 ? array.value(i++) : SingleElement.NOTHING;
       SingleElement their = order >= 0 ? theirs.array.value(j++) : SingleElement.NOTHING;
-      SingleElement both = mine.mergeOne(version, their, otherVersion);
+      SingleElement both = mine.mergeOne(context, their, otherContext);
       if (!both.isEmpty()) {
         mergedKeys.add(key);
         merged.add(both);

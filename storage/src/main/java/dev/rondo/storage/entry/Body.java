@@ -93,7 +93,9 @@ public record Body(
 
   /** Whether a loaded entry that is no tree is stored in one piece. */
   public static boolean isShort(Entry entry) {
-    if (entry.elements() instanceof SingleElement string && string.siblings() == 1) {
+    if (entry.elements() instanceof SingleElement string
+        && string.siblings() == 1
+        && (string.length() > MAX_WHOLE_ROW_BYTES || !entry.version().isRegional())) {
       int length = string.length();
       int most = length + MAX_FIXED_BYTES + MAX_ACTOR_BYTES * entry.version().counters().size();
       if (length > MAX_WHOLE_ROW_BYTES || most <= MAX_WHOLE_ROW_BYTES) {

@@ -1,6 +1,5 @@
 package dev.rondo.storage.entry;
 
-import dev.rondo.storage.version.RowVersion;
 import java.util.EnumMap;
 import java.util.Map;
 
@@ -82,7 +81,8 @@ public final class ConflictingElements implements Elements {
   }
 
   @Override
-  public ConflictingElements merge(RowVersion version, Elements other, RowVersion otherVersion) {
+  public ConflictingElements merge(
+      CausalContext context, Elements other, CausalContext otherContext) {
     ConflictingElements theirs = (ConflictingElements) other;
     Map<DataType, Elements> merged = new EnumMap<>(DataType.class);
     for (DataType type : DataType.values()) {
@@ -90,8 +90,8 @@ public final class ConflictingElements implements Elements {
       Elements right = theirs.of(type);
       Elements both =
           left.isEmpty()
-              ? right.merge(otherVersion, left, version)
-              : left.merge(version, right, otherVersion);
+              ? right.merge(otherContext, left, context)
+              : left.merge(context, right, otherContext);
       if (!both.isEmpty()) {
         merged.put(type, both);
       }

@@ -108,6 +108,11 @@ public final class ElementEdits {
     return edit != null && edit.value() != null;
   }
 
+  /** Whether any element is added. */
+  public boolean putsAny() {
+    return ascending().stream().anyMatch(edit -> edit.value() != null);
+  }
+
   /** Whether an element is removed. */
   public boolean removes(byte[] key) {
     Edit edit = of(key);

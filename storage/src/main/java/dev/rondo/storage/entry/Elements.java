@@ -1,7 +1,5 @@
 package dev.rondo.storage.entry;
 
-import dev.rondo.storage.version.RowVersion;
-
 /**
  * The contents of an entry, as a map from element keys to dotted values. Every type is such a map,
  * and one rule merges all of them. How the map is stored depends on the implementation, so that
@@ -32,9 +30,9 @@ public sealed interface Elements
    * the side without it has not seen its dot. So elements that one side removed stay removed, and
    * elements that it has never seen are added.
    *
-   * @param version the writes that this side has seen
+   * @param context the writes that this side has seen
    * @param other the other side's elements: of the same kind, or {@link #NONE}
-   * @param otherVersion the writes that the other side has seen
+   * @param otherContext the writes that the other side has seen
    */
-  Elements merge(RowVersion version, Elements other, RowVersion otherVersion);
+  Elements merge(CausalContext context, Elements other, CausalContext otherContext);
 }

@@ -1,5 +1,6 @@
 package dev.rondo.storage.entry;
 
+import dev.rondo.storage.version.CausalHistory;
 import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.HybridInstant;
 import dev.rondo.storage.version.RowVersion;
@@ -143,6 +144,13 @@ public record Entry(
    */
   public boolean hasLapsed() {
     return isTombstone() && createdMillis != 0;
+  }
+
+  /** Whether this is of the same generation as an entry that has expired, or a merge with it. */
+  public boolean continues(Entry expired) {
+    CausalHistory history = version.generations().history();
+    return createdMillis <= expired.endMillis()
+        || (history != null && history.continuesAnyOf(expired.version.history().firm()));
   }
 
   /**
@@ -290,13 +298,12 @@ public record Entry(
     if (!isLoaded() || !other.isLoaded()) {
       throw new IllegalStateException("elements are not loaded");
     }
-    Conflict conflict = new Conflict(this, other);
+    Conflict conflict = Conflict.of(this, other);
     if (hasOneType() && other.hasOneType() && type == other.type) {
       return conflict.resolved(
-          type, elements.merge(conflict.removedByOne, other.elements, conflict.removedByOther));
+          type, elements.merge(conflict.ofOne(), other.elements, conflict.ofOther()));
     }
-    ConflictingElements all =
-        byType().merge(conflict.removedByOne, other.byType(), conflict.removedByOther);
+    ConflictingElements all = byType().merge(conflict.ofOne(), other.byType(), conflict.ofOther());
     return conflict.resolved(all.shownType(), all.simplified());
   }
 

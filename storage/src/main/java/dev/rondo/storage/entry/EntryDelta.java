@@ -107,7 +107,8 @@ public record EntryDelta(
     }
     return stored.isLoaded()
         && present.branchesFrom(seen, version)
-        && stored.version().generations().agreeWith(version.generations());
+        && stored.version().generations().agreeWith(version.generations())
+        && !conflictWith(stored).removesCommon();
   }
 
   /**
@@ -121,25 +122,24 @@ public record EntryDelta(
           stored,
           changed.isEmpty() ? stored.elements() : ((MapElements) stored.elements()).with(changed));
     }
-    boolean laterExpiry =
-        !isRegionalWriteBack()
-            && (expiryHybridTime != stored.expiryHybridTime()
-                ? expiryHybridTime > stored.expiryHybridTime()
-                : expireAtMillis > stored.expireAtMillis());
-    Elements contents = changed.isEmpty() ? stored.elements() : merged(stored);
-    return Conflict.named(
-        new Entry(
-            type,
-            stored.version().merge(version),
-            laterExpiry ? expireAtMillis : stored.expireAtMillis(),
-            laterExpiry ? expiryHybridTime : stored.expiryHybridTime(),
-            contents.isEmpty() ? 0 : stored.createdMillis(),
-            contents));
+    Conflict conflict = conflictWith(stored);
+    return conflict.resolved(
+        type, changed.isEmpty() ? stored.elements() : merged(stored, conflict));
   }
 
-  /** It may carry the expiry of another region's failed write. */
-  private boolean isRegionalWriteBack() {
-    return version.isRegional() && version.changes().equals(seen.changes());
+  /**
+   * The writer's row has no other elements than the stored one, except those that it has changed.
+   */
+  Conflict conflictWith(Entry stored) {
+    return Conflict.of(
+        stored,
+        new Entry(
+            type,
+            version,
+            expireAtMillis,
+            expiryHybridTime,
+            stored.createdMillis(),
+            stored.elements()));
   }
 
   /** Whether this changes fields of a hash, which may be {@link HeadFields}. */
@@ -157,12 +157,13 @@ public record EntryDelta(
         type, version, expireAtMillis, expiryHybridTime, before.createdMillis(), contents);
   }
 
-  private Elements merged(Entry stored) {
+  private Elements merged(Entry stored, Conflict conflict) {
     MapElements elements = (MapElements) stored.elements();
+    CausalContext own = conflict.ofOne();
+    CausalContext other = conflict.ofOther();
     SortedMap<byte[], SingleElement> merged = new TreeMap<>(Arrays::compareUnsigned);
     changed.forEach(
-        (key, theirs) ->
-            merged.put(key, elements.elementOf(key).mergeOne(stored.version(), theirs, version)));
+        (key, theirs) -> merged.put(key, elements.elementOf(key).mergeOne(own, theirs, other)));
     return elements.with(merged);
   }
 

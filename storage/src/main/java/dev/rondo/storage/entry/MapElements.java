@@ -3,7 +3,6 @@ package dev.rondo.storage.entry;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.Murmur3;
 import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.RowVersion;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -265,8 +264,8 @@ public abstract sealed class MapElements implements Elements
   }
 
   @Override
-  public Elements merge(RowVersion version, Elements other, RowVersion otherVersion) {
+  public Elements merge(CausalContext context, Elements other, CausalContext otherContext) {
     return inMemory()
-        .merge(version, other instanceof MapElements map ? map.inMemory() : other, otherVersion);
+        .merge(context, other instanceof MapElements map ? map.inMemory() : other, otherContext);
   }
 }

@@ -37,6 +37,8 @@ public final class RangeDifference {
   private final Entry theirs;
   private final RangeLimits limits;
   private final Conflict conflict;
+  private final CausalContext ownContext;
+  private final CausalContext otherContext;
 
   /** Whether the other copy has seen everything, so that its elements are taken as they are. */
   private final boolean replaces;
@@ -65,7 +67,9 @@ public final class RangeDifference {
     this.mine = mine;
     this.theirs = theirs;
     this.limits = limits;
-    this.conflict = new Conflict(mine, theirs);
+    this.conflict = Conflict.of(mine, theirs);
+    this.ownContext = conflict.ofOne();
+    this.otherContext = conflict.ofOther();
     this.ranks = new PendingRanks(limits.memoryBytes());
     this.replaces = theirs.version().covers(mine.version());
     this.type = theirs.mayBeTree() ? theirs.type() : mine.type();
@@ -83,6 +87,11 @@ public final class RangeDifference {
     different.add(new RangeReader(tree, limits).digest(UNBOUNDED, UNBOUNDED));
   }
 
+  /** Whether even the ranges with equal digests may lose elements. */
+  private boolean comparesAll() {
+    return !replaces && conflict.removesCommon();
+  }
+
   /** Whether merging two copies needs the elements of a tree; if not, use {@link Entry#merge}. */
   public static boolean isNeeded(Entry mine, Entry theirs) {
     return theirs.mayBeTree() || (mine.mayBeTree() && !theirs.version().covers(mine.version()));
@@ -91,7 +100,7 @@ public final class RangeDifference {
   private Elements mergeInMemory(DataType other) {
     Elements own = mine.elementsOf(other);
     if (!(own instanceof TreeElements large)) {
-      return own.merge(conflict.removedByOne, theirs.elementsOf(other), conflict.removedByOther);
+      return own.merge(ownContext, theirs.elementsOf(other), otherContext);
     }
     // the other copy is a tree of another type: only what it has not seen stays
     SortedMap<byte[], SingleElement> unseen = new TreeMap<>(Arrays::compareUnsigned);
@@ -108,7 +117,7 @@ public final class RangeDifference {
   }
 
   private SingleElement merge(SingleElement own, SingleElement other) {
-    return own.mergeOne(conflict.removedByOne, other, conflict.removedByOther);
+    return own.mergeOne(ownContext, other, otherContext);
   }
 
   /** Whether all ranges were compared. */
@@ -147,7 +156,7 @@ public final class RangeDifference {
               : mergeElements(own.start(range.from()), own.end(range.to()), elements);
       if (rest != null) {
         ElementRange here = own.digest(rest, range.to());
-        if (elements != null || here.digest() != range.digest()) {
+        if (elements != null || comparesAll() || here.digest() != range.digest()) {
           open.push(here);
         }
       }
@@ -186,7 +195,7 @@ public final class RangeDifference {
   }
 
   private void mergeElement(byte[] key, byte @Nullable [] own, byte @Nullable [] other) {
-    if (Arrays.equals(own, other)) {
+    if (Arrays.equals(own, other) && !comparesAll()) {
       return;
     }
     if (replaces) {
@@ -297,13 +306,14 @@ public final class RangeDifference {
             .coversCommon(present.version().clock(), theirs.version().clock())) {
       return null;
     }
-    return new EntryDelta(
+    EntryDelta delta =
+        new EntryDelta(
             type,
             mine.version(),
             result.version(),
             result.expireAtMillis(),
             result.expiryHybridTime(),
-            changes())
-        .mergeInto(present);
+            changes());
+    return delta.conflictWith(present).removesCommon() ? null : delta.mergeInto(present);
   }
 }

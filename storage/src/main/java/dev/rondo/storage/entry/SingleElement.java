@@ -1,5 +1,6 @@
 package dev.rondo.storage.entry;
 
+import dev.rondo.storage.version.CausalHistory;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.LeaseActors;
 import dev.rondo.storage.version.RowVersion;
@@ -8,6 +9,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -193,27 +195,27 @@ public final class SingleElement implements Elements {
   }
 
   @Override
-  public Elements merge(RowVersion version, Elements other, RowVersion otherVersion) {
+  public Elements merge(CausalContext context, Elements other, CausalContext otherContext) {
     if (other instanceof MapElements parts) {
       return isEmpty()
-          ? parts.merge(otherVersion, this, version)
-          : StringParts.divided(this).merge(version, parts, otherVersion);
+          ? parts.merge(otherContext, this, context)
+          : StringParts.divided(this).merge(context, parts, otherContext);
     }
-    return mergeOne(version, (SingleElement) other, otherVersion);
+    return mergeOne(context, (SingleElement) other, otherContext);
   }
 
   /** As {@link #merge}, of one element of a collection. */
-  SingleElement mergeOne(RowVersion version, SingleElement theirs, RowVersion otherVersion) {
+  SingleElement mergeOne(CausalContext context, SingleElement theirs, CausalContext otherContext) {
     List<Dot> keptDots = new ArrayList<>(siblings + theirs.siblings);
     List<byte[]> keptValues = new ArrayList<>(siblings + theirs.siblings);
     for (int i = 0; i < siblings; i++) {
-      if (theirs.has(dot(i)) || !otherVersion.includes(dot(i), version)) {
+      if (stays(dot(i), context, theirs, otherContext)) {
         keptDots.add(dot(i));
         keptValues.add(value(i));
       }
     }
     for (int i = 0; i < theirs.siblings; i++) {
-      if (!has(theirs.dot(i)) && !version.includes(theirs.dot(i), otherVersion)) {
+      if (!has(theirs.dot(i)) && stays(theirs.dot(i), otherContext, this, context)) {
         keptDots.add(theirs.dot(i));
         keptValues.add(theirs.value(i));
       }
@@ -223,21 +225,44 @@ public final class SingleElement implements Elements {
     } else if (isEmpty() || theirs.isEmpty() || !(isLeased() || theirs.isLeased())) {
       return NOTHING;
     }
-    // Each clock covers the other's value. A ballot also covers failed writes that it has not seen,
-    // so that does not show a deletion, and the value of the higher ballot stays.
-    if (version.isRegional() || otherVersion.isRegional()) {
-      boolean isLater =
-          latestHybridTime() == theirs.latestHybridTime()
-              ? actor > theirs.actor
-              : latestHybridTime() > theirs.latestHybridTime();
-      SingleElement later = isLater ? this : theirs;
-      int order =
-          Long.compare(
-              version.clock().counterOf(later.actor), otherVersion.clock().counterOf(later.actor));
-      return order == 0 ? later : order > 0 ? this : theirs;
+    SingleElement kept = outbidding(context.version(), theirs, otherContext.version());
+    return kept.isEmpty() || context.voids(kept.dot(0)) || otherContext.voids(kept.dot(0))
+        ? NOTHING
+        : kept;
+  }
+
+  private static boolean stays(
+      Dot dot, CausalContext own, SingleElement opposite, CausalContext other) {
+    return !own.voids(dot) && !other.voids(dot) && (opposite.has(dot) || !other.removes(dot, own));
+  }
+
+  /**
+   * The value that stays if each version covers the other's (rule 10). A ballot also covers failed
+   * writes that it has not seen, so that need not show a deletion.
+   */
+  private SingleElement outbidding(
+      RowVersion version, SingleElement theirs, RowVersion otherVersion) {
+    if (!version.isRegional() && !otherVersion.isRegional()) {
+      boolean isBehind = version.isBehind(otherVersion);
+      return isBehind == otherVersion.isBehind(version) ? NOTHING : isBehind ? theirs : this;
     }
-    boolean isBehind = version.isBehind(otherVersion);
-    return isBehind == otherVersion.isBehind(version) ? NOTHING : isBehind ? theirs : this;
+    if (!maySkip(version, theirs) && !maySkip(otherVersion, this)) {
+      return NOTHING;
+    }
+    boolean isLater =
+        hybridTime == theirs.hybridTime ? actor > theirs.actor : hybridTime > theirs.hybridTime;
+    SingleElement later = isLater ? this : theirs;
+    int order =
+        Long.compare(
+            version.clock().counterOf(later.actor), otherVersion.clock().counterOf(later.actor));
+    return order == 0 ? later : order > 0 ? this : theirs;
+  }
+
+  /** Whether a version may cover a value without having seen it. Only a history rules that out. */
+  private static boolean maySkip(RowVersion version, SingleElement value) {
+    CausalHistory history = version.generations().history();
+    return history == null
+        || IntStream.range(0, value.siblings).mapToObj(value::dot).anyMatch(history::skips);
   }
 
   private boolean isLeased() {

@@ -1,7 +1,5 @@
 package dev.rondo.storage.entry;
 
-import dev.rondo.storage.version.RowVersion;
-
 /**
  * The contents of an entry that were not read from the disk. The {@link Entry} around them has the
  * version, which is enough for TTL, EXISTS and TYPE, and for a write that replaces the contents.
@@ -59,7 +57,7 @@ public record UnloadedElements(
   }
 
   @Override
-  public Elements merge(RowVersion version, Elements other, RowVersion otherVersion) {
+  public Elements merge(CausalContext context, Elements other, CausalContext otherContext) {
     throw new IllegalStateException("elements are not loaded");
   }
 }

@@ -15,10 +15,10 @@ import java.util.function.LongConsumer;
 /** The rows of the column family {@code meta}, and how they are read when a store opens. */
 public final class MetaRows {
   /** The newest format that this program understands. */
-  public static final int FORMAT = 10;
+  public static final int FORMAT = 11;
 
   /** The format of the previous release, which a store keeps while a rollback is possible. */
-  public static final int PREVIOUS_FORMAT = 9;
+  public static final int PREVIOUS_FORMAT = 10;
 
   /** What the first release wrote. */
   public static final int FIRST_FORMAT = 1;

@@ -1,38 +1,47 @@
 package dev.rondo.storage.version;
 
 import dev.rondo.storage.bytes.SplitMix;
+import org.jspecify.annotations.Nullable;
 
 /**
- * How the earlier generations of a key have ended, and which writes yield to a deletion: {@code
- * cluster/REGIONS.md}. A generation begins with a write that finds no key, and is named by its time
- * of creation. The notes only grow, and a merge keeps the higher ones.
+ * How the generations of a key have ended: {@code cluster/REGIONS.md}. A generation begins with a
+ * write that finds no key. From cluster version 12 on, writes keep a {@link CausalHistory}.
+ *
+ * <p>The other fields are the notes of on-disk format 10, which are written until a rolling upgrade
+ * is complete. They name a generation by its time of creation. A merge keeps the higher ones.
  *
  * @param deleted the last generation that a client has deleted; 0 for none
  * @param lapsed the last generation that had expired or was evicted when the next one began
  * @param firmWrites for the {@linkplain #hashOf hash} of an actor, one more than its last write
- *     that does not yield
+ *     that does not yield; empty if there is a history
  */
-public record GenerationNotes(long deleted, long lapsed, VectorClock firmWrites) {
+public record GenerationNotes(
+    @Nullable CausalHistory history, long deleted, long lapsed, VectorClock firmWrites) {
   /** The notes of a row that no cluster with several regions has written. */
-  public static final GenerationNotes NONE = new GenerationNotes(0, 0, VectorClock.EMPTY);
+  public static final GenerationNotes NONE = new GenerationNotes(null, 0, 0, VectorClock.EMPTY);
 
-  static GenerationNotes of(long deleted, long lapsed, VectorClock firmWrites) {
-    return deleted == 0 && lapsed == 0 && firmWrites.size() == 0
+  static GenerationNotes of(
+      @Nullable CausalHistory history, long deleted, long lapsed, VectorClock firmWrites) {
+    return history == null && deleted == 0 && lapsed == 0 && firmWrites.size() == 0
         ? NONE
-        : new GenerationNotes(deleted, lapsed, firmWrites);
+        : new GenerationNotes(history, deleted, lapsed, firmWrites);
   }
 
   boolean isEmpty() {
-    return deleted == 0 && lapsed == 0 && firmWrites.size() == 0;
+    return history == null && deleted == 0 && lapsed == 0 && firmWrites.size() == 0;
+  }
+
+  public GenerationNotes with(CausalHistory other) {
+    return of(other, deleted, lapsed, VectorClock.EMPTY);
   }
 
   /** Each deletion raises the note, so a lower one shows that a version has not seen it. */
   public GenerationNotes withDeleted(long generation) {
-    return of(Math.max(deleted + 1, generation), lapsed, firmWrites);
+    return of(history, Math.max(deleted + 1, generation), lapsed, firmWrites);
   }
 
   public GenerationNotes withLapsed(long generation) {
-    return of(deleted, Math.max(lapsed, generation), firmWrites);
+    return of(history, deleted, Math.max(lapsed, generation), firmWrites);
   }
 
   /** The name of a generation that begins at a time; it is higher than those that have ended. */
@@ -42,40 +51,44 @@ public record GenerationNotes(long deleted, long lapsed, VectorClock firmWrites)
 
   /** Whether both versions know of the same ends of generations. */
   public boolean agreeWith(GenerationNotes other) {
-    return deleted == other.deleted && lapsed == other.lapsed;
+    return deleted == other.deleted
+        && lapsed == other.lapsed
+        && (history == null
+            ? other.history == null
+            : other.history != null && history.agreesWith(other.history));
   }
 
-  /** Notes that a write survives a concurrent deletion. */
+  /** Notes an actor's last firm write, which may be 0 for none. */
   public GenerationNotes withFirmWrite(long actor, long counter) {
-    return of(deleted, lapsed, firmWrites.with(hashOf(actor), counter + 1));
+    return of(history, deleted, lapsed, firmWrites.with(hashOf(actor), counter + 1));
   }
 
-  /**
-   * Notes that the last write of an actor yields to a concurrent deletion.
-   *
-   * @param before the version from which it was made
-   */
-  public GenerationNotes withYieldingWrite(long actor, RowVersion before) {
-    return firmWrites.get(hashOf(actor)) != 0
-        ? this
-        : withFirmWrite(actor, before.changes().counterOf(actor));
-  }
-
-  /** The last write of each actor that does not yield. Without a note, none of its writes does. */
-  VectorClock firmOf(VectorClock changes) {
+  /** The history, or one with only the firm writes. Without a note, all of an actor's are firm. */
+  CausalHistory historyOf(RowVersion version) {
+    if (history != null) {
+      return history;
+    }
+    VectorClock changes = version.changes();
     VectorClock firm = changes;
     for (int i = 0; i < changes.size(); i++) {
       long note = firmWrites.get(hashOf(changes.actor(i)));
       firm = note == 0 ? firm : firm.with(changes.actor(i), note - 1);
     }
-    return firm;
+    return CausalHistory.of(firm);
   }
 
-  GenerationNotes merge(GenerationNotes other) {
-    return of(
-        Math.max(deleted, other.deleted),
-        Math.max(lapsed, other.lapsed),
-        firmWrites.merge(other.firmWrites));
+  static GenerationNotes merge(RowVersion one, RowVersion other) {
+    GenerationNotes mine = one.generations();
+    GenerationNotes theirs = other.generations();
+    GenerationNotes merged =
+        of(
+            null,
+            Math.max(mine.deleted, theirs.deleted),
+            Math.max(mine.lapsed, theirs.lapsed),
+            mine.firmWrites.merge(theirs.firmWrites));
+    return mine.history == null && theirs.history == null
+        ? merged
+        : merged.with(one.history().merge(other.history()));
   }
 
   /** From 1, and below 2^31 - 2; fixed by the on-disk format. */

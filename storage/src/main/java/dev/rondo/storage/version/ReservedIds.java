@@ -2,6 +2,7 @@ package dev.rondo.storage.version;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts a {@link RowVersion} to and from its <em>counters</em>, the form in which it is stored
@@ -37,6 +38,10 @@ final class ReservedIds {
   private static final long UNDO_REPLACED = of(false, 1, LASTING);
   private static final long UNDO_OVERFLOWN = of(false, 2, LASTING);
   private static final int FIRST_UNDO_ELEMENT = 3;
+
+  /** Its counter is 1, and says that a {@link CausalHistory} follows the counters. */
+  static final long HAS_HISTORY = of(true, 0, VARIANT);
+
   private static final long DELETED_GENERATION = of(true, 0, LASTING);
   private static final long LAPSED_GENERATION = of(true, 1, LASTING);
   private static final int FIRST_FIRM_WRITE = 2;
@@ -91,6 +96,7 @@ final class ReservedIds {
       all = all.with(of(false, FIRST_UNDO_ELEMENT + element, LASTING), 1);
     }
     GenerationNotes generations = version.generations();
+    all = all.with(HAS_HISTORY, generations.history() == null ? 0 : 1);
     all = all.with(DELETED_GENERATION, generations.deleted());
     all = all.with(LAPSED_GENERATION, generations.lapsed());
     VectorClock firm = generations.firmWrites();
@@ -102,7 +108,7 @@ final class ReservedIds {
   }
 
   /** The version that has these counters. */
-  static RowVersion unpack(VectorClock counters) {
+  static RowVersion unpack(VectorClock counters, @Nullable CausalHistory history) {
     VectorClock clock = counters.size() < 2 ? counters : counters.without(ReservedIds::isNote);
     if (clock.size() == counters.size()) {
       return RowVersion.of(counters);
@@ -127,7 +133,8 @@ final class ReservedIds {
         counters.get(VARIANT_ID),
         counters.get(NOTED_DELETION),
         UndoNotes.of(counters.get(UNDO_REPLACED) != 0, counters.get(UNDO_OVERFLOWN) != 0, elements),
-        GenerationNotes.of(counters.get(DELETED_GENERATION), counters.get(LAPSED_GENERATION), firm),
+        GenerationNotes.of(
+            history, counters.get(DELETED_GENERATION), counters.get(LAPSED_GENERATION), firm),
         counters);
   }
 

@@ -3,6 +3,7 @@ package dev.rondo.storage.version;
 import dev.rondo.storage.bytes.SplitMix;
 import dev.rondo.storage.version.VectorClock.Order;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 public final class RowVersion {
   /** The version of a key that was never written. */
   public static final RowVersion EMPTY = of(VectorClock.EMPTY);
+
+  private static final long HIGHEST_VARIANT_BIT = 1L << 61;
 
   /**
    * The writes that this version has seen. The counter of a {@linkplain LeaseActors lease} is its
@@ -44,7 +47,7 @@ public final class RowVersion {
   /** What the undo of a flush must not restore. A merge keeps the notes of both sides. */
   private final UndoNotes undo;
 
-  /** Which writes yield to another region's deletion. A merge keeps the higher notes. */
+  /** How deletions, expiry and TTLs merge between regions. {@link CausalHistory} has the rules. */
   private final GenerationNotes generations;
 
   /** Caches {@link #counters()}. Threads may race for it, because they compute equal values. */
@@ -72,9 +75,9 @@ public final class RowVersion {
     return new RowVersion(clock, List.of(), 0, 0, UndoNotes.NONE, GenerationNotes.NONE, clock);
   }
 
-  /** The version that has these {@link #counters}. */
+  /** The version that has these {@link #counters}, and no {@link CausalHistory}. */
   public static RowVersion ofCounters(VectorClock counters) {
-    return ReservedIds.unpack(counters);
+    return ReservedIds.unpack(counters.with(ReservedIds.HAS_HISTORY, 0), null);
   }
 
   public VectorClock clock() {
@@ -171,6 +174,11 @@ public final class RowVersion {
     return variant != 0;
   }
 
+  /** Whether an expiry has met a concurrent write of another region: see {@link CausalHistory}. */
+  public boolean isContested() {
+    return generations.history() != null && generations.history().isContested();
+  }
+
   /** The clock without write-backs. It stays equal until something changes that clients see. */
   public VectorClock changes() {
     VectorClock changes = clock;
@@ -193,9 +201,9 @@ public final class RowVersion {
     return lastChange() <= flushTime;
   }
 
-  /** The last write of each actor that survives a concurrent deletion in another region. */
-  public VectorClock firmWrites() {
-    return generations.firmOf(changes());
+  /** The key's history. For a row that has none, it has only the firm writes. */
+  public CausalHistory history() {
+    return generations.historyOf(this);
   }
 
   /** The write intent of any transaction that may change this version; null for none. */
@@ -303,7 +311,13 @@ public final class RowVersion {
    * order, so their variants are named by the result: equal rows then have equal versions.
    */
   public RowVersion asVariant(long digest) {
-    return with(clock, ballotNotes, SplitMix.mix(digest) >>> 2 | 1);
+    CausalHistory history = generations.history();
+    long hash =
+        SplitMix.mix(digest + (history == null ? 0 : VersionCodec.hashOf(history))) >>> 2 | 1;
+    if (history != null) { // a contested row may lack contents, so it loses to any other
+      hash = history.isContested() ? hash & ~HIGHEST_VARIANT_BIT : hash | HIGHEST_VARIANT_BIT;
+    }
+    return with(clock, ballotNotes, hash);
   }
 
   public RowVersion with(UndoNotes notes) {
@@ -345,7 +359,7 @@ public final class RowVersion {
             0,
             Math.max(notedDeletion, other.notedDeletion),
             undo.merge(other.undo),
-            generations.merge(other.generations),
+            GenerationNotes.merge(this, other),
             null);
     if (!isAcrossBallots) {
       return merged;
@@ -447,7 +461,9 @@ public final class RowVersion {
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof RowVersion version && counters().equals(version.counters());
+    return other instanceof RowVersion version
+        && counters().equals(version.counters())
+        && Objects.equals(generations.history(), version.generations.history());
   }
 
   @Override

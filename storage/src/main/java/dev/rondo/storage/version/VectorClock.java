@@ -115,6 +115,20 @@ public final class VectorClock {
     return latest;
   }
 
+  /** The write with the highest number; only for a clock that is not empty. */
+  public Dot latestDot() {
+    int latest = 0;
+    for (int i = 1; i < size(); i++) {
+      latest = counter(i) >= counter(latest) ? i : latest;
+    }
+    return new Dot(actor(latest), counter(latest), 0);
+  }
+
+  /** The counters of this clock that are higher than those of another. */
+  VectorClock beyond(VectorClock other) {
+    return size() == 0 ? this : without(actor -> get(actor) <= other.counterOf(actor));
+  }
+
   /** How many counters are kept, the floor included. */
   public int size() {
     return firstCounter == 0 ? 0 : 1 + others.length / 2;

@@ -1,6 +1,7 @@
 package dev.rondo.storage.version;
 
 import dev.rondo.storage.bytes.ByteCursor;
+import dev.rondo.storage.bytes.SplitMix;
 import dev.rondo.storage.bytes.Varint;
 
 /**
@@ -13,15 +14,37 @@ public final class VersionCodec {
   private VersionCodec() {}
 
   public static int sizeOf(RowVersion version) {
-    return sizeOf(version.counters());
+    CausalHistory history = version.generations().history();
+    if (history == null) {
+      return sizeOf(version.counters());
+    }
+    int[] size = {sizeOf(version.counters())};
+    CausalHistoryCodec.write(
+        history, version.counters(), number -> size[0] += Varint.sizeOf(number));
+    return size[0];
   }
 
   public static void encode(RowVersion version, ByteCursor into) {
     encode(version.counters(), into);
+    CausalHistory history = version.generations().history();
+    if (history != null) {
+      CausalHistoryCodec.write(history, version.counters(), number -> Varint.write(number, into));
+    }
   }
 
   public static RowVersion decode(ByteCursor from) {
-    return RowVersion.ofCounters(decodeCounters(from));
+    VectorClock counters = decodeCounters(from);
+    boolean hasHistory = counters.size() > 1 && counters.indexOf(ReservedIds.HAS_HISTORY) >= 0;
+    return ReservedIds.unpack(
+        counters, hasHistory ? CausalHistoryCodec.read(counters, from) : null);
+  }
+
+  /** A hash of a history that is equal on all nodes, because it is part of a variant. */
+  static long hashOf(CausalHistory history) {
+    long[] hash = {0};
+    CausalHistoryCodec.write(
+        history, VectorClock.EMPTY, number -> hash[0] = SplitMix.mix(hash[0] + 1) ^ number);
+    return hash[0];
   }
 
   public static int sizeOf(VectorClock counters) {

@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -134,20 +133,6 @@ class CompressionTest {
       }
     }
     assertThat(store.store.unreadable()).isEmpty();
-  }
-
-  @Test
-  void compressesNothingUntilTheFormatAllowsIt() {
-    store.store.compression().enable(Duration.ofHours(1));
-    write("s", 0, 1000);
-    rewrite();
-    tick(10);
-    assertThat(data.resolve("dictionaries")).doesNotExist();
-    assertThat(data.resolve("NODE")).content().startsWith("format 9");
-
-    store.store.upgradeFormat();
-    tickUntil(() -> stats().ratio() > 4 && parts().bodies.diskBytes() < 250_000);
-    assertWhole();
   }
 
   @Test

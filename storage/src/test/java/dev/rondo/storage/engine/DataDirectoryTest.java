@@ -19,14 +19,14 @@ class DataDirectoryTest {
     Path made = directory.resolve("a/b");
     assertThat(DataDirectory.open(made, () -> 0x1234L).actor()).isEqualTo(0x1234L);
     assertThat(Files.readString(made.resolve("NODE")))
-        .isEqualTo("format 9\nactor 0000000000001234\n");
+        .isEqualTo("format 10\nactor 0000000000001234\n");
     assertThat(DataDirectory.open(made, () -> 99L).actor()).isEqualTo(0x1234L);
     assertThat(DataDirectory.open(directory.resolve("n"), () -> -2L).actor()).isEqualTo(-2L);
   }
 
   @Test
   void refusesWhatItDoesNotUnderstand() throws IOException {
-    for (String text : new String[] {"", "format 11\nactor 0000000000001234\n", "format 1\n"}) {
+    for (String text : new String[] {"", "format 12\nactor 0000000000001234\n", "format 1\n"}) {
       Files.writeString(directory.resolve("NODE"), text);
       assertThatThrownBy(() -> DataDirectory.open(directory, () -> 1L))
           .isInstanceOfSatisfying(
@@ -48,10 +48,10 @@ class DataDirectoryTest {
   @Test
   void aStoreOfANewerFormatIsNotOpened() throws IOException {
     TestStore.open(directory).close();
-    Files.writeString(directory.resolve("NODE"), "format 11\nactor 0000000000001234\n");
+    Files.writeString(directory.resolve("NODE"), "format 12\nactor 0000000000001234\n");
     assertThatThrownBy(() -> TestStore.open(directory))
         .isInstanceOf(StoreException.class)
-        .hasMessageContaining("format 11");
+        .hasMessageContaining("format 12");
   }
 
   @Test
@@ -78,21 +78,21 @@ class DataDirectoryTest {
     Path data = directory.resolve("data");
     try (TestStore store = TestStore.open(data)) {
       store.store.checkpoint(directory.resolve("before"));
-      assertThat(data.resolve("NODE")).content().startsWith("format 9\n");
-      store.store.upgradeFormat();
       assertThat(data.resolve("NODE")).content().startsWith("format 10\n");
+      store.store.upgradeFormat();
+      assertThat(data.resolve("NODE")).content().startsWith("format 11\n");
       store.store.checkpoint(directory.resolve("after"));
     }
-    assertOpensAs(directory.resolve("before"), 9);
-    assertOpensAs(directory.resolve("after"), 10);
-    assertOpensAs(data, 10);
+    assertOpensAs(directory.resolve("before"), 10);
+    assertOpensAs(directory.resolve("after"), 11);
+    assertOpensAs(data, 11);
   }
 
   @Test
   void completesAnUpgradeThatACrashInterrupted() throws IOException {
     TestStore.open(directory).close();
-    Files.writeString(directory.resolve("NODE"), "format 10\nactor 0000000000001234\n");
-    assertOpensAs(directory, 10);
+    Files.writeString(directory.resolve("NODE"), "format 11\nactor 0000000000001234\n");
+    assertOpensAs(directory, 11);
   }
 
   private static void assertOpensAs(Path data, int format) {

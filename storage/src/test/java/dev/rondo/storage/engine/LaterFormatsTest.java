@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * a checkpoint, and the same node after more changes and {@code kill -9}. Sessions have no heads in
  * format 4, their bodies in the table in format 5, and deltas in the log in format 6. Of formats 7
  * (commit 6e2e7f4b) and 8 (commit 8998c8b5) there is the killed node. Release 0.2.0 wrote both
- * directories of format 9.
+ * directories of format 9, and release 0.3.0 the killed node of format 10.
  */
 class LaterFormatsTest {
   private static final long FAR_AWAY_MILLIS = 4_102_444_800_000L;
@@ -75,7 +75,8 @@ class LaterFormatsTest {
     "format6/node",
     "format7/node",
     "format8/node",
-    "format9/node"
+    "format9/node",
+    "format10/node"
   })
   void killedNodeOpensWithTheChangesInItsLog(String name) throws IOException {
     Path data = unpack(name);
@@ -95,7 +96,8 @@ class LaterFormatsTest {
     "format6/node",
     "format7/node",
     "format8/node",
-    "format9/node"
+    "format9/node",
+    "format10/node"
   })
   void touchThatBorrowsKeepsTheContents(String name) throws IOException {
     try (TestStore store = TestStore.open(unpack(name))) {
@@ -142,7 +144,8 @@ class LaterFormatsTest {
     "format7/node, 2",
     "format8/node, 2",
     "format9/node, 2",
-    "format9/checkpoint, 1"
+    "format9/checkpoint, 1",
+    "format10/node, 2"
   })
   void isReadWithoutBeingChanged(String name, String seen) throws IOException {
     Path data = unpack(name);

@@ -129,9 +129,11 @@ class EntryCodecTest {
                 TIME,
                 map(new Dot(0x0a, 2, TIME - 1), "f", "\0v", "g", "\0")
                     .merge(
-                        RowVersion.of(VectorClock.of(new long[] {0x0a}, new long[] {2})),
+                        CausalContext.of(
+                            RowVersion.of(VectorClock.of(new long[] {0x0a}, new long[] {2}))),
                         map(new Dot(0x0b, 1, TIME), "f", "\0w"),
-                        RowVersion.of(VectorClock.of(new long[] {0x0b}, new long[] {1})))),
+                        CausalContext.of(
+                            RowVersion.of(VectorClock.of(new long[] {0x0b}, new long[] {1}))))),
             StoredRow.NOT_INDEXED,
             "010504",
             clock,

@@ -91,7 +91,7 @@ public final class SiblingCommands {
     if (current.elements() instanceof MapElements && current.type() != DataType.STRING) {
       throw CommandException.wrongType();
     }
-    return Change.putString(true, value, current.expireAtMillis());
+    return Change.updateString(true, current, value);
   }
 
   /** The expiry of the field's visible value, which the resolved field keeps. */

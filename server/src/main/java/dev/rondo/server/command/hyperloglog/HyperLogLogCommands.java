@@ -75,8 +75,7 @@ public final class HyperLogLogCommands {
             isChanged |= counter.add(call.argument(i));
           }
           return isChanged
-              ? Change.putString(1, counter.changedBytes(), Strings.expiryOf(current))
-                  .as(Events.PFADD)
+              ? Change.updateString(1, current, counter.changedBytes()).as(Events.PFADD)
               : Change.keep(0);
         },
         (changed, out) -> out.integer(changed));
@@ -142,8 +141,7 @@ public final class HyperLogLogCommands {
                   target.makeDense();
                 }
                 target.merge(all);
-                return Change.putString(true, target.changedBytes(), Strings.expiryOf(current))
-                    .as(Events.PFADD);
+                return Change.updateString(true, current, target.changedBytes()).as(Events.PFADD);
               });
         };
     call.transact(keys, work, (done, out) -> out.ok());

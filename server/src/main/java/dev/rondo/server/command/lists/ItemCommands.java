@@ -187,8 +187,7 @@ final class ItemCommands {
       return Change.delete(true).as(List.of(Events.LTRIM, KeyEvent.DELETED));
     }
     ElementEdits staying = list.copying((int) span.from(), (int) span.toExclusive());
-    return Change.putCollection(true, DataType.LIST, staying, current.expireAtMillis())
-        .as(Events.LTRIM);
+    return Change.updateCollection(true, current, DataType.LIST, staying).as(Events.LTRIM);
   }
 
   static void lpos(Invocation call) {

@@ -44,7 +44,7 @@ final class CounterCommands {
         call.key(1),
         (current, nowMillis) -> {
           byte[] sum = Numbers.incrementByFloat(Strings.valueOrNull(current), increment);
-          return Change.putString(sum, sum, Strings.expiryOf(current)).as(Events.INCRBYFLOAT);
+          return Change.updateString(sum, current, sum).as(Events.INCRBYFLOAT);
         },
         (sum, out) -> out.bulk(sum));
   }
@@ -62,7 +62,7 @@ final class CounterCommands {
     if (((number ^ sum) & (increment ^ sum)) < 0) {
       throw new CommandException("ERR increment or decrement would overflow");
     }
-    return Change.putString(sum, Numbers.toBytes(sum), Strings.expiryOf(current)).as(Events.INCRBY);
+    return Change.updateString(sum, current, Numbers.toBytes(sum)).as(Events.INCRBY);
   }
 
   private static void writeSum(Long sum, ReplyWriter out) {

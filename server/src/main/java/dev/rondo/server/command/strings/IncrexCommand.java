@@ -65,8 +65,7 @@ final class IncrexCommand {
     if (!outcome.isTaken()) {
       return Change.keep(outcome);
     }
-    long present = Strings.expiryOf(current);
-    boolean hasExpiry = present != Entry.NO_EXPIRY;
+    boolean hasExpiry = current != null && current.hasExpiry();
     if (expiry != null && !(keepsExpiry && hasExpiry)) {
       return expiry.isOver(asked, nowMillis)
           ? Change.delete(outcome)
@@ -75,7 +74,7 @@ final class IncrexCommand {
     }
     return persists && hasExpiry
         ? Change.putString(outcome, outcome.value()).as(List.of(step.event(), Events.PERSIST))
-        : Change.putString(outcome, outcome.value(), present).as(step.event());
+        : Change.updateString(outcome, current, outcome.value()).as(step.event());
   }
 
   private void write(Outcome outcome, ReplyWriter out) {

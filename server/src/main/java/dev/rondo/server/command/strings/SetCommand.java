@@ -99,7 +99,9 @@ final class SetCommand {
   private static <T> Change<T> put(
       T result, byte[] value, long expireAtMillis, SetOptions options) {
     return new Change<>(
-        result, new Change.PutString(value, expireAtMillis, !options.condition().holds(null)));
+        result,
+        new Change.PutString(
+            value, expireAtMillis, !options.condition().holds(null), options.keepTtl()));
   }
 
   private static <T> Update<T> readingNoMoreThanNeeded(SetOptions options, Update<T> update) {

@@ -45,7 +45,7 @@ final class SubstringCommands {
 
   private Change<Integer> append(@Nullable Entry current, byte[] tail) {
     if (current == null) {
-      return Change.putString(tail.length, tail).as(Events.APPEND);
+      return Change.updateString(tail.length, null, tail).as(Events.APPEND);
     }
     long end = Strings.lengthOf(current);
     int length = limit.lengthOf(end, tail.length);

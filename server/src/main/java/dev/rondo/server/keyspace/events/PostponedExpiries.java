@@ -81,7 +81,7 @@ final class PostponedExpiries {
 
   /** A renewed key may have been deleted since, or have expired later with an event of its own. */
   private boolean wasRenewed(Entry ended, Entry row) {
-    return row.createdMillis() <= ended.endMillis()
+    return row.continues(ended)
         && (row.isLive(clock.millis())
             || (row.hasExpiry() && row.expireAtMillis() > ended.endMillis()));
   }

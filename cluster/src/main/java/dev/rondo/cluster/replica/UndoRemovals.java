@@ -1,40 +1,33 @@
 package dev.rondo.cluster.replica;
 
 import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.vectorclock.GenerationRules;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HashFields;
-import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.UndoNotes;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Tells from an effect what its write removes, for the notes in the vector clock. Pure. */
-final class Removals {
-  private Removals() {}
+/** Tells from an effect what the undo of a flush must not restore. Pure. */
+final class UndoRemovals {
+  private UndoRemovals() {}
 
   /**
-   * Adds to a clock what an effect removes of a key's flushed contents.
+   * Adds to a row's notes what an effect removes of the key's flushed contents.
    *
    * @param stored the row before the effect
    */
-  static RowVersion noted(
-      RowVersion version, Change.Effect effect, @Nullable Entry stored, long nowMillis) {
-    UndoNotes notes = version.undo();
-    if (effect instanceof Change.Concurrent late) {
-      return noted(version, late.effect(), stored, nowMillis);
-    }
+  static UndoNotes noted(
+      UndoNotes notes, Change.Effect effect, @Nullable Entry stored, long nowMillis) {
     if (effect instanceof Change.Keep keep && keep.missed() != null) {
-      return noted(version, keep.missed(), stored, nowMillis);
+      return noted(notes, keep.missed(), stored, nowMillis);
     }
     if (effect instanceof Change.Edit edit) {
       boolean hasExpired = stored != null && nowMillis > stored.expireAtMillis();
-      return version.with(
-          hasExpired || !isMergeable(edit.type()) ? notes.replaced() : edited(notes, edit));
+      return hasExpired || !isMergeable(edit.type()) ? notes.replaced() : edited(notes, edit);
     }
-    return replaces(effect, nowMillis) ? version.with(notes.replaced()) : version;
+    return replaces(effect, nowMillis) ? notes.replaced() : notes;
   }
 
   /** The elements of the other types have positions, which later writes have used again. */
@@ -72,23 +65,5 @@ final class Removals {
       notes = notes.removed(removed.get(i));
     }
     return notes;
-  }
-
-  /**
-   * What an effect does to the generation of its key.
-   *
-   * @param leavesNothing whether the key is absent afterwards
-   */
-  static GenerationRules.Write kindOf(Change.Effect effect, boolean leavesNothing) {
-    if (effect instanceof Change.Delete delete && delete.isEviction()) {
-      return GenerationRules.Write.EVICTION;
-    }
-    if (leavesNothing && !(effect instanceof Change.Edit)) {
-      return GenerationRules.Write.DELETION;
-    }
-    return effect instanceof Change.Expire
-            || (effect instanceof Change.PutString put && put.ifExists())
-        ? GenerationRules.Write.CONDITIONAL_UPDATE
-        : GenerationRules.Write.UPDATE;
   }
 }

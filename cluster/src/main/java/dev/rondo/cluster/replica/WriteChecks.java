@@ -1,0 +1,37 @@
+package dev.rondo.cluster.replica;
+
+import dev.rondo.cluster.keyspace.RetryGuard;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a write has to check before its result counts.
+ *
+ * @param doubt fails the write if its result depends on which node's clock is right
+ * @param retryGuard fails the write if another attempt may have changed the key; null for none
+ * @param isRetry whether an earlier attempt of the command may have run
+ * @param stopsAtIntent whether a write intent fails the write
+ * @param keepsRefusal whether an error such as WRONGTYPE is a result that changes nothing, so that
+ *     the row which it is based on is written back
+ */
+record WriteChecks(
+    ExpiryDoubt doubt,
+    @Nullable RetryGuard retryGuard,
+    boolean isRetry,
+    boolean stopsAtIntent,
+    boolean keepsRefusal) {
+  static final WriteChecks NONE = of(ExpiryDoubt.NONE, null);
+
+  static WriteChecks of(ExpiryDoubt doubt, @Nullable RetryGuard guard) {
+    return new WriteChecks(doubt, guard, guard != null && !guard.isLater(), false, false);
+  }
+
+  /** The checks of a write outside a transaction that other replicas receive. */
+  WriteChecks replicated(boolean stops) {
+    return new WriteChecks(doubt, retryGuard, isRetry, stops, true);
+  }
+
+  /** The checks of a write in a transaction, which guards its retry itself. */
+  WriteChecks inRetry(boolean retries) {
+    return new WriteChecks(doubt, retryGuard, retries, stopsAtIntent, keepsRefusal);
+  }
+}

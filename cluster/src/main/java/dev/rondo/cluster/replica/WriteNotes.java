@@ -1,0 +1,133 @@
+package dev.rondo.cluster.replica;
+
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.vectorclock.ConcurrentEffect;
+import dev.rondo.cluster.vectorclock.Deletions;
+import dev.rondo.cluster.vectorclock.GenerationRules;
+import dev.rondo.cluster.vectorclock.GenerationRules.Kind;
+import dev.rondo.cluster.vectorclock.Versioning;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.version.UndoNotes;
+import dev.rondo.storage.version.VectorClock;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a write adds to its row for features that most writes do not meet: several regions, weak
+ * writes beside a transaction, and a flush that can be undone.
+ */
+final class WriteNotes {
+  private WriteNotes() {}
+
+  /** The effect to apply. That of a transaction yields if another region has deleted the key. */
+  static Change.Effect effectOn(@Nullable Entry stored, Change.Effect effect, NewEntries write) {
+    if (!(effect instanceof Change.Concurrent late)) {
+      return effect;
+    }
+    boolean needsKey =
+        late.effect() instanceof Change.PutString put
+            ? put.ifExists()
+            : late.effect() instanceof Change.Edit && !isUndoable(write);
+    return needsKey
+            && write
+                .versioning()
+                .generations()
+                .loses(write.key(), stored, kindOf(late.effect(), false))
+        ? Change.keep(true).effect()
+        : late.effect();
+  }
+
+  /** The row that an effect has made of the stored one, with its notes. */
+  static NextRow addedTo(
+      NextRow next, @Nullable Entry stored, Change.Effect effect, NextRows rows) {
+    NewEntries write = rows.entries();
+    Change.Concurrent late = effect instanceof Change.Concurrent concurrent ? concurrent : null;
+    Change.Effect plain = late == null ? effect : late.effect();
+    NextRow noted = withGenerations(next, stored, plain, late == null ? null : late.seen(), write);
+    Entry written = noted.entry();
+    if (late != null && stored != null && written != null && next.kind() == NextRow.Kind.CHANGED) {
+      long actor = write.versioning().actor();
+      noted = noted.with(ConcurrentEffect.merged(stored, written, late.seen(), actor));
+    }
+    return isUndoable(write) ? withUndoNotes(noted, stored, plain, rows) : noted;
+  }
+
+  private static boolean isUndoable(NewEntries write) {
+    return write.versioning().isUndoable().test(write.key().database());
+  }
+
+  /**
+   * @param seen the changes on which the effect was decided; null for all of the stored row
+   */
+  private static NextRow withGenerations(
+      NextRow next,
+      @Nullable Entry stored,
+      Change.Effect effect,
+      @Nullable VectorClock seen,
+      NewEntries write) {
+    Versioning versioning = write.versioning();
+    Entry written = next.entry();
+    if (written == null || !versioning.generations().applyTo(stored)) {
+      return next;
+    }
+    GenerationRules.Write noted =
+        new GenerationRules.Write(
+            write.key(),
+            next.kind() == NextRow.Kind.CHANGED
+                ? kindOf(effect, written.isTombstone())
+                : Kind.WRITE_BACK,
+            Change.keepsExpiry(effect),
+            versioning.actor(),
+            write.permit().isLeased() ? write.permit().since() : 0,
+            seen,
+            write.nowMillis());
+    return next.with(versioning.generations().noted(stored, written, noted));
+  }
+
+  /**
+   * @param leavesNothing whether the key is absent afterwards
+   */
+  private static Kind kindOf(Change.Effect effect, boolean leavesNothing) {
+    if (effect instanceof Change.Delete delete && delete.isEviction()) {
+      return Kind.EVICTION;
+    } else if (effect instanceof Change.Edit edit) {
+      return edit.edits().putsAny() ? Kind.ADDITION : Kind.NO_ADDITION;
+    } else if (leavesNothing) {
+      return Kind.DELETION;
+    } else if (effect instanceof Change.Expire) {
+      return Kind.NO_ADDITION;
+    } else if (effect instanceof Change.PutString put && put.ifExists()) {
+      return Kind.CONDITIONAL_REPLACEMENT;
+    }
+    return effect instanceof Change.Restore ? Kind.ADDITION : Kind.REPLACEMENT;
+  }
+
+  /** Notes what the effect removes, even if the key or the element is absent since a flush. */
+  private static NextRow withUndoNotes(
+      NextRow next, @Nullable Entry stored, Change.Effect effect, NextRows rows) {
+    Entry written = next.entry();
+    UndoNotes before = Entry.versionOf(written == null ? stored : written).undo();
+    UndoNotes notes = UndoRemovals.noted(before, effect, stored, rows.entries().nowMillis());
+    if (notes.equals(before)) {
+      return next;
+    }
+    Entry row = written == null ? unchanged(stored, effect, rows) : written;
+    NextRow.Kind kind = written == null ? NextRow.Kind.NOTED : next.kind();
+    return new NextRow(kind, row.with(row.version().with(notes)), true);
+  }
+
+  /** A version that only carries notes. WATCH and retried commands see no change in it. */
+  private static Entry unchanged(@Nullable Entry stored, Change.Effect effect, NextRows rows) {
+    NewEntries write = rows.entries();
+    if (stored != null && write.versioning().deletions() == Deletions.PURGE) {
+      return stored;
+    }
+    Entry row =
+        stored == null && !write.permit().isLeased()
+            ? write.tombstone(StoredRow.ABSENT.entry())
+            : rows.writtenBack(stored);
+    return Objects.requireNonNull(
+        withGenerations(NextRow.writtenBack(row), stored, effect, null, write).entry());
+  }
+}
