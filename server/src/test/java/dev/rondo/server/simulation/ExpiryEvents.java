@@ -8,6 +8,7 @@ import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.server.config.KeyspaceEvents;
 import dev.rondo.server.keyspace.events.KeyspaceNotifications;
 import dev.rondo.server.keyspace.events.MemberExpiries;
+import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,6 +53,9 @@ final class ExpiryEvents {
     long dueNanos;
     long publishedNanos;
     boolean isExempt;
+
+    /** Without an agreed time, a TTL may count from a clock that is ahead. */
+    boolean mayLiveLonger;
 
     @Override
     public String toString() {
@@ -162,6 +166,7 @@ final class ExpiryEvents {
     if (!at.takesClients()) {
       return;
     }
+    session.mayLiveLonger |= !cluster.running().stream().allMatch(SimMember::isTimeAgreed);
     long ttlNanos = Duration.ofMillis(ttl).toNanos();
     session.writes.add(
         SimClient.send(
@@ -215,6 +220,17 @@ final class ExpiryEvents {
     return node.regionProgress().lags().stream().anyMatch(lag -> lag.exceeds(HEALTHY_LAG_MILLIS));
   }
 
+  private boolean isLive(String name) {
+    Key key = CommitScene.key(name);
+    for (SimMember member : cluster.running()) {
+      Entry row = member.applied(key);
+      if (row != null && row.isLive(member.timeMillis())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** After the faults have ended. */
   void check() {
     isEnding = true;
@@ -222,6 +238,7 @@ final class ExpiryEvents {
         "all events are due",
         cluster.planLimit(),
         () -> sessions.values().stream().allMatch(each -> each.dueNanos < simulation.nowNanos()));
+    sessions.forEach((key, each) -> each.isExempt |= each.mayLiveLonger && isLive(key));
     List<Session> owed =
         sessions.values().stream()
             .filter(each -> each.dueNanos != 0 && !each.isExempt && each.failed.size() < 2)
