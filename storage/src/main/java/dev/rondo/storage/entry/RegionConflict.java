@@ -270,8 +270,9 @@ final class RegionConflict implements Conflict {
   private boolean meetsExpiry() {
     return one.contributes()
         && other.contributes()
-        && !branches.isEmpty()
-        && contributors().anyMatch(side -> side.role == Role.LAPSED || side.row.hasLapsed());
+        && contributors()
+            .anyMatch(
+                side -> side.role == Role.LAPSED || (side.row.hasLapsed() && !branches.isEmpty()));
   }
 
   /** What the result lacks because it had expired on a side. */
