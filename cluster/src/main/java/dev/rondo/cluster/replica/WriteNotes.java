@@ -1,6 +1,7 @@
 package dev.rondo.cluster.replica;
 
 import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.WritePermit;
 import dev.rondo.cluster.vectorclock.ConcurrentEffect;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.cluster.vectorclock.GenerationRules;
@@ -79,10 +80,21 @@ final class WriteNotes {
                 : Kind.WRITE_BACK,
             Change.keepsExpiry(effect),
             versioning.actor(),
-            write.permit().isLeased() ? write.permit().since() : 0,
+            termAfterFailures(stored, write),
             seen,
             write.nowMillis());
     return next.with(versioning.generations().noted(stored, written, noted));
+  }
+
+  /** The term of a leased write, or 0 if it cannot outbid a failed write: rules 5 and 12. */
+  private static long termAfterFailures(@Nullable Entry stored, NewEntries write) {
+    WritePermit permit = write.permit();
+    long lastBallot = Entry.versionOf(stored).clock().counterOf(write.versioning().actor());
+    boolean mayOutbid =
+        permit.isLeased()
+            && lastBallot < permit.since()
+            && (lastBallot == 0 || permit.needsWriteBack(write.key(), Entry.versionOf(stored)));
+    return mayOutbid ? permit.since() : 0;
   }
 
   /**

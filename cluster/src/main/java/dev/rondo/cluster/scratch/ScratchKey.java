@@ -45,6 +45,7 @@ final class ScratchKey {
   private final VectorClock changes;
   private final long endMillis;
   private final boolean isUndoable;
+  private final boolean mayKeepExpiry;
   private boolean notesDeletion;
 
   /** The row that was read, if that is not live. */
@@ -63,9 +64,15 @@ final class ScratchKey {
    * @param held the key's row; the copy closes it
    * @param notesDeletion whether a deletion is a change even if the key was absent
    * @param isUndoable whether an undo of a flush may add to the key, unless it is replaced
+   * @param mayKeepExpiry whether all nodes can decode an effect that leaves the TTL alone
    */
   ScratchKey(
-      StoreTransaction.Held held, long nowMillis, boolean notesDeletion, boolean isUndoable) {
+      StoreTransaction.Held held,
+      long nowMillis,
+      boolean notesDeletion,
+      boolean isUndoable,
+      boolean mayKeepExpiry) {
+    this.mayKeepExpiry = mayKeepExpiry;
     this.isUndoable = isUndoable;
     this.notesDeletion = notesDeletion;
     Entry stored = held.entry();
@@ -267,9 +274,8 @@ final class ScratchKey {
    * missing key or a key of another type.
    */
   private Change.Effect replacement(Change.Effect effect, Entry after) {
-    // nodes of release 0.3.0 cannot decode an effect that keeps the expiry, nor a row's history
     boolean keepsExpiry =
-        after.version().generations().history() != null
+        mayKeepExpiry
             && expiry == null
             && (contents == null || Change.keepsExpiry(contents))
             && Change.keepsExpiry(effect);

@@ -286,7 +286,8 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
               source.read(key, needsElements),
               nowMillis,
               versions.notesDeletions(),
-              versions.undoWindow().isOpen(key.database()));
+              versions.undoWindow().isOpen(key.database()),
+              versions.generations().keepsHistories());
       keys.put(key, copy);
       if (retried != null) {
         retried.uses(key);

@@ -8,6 +8,7 @@ import dev.rondo.storage.version.LeaseActors;
 import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.VectorClock;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +41,7 @@ public final class GenerationRules {
    * A write, as far as the notes depend on it.
    *
    * @param keepsExpiry whether its command neither sets nor clears the TTL
-   * @param term of its lease; 0 for a weak write
+   * @param term of its lease, if earlier terms may have left failed writes; otherwise 0
    * @param seen the changes on which it was decided; null for all of the stored row
    * @param nowMillis the cluster's time, because times of creation are compared with expiries
    */
@@ -67,6 +68,11 @@ public final class GenerationRules {
   /** Sets the keys whose deletion beats all concurrent updates. */
   public void finalDeletionOf(Predicate<Key> keys) {
     hasFinalDeletion = keys;
+  }
+
+  /** Whether the upgrade is complete after which rows get histories, and effects keep TTLs. */
+  public boolean keepsHistories() {
+    return keepsHistories.getAsBoolean();
   }
 
   /** Whether writes to a row get the notes. */
@@ -129,14 +135,20 @@ public final class GenerationRules {
     long counter = written.version().clock().counterOf(actor);
     CausalHistory history = before.history();
     long lastBallot = before.clock().counterOf(actor);
-    if (lastBallot < write.term()) {
+    if (LeaseActors.isLease(actor) && before.generations().history() == null) {
+      // nothing shows which earlier ballots the row has seen
+      history = history.withGaps(List.of(new CausalHistory.Gap(actor, counter, 0)));
+    } else if (lastBallot < write.term()) {
       history = history.withGaps(List.of(new CausalHistory.Gap(actor, write.term(), lastBallot)));
     }
     if (write.kind() == Kind.WRITE_BACK) {
       return history;
     }
     boolean isLive = stored != null && stored.isLive(write.nowMillis());
-    VectorClock seen = write.seen() == null ? before.changes() : write.seen();
+    // the firm writes may include a failed one that a write-back has outbid
+    VectorClock seen =
+        Objects.requireNonNullElse(write.seen(), before.changes())
+            .merge(history.firm().beyond(before.changes()));
     VectorClock seenAndOwn = seen.merge(VectorClock.EMPTY.advance(actor, counter));
     if (write.kind() == Kind.DELETION) {
       return history.changed(true).withDeleted(history.deleted().merge(seenAndOwn));

@@ -18,11 +18,13 @@ import dev.rondo.storage.entry.HashFields;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.version.LeaseActors;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * All short histories of a session's hash in two regions, with the product's writes, merges and
@@ -310,6 +312,62 @@ final class RegionMergeModelTest {
     next.take(Step.RENEW, 0);
 
     assertThat(next.hasUser(next.rows[0].merge(next.rows[1]))).isTrue();
+  }
+
+  /** The first region's last write has failed, and its successor writes an earlier row back. */
+  private static World failedOver(World world, Entry chosen) {
+    World next = new World(world, "failover");
+    next.rows[0] = chosen;
+    next.take(Step.WRITE_BACK, 0);
+    return next;
+  }
+
+  @Test
+  void failedWriteThatBothRegionsHaveMergedUndoesNoLogout() {
+    World world = new World(true);
+    Entry chosen = world.rows[0];
+    world.rules.finalDeletionOf(key -> false);
+    world =
+        failedOver(world.after(Step.UPDATE, 0).after(Step.RECEIVE, 1).after(Step.RENEW, 1), chosen);
+    world.rules.finalDeletionOf(key -> true);
+    world =
+        world
+            .after(Step.RECEIVE, 0)
+            .after(Step.RECEIVE, 1)
+            .after(Step.DELETE, 1)
+            .after(Step.UPDATE, 0);
+    assertThat(world.rows[0].merge(world.rows[1]).isTombstone()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 8})
+  void fieldThatAFailedWriteHasReplacedOutlastsFailovers(int failovers) {
+    World world = new World(false);
+    Entry chosen = world.rows[0];
+    world = world.after(Step.UPDATE, 0).after(Step.RECEIVE, 1).after(Step.RENEW, 1);
+    for (int i = 0; i < failovers; i++) {
+      world = failedOver(world, chosen).after(Step.RENEW, 0);
+      chosen = world.rows[0];
+    }
+    MapElements merged = (MapElements) world.rows[0].merge(world.rows[1]).elements();
+    assertThat(merged.contains("seen".getBytes(UTF_8))).isTrue();
+  }
+
+  @Test
+  void timeOfCreationThatIsAheadEndsNoKey() {
+    World world = new World(false);
+    Entry row = world.rows[0];
+    Arrays.fill(
+        world.rows,
+        new Entry(
+            row.type(),
+            row.version(),
+            row.expireAtMillis(),
+            row.expiryHybridTime(),
+            row.createdMillis() + 7_200_000,
+            row.elements()));
+    world = world.after(Step.RENEW, 0).after(Step.UPDATE, 1);
+    assertThat(world.hasUser(world.rows[0].merge(world.rows[1]))).isTrue();
   }
 
   /** A tombstone as read repair stores it: from a reply with only the version. */

@@ -25,6 +25,9 @@ final class RegionalHistory {
           "SET @ # NX PX ~",
           "GETEX @ PX ~");
 
+  /** A history keeps the gaps of a few terms. Before these, any write counts as possibly failed. */
+  private static final int MAX_FAILOVERS = 2;
+
   private static final List<String> DELETIONS = List.of("DEL @", "DEL @", "PEXPIRE @ 0");
 
   private static final String MANY =
@@ -125,6 +128,7 @@ final class RegionalHistory {
   void play(boolean expires) {
     int type = random.nextInt(TYPES.size());
     boolean mixesTypes = random.nextInt(5) == 0;
+    int failovers = 0;
     int deliveries = 1 + random.nextInt(8);
     for (int steps = 3 + random.nextInt(16); steps > 0; steps--) {
       clock.advanceMillis(1 + (expires && random.nextInt(6) == 0 ? random.nextInt(60) : 0));
@@ -141,7 +145,7 @@ final class RegionalHistory {
             expires);
       } else if (choice < 11) {
         run(region, Kind.DELETION, any(DELETIONS), expires);
-      } else if (choice < 12) {
+      } else if (choice < 12 && failovers++ < MAX_FAILOVERS) {
         Entry before = regions.get(region).row(key);
         note(region, "fails over", Kind.WRITE_BACK, before, regions.get(region).failOver(key));
       } else if (!writes.isEmpty()) {

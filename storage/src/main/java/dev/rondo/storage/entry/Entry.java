@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Immutable. An entry without elements is a tombstone: the key is deleted, and the clock says
  * which writes the deletion has seen. The expiry is merged on its own: the latest one by hybrid
- * time wins.
+ * time wins, between regions only among the generations that stay.
  *
  * <p>A new version of an entry must follow these rules, so that all replicas merge it in the same
  * way. Its clock has one more write of the writer. The hybrid times of its dots, and of a new
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param expiryHybridTime when the expiry was last set or removed, in hybrid time; 0 for never
  * @param createdMillis when the key was created, in milliseconds since 1970; later writes keep it;
  *     0 for a tombstone, unless it {@link #hasLapsed}. Replicas may differ in it for entries that
- *     older versions of Rondo wrote, so it is not compared
+ *     older versions of Rondo wrote, so it is not part of the Merkle hash
  * @param elements the contents
  */
 public record Entry(

@@ -108,7 +108,7 @@ public record EntryDelta(
     return stored.isLoaded()
         && present.branchesFrom(seen, version)
         && stored.version().generations().agreeWith(version.generations())
-        && !conflictWith(stored).removesCommon();
+        && !needsWholeRowAt(stored);
   }
 
   /**
@@ -130,7 +130,7 @@ public record EntryDelta(
   /**
    * The writer's row has no other elements than the stored one, except those that it has changed.
    */
-  Conflict conflictWith(Entry stored) {
+  private Conflict conflictWith(Entry stored) {
     return Conflict.of(
         stored,
         new Entry(
@@ -140,6 +140,13 @@ public record EntryDelta(
             expiryHybridTime,
             stored.createdMillis(),
             stored.elements()));
+  }
+
+  /** Whether the merge may remove elements that the delta does not name. */
+  boolean needsWholeRowAt(Entry stored) {
+    // a delta has no time of creation, which decides whether an expired TTL ends the stored row
+    return version.isRegional()
+        && (expireAtMillis < stored.createdMillis() || conflictWith(stored).removesCommon());
   }
 
   /** Whether this changes fields of a hash, which may be {@link HeadFields}. */

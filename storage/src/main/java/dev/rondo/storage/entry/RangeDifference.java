@@ -314,6 +314,6 @@ public final class RangeDifference {
             result.expireAtMillis(),
             result.expiryHybridTime(),
             changes());
-    return delta.conflictWith(present).removesCommon() ? null : delta.mergeInto(present);
+    return delta.needsWholeRowAt(present) ? null : delta.mergeInto(present);
   }
 }

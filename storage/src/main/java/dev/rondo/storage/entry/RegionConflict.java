@@ -81,9 +81,7 @@ final class RegionConflict implements Conflict {
                     .map(side -> side.history.emptied())
                     .reduce(VectorClock.EMPTY, VectorClock::merge));
     List<Branch> all = mergedBranches();
-    long createdMillis = creations(false).max().orElse(0);
-    List<Branch> ended =
-        all.stream().filter(branch -> hasExpired(branch, all, createdMillis)).toList();
+    List<Branch> ended = all.stream().filter(branch -> hasExpired(branch, all)).toList();
     branches = all.stream().filter(branch -> !ended.contains(branch)).toList();
     expired = ended.stream().map(Branch::additions).reduce(VectorClock.EMPTY, VectorClock::merge);
     voided = contributors().map(this::deletedOf).reduce(expired, VectorClock::merge);
@@ -188,21 +186,34 @@ final class RegionConflict implements Conflict {
         && !side.history.skips(branch);
   }
 
-  /** Whether a TTL had ended before a creation, and no later command has changed it. */
-  private boolean hasExpired(Branch branch, List<Branch> all, long createdMillis) {
+  /**
+   * Whether a TTL had ended before the later side created the key, and no command has changed it.
+   * Equal times of creation are of one generation, and may be ahead after a wrong clock.
+   */
+  private boolean hasExpired(Branch branch, List<Branch> all) {
+    Side later = one.row.createdMillis() > other.row.createdMillis() ? one : other;
+    long createdMillis = later.row.createdMillis();
     return branch.expireAtMillis() < createdMillis
+        && one.row.createdMillis() != other.row.createdMillis()
+        && !branchesOf(later.row, later.history).contains(branch)
+        && stays(later, false)
         && all.stream()
             .noneMatch(
-                later ->
-                    BY_TTL_COMMAND.compare(later, branch) > 0
-                        && history.haveCommonWrite(later.firm(), branch.firm()));
+                next ->
+                    BY_TTL_COMMAND.compare(next, branch) > 0
+                        && history.haveCommonWrite(next.firm(), branch.firm()));
   }
 
-  /** When the sides were created that stay: those with contents, or those that have lapsed. */
+  /** Whether a side contributes a generation: one with contents, or one that has lapsed. */
+  private boolean stays(Side side, boolean asLapsed) {
+    return side.contributes()
+        && (asLapsed ? side.row.hasLapsed() : !side.row.isTombstone())
+        && !history.hasDeleted(side.history.firm());
+  }
+
   private LongStream creations(boolean ofLapsed) {
-    return contributors()
-        .filter(side -> ofLapsed ? side.row.hasLapsed() : !side.row.isTombstone())
-        .filter(side -> !history.hasDeleted(side.history.firm()))
+    return Stream.of(one, other)
+        .filter(side -> stays(side, ofLapsed))
         .mapToLong(side -> side.row.createdMillis());
   }
 

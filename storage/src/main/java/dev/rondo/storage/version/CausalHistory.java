@@ -39,8 +39,8 @@ public record CausalHistory(
   /** How many yielding writes a write keeps. The elements of earlier ones count as firm. */
   private static final int MAX_YIELDING = 32;
 
-  /** How many gaps are kept for each lease. */
-  private static final int MAX_GAPS = 2;
+  /** How many gaps are kept for each lease. Any write before them may have failed. */
+  private static final int MAX_GAPS = 4;
 
   private static final Comparator<Named> BY_DOT =
       Comparator.comparingLong(Named::actor).thenComparingLong(Named::counter);
@@ -132,14 +132,11 @@ public record CausalHistory(
         && lapsed.equals(other.lapsed);
   }
 
-  /** Whether a write has failed, and this row covers it without having seen it. */
+  /** Whether a write may have failed, so that this row covers it without having seen it. */
   public boolean skips(Dot dot) {
-    return gaps.stream()
-        .anyMatch(
-            gap ->
-                gap.actor == dot.actor()
-                    && gap.seen < dot.counter()
-                    && dot.counter() < gap.counter);
+    List<Gap> own = gaps.stream().filter(gap -> gap.actor == dot.actor()).toList();
+    return own.stream().anyMatch(gap -> gap.seen < dot.counter() && dot.counter() < gap.counter)
+        || (own.size() == MAX_GAPS && dot.counter() < own.get(0).counter);
   }
 
   /** The writes that have added elements, as far as these may exist. */

@@ -49,7 +49,8 @@ final class CausalHistoryCodec {
       }
     }
     out.list(history.yielding(), write -> out.clock(write.firm()));
-    out.list(history.gaps(), gap -> numbers.accept(gap.seen()));
+    out.list(
+        history.gaps(), gap -> numbers.accept(gap.seen() == 0 ? 0 : gap.counter() - gap.seen()));
     out.list(
         history.branches(),
         branch -> {
@@ -76,7 +77,7 @@ final class CausalHistoryCodec {
     VectorClock lapsed = in.clockIf(LAPSED);
     List<Yielding> yielding =
         in.listIf(YIELDING, dot -> new Yielding(dot.actor(), dot.counter(), in.clock()));
-    List<Gap> gaps = in.listIf(GAPS, dot -> new Gap(dot.actor(), dot.counter(), Varint.read(from)));
+    List<Gap> gaps = in.listIf(GAPS, dot -> gapOf(dot, Varint.read(from)));
     List<Branch> branches =
         in.listIf(
             BRANCHES,
@@ -90,6 +91,10 @@ final class CausalHistoryCodec {
                     Varint.read(from)));
     return new CausalHistory(
         firm, deleted, emptied, lapsed, yielding, branches, gaps, (flags & CONTESTED) != 0);
+  }
+
+  private static Gap gapOf(Dot term, long length) {
+    return new Gap(term.actor(), term.counter(), length == 0 ? 0 : term.counter() - length);
   }
 
   private record Writer(VectorClock counters, LongConsumer numbers) {

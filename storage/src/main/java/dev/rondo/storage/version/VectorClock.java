@@ -125,7 +125,7 @@ public final class VectorClock {
   }
 
   /** The counters of this clock that are higher than those of another. */
-  VectorClock beyond(VectorClock other) {
+  public VectorClock beyond(VectorClock other) {
     return size() == 0 ? this : without(actor -> get(actor) <= other.counterOf(actor));
   }
 
