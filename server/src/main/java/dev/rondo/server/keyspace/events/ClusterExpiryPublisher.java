@@ -146,13 +146,19 @@ final class ClusterExpiryPublisher implements ExpiryPublisher {
     if (!viewChanged() && !hasFailed) {
       return List.of();
     }
+    boolean takesOver = false;
     for (int slot = 0; slot < oursSinceMillis.length; slot++) {
       // not the holder of the lease, which may change without a change of the view
       boolean isOurs = state.self().equals(state.preferred(slot, state.replicas(slot)));
-      oursSinceMillis[slot] =
+      long sinceMillis =
           isOurs
               ? Math.min(oursSinceMillis[slot], hasFailed ? unpublishedMillis : recentMillis)
               : NOT_OURS;
+      takesOver |= sinceMillis < oursSinceMillis[slot];
+      oursSinceMillis[slot] = sinceMillis;
+    }
+    if (!takesOver) {
+      return List.of(); // in a partition the queue may be long, and sweepers wait for this lock
     }
     return ofOthers.takeAll(expiry -> isOurs(expiry.key(), expiry.ended())).stream()
         .filter(expiry -> notePublished(expiry.key(), expiry.ended()))

@@ -54,13 +54,8 @@ final class UnpublishedExpiries {
   /** Removes all expiries that meet a condition. */
   List<Expiry> takeAll(Predicate<Expiry> condition) {
     List<Expiry> taken = new ArrayList<>();
-    for (Expiry expiry : takeWhile(any -> true, expiries.size())) {
-      if (condition.test(expiry)) {
-        taken.add(expiry);
-      } else {
-        offer(expiry);
-      }
-    }
+    expiries.removeIf(expiry -> condition.test(expiry) && taken.add(expiry));
+    taken.forEach(expiry -> bytes -= expiry.bytes());
     return taken;
   }
 }
