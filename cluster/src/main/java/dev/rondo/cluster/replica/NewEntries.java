@@ -170,7 +170,7 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
           stored,
           current,
           Entry.NO_EXPIRY,
-          true,
+          current == null,
           edit.type(),
           dot -> MapElements.of(edit.edits(), dot));
     }

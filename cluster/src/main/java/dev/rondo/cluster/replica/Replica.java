@@ -364,6 +364,11 @@ public final class Replica {
     return stored != null && stored.isLive(nowMillis) ? stored : null;
   }
 
+  /** Whether all nodes can decode a transaction's effect that leaves the TTL alone. */
+  public boolean mayKeepExpiry() {
+    return generations.keepsHistories();
+  }
+
   /** Which writes yield to a deletion in another region. */
   public GenerationRules generations() {
     return generations;

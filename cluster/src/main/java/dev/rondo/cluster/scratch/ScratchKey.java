@@ -210,7 +210,7 @@ final class ScratchKey {
             || (current == null && mayMergeWithFlushed() && continues(contents, edit)))) {
       contents = joined(contents, edit);
     } else {
-      contents = replacement(effect, entry);
+      contents = replacement(effect, current, entry);
       expiry = null;
     }
   }
@@ -273,7 +273,7 @@ final class ScratchKey {
    * Converts an effect into one that replaces the contents, as needed when an edit targets a
    * missing key or a key of another type.
    */
-  private Change.Effect replacement(Change.Effect effect, Entry after) {
+  private Change.Effect replacement(Change.Effect effect, @Nullable Entry before, Entry after) {
     boolean keepsExpiry =
         mayKeepExpiry
             && expiry == null
@@ -281,7 +281,7 @@ final class ScratchKey {
             && Change.keepsExpiry(effect);
     if (effect instanceof Change.Edit edit) {
       return new Change.PutCollection(
-          edit.type(), copy(edit.edits()), Entry.NO_EXPIRY, keepsExpiry);
+          edit.type(), copy(edit.edits()), Entry.NO_EXPIRY, keepsExpiry && before == null);
     } else if (effect instanceof Change.PutString put) {
       boolean ifExists = put.ifExists() && onlyUpdates(after);
       return new Change.PutString(put.value(), put.expireAtMillis(), ifExists, keepsExpiry);

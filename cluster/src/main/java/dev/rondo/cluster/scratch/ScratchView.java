@@ -287,7 +287,7 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
               nowMillis,
               versions.notesDeletions(),
               versions.undoWindow().isOpen(key.database()),
-              versions.generations().keepsHistories());
+              versions.mayKeepExpiry());
       keys.put(key, copy);
       if (retried != null) {
         retried.uses(key);
