@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -75,9 +76,18 @@ public final class Donors {
         : new Donors(Stream.concat(entries.stream(), other.entries.stream()).toList());
   }
 
-  /** What counts in another cluster: the handovers that are in progress. */
-  public Donors withoutEnded() {
-    return new Donors(entries.subList(0, active.size()));
+  /**
+   * What counts in another cluster: the handovers in progress, and the forgotten donors that it
+   * does not know. One that it knows has brought its rows there, and may be a replica.
+   */
+  public Donors carriedTo(Topology other, Donors ofOther) {
+    Predicate<NodeId> isKnown = node -> other.contains(node) || ofOther.stepOf(node) > 0;
+    return new Donors(
+        entries.stream()
+            .filter(
+                entry ->
+                    !entry.hasEnded() || (entry.step == FORGOTTEN && !isKnown.test(entry.node)))
+            .toList());
   }
 
   /** The nodes that have rows to hand over. */

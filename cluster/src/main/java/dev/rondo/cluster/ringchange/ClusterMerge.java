@@ -14,7 +14,6 @@ import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.cluster.ring.Donors;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.transport.Message;
@@ -122,13 +121,6 @@ public final class ClusterMerge {
     } else if (before.ring().contains(self)) {
       save(pending.and(before.ring(), self));
       formerRing = before.ring();
-      // the other nodes of that ring have other rows, and may fail before they follow
-      node.rings()
-          .record(
-              Donors.of(
-                  node.membership().view().liveOthers().stream()
-                      .filter(before.ring()::contains)
-                      .toList()));
       var unused = node.scheduler().schedule(FOLLOW_MILLIS, () -> formerRing = null);
     } else if (!isInProgress()) {
       save(FormerSlots.ofSingleNode()); // it was no replica, but may have flush times

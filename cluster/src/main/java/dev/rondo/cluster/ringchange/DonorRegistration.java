@@ -5,6 +5,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.Membership;
 import dev.rondo.cluster.gossip.MembershipView;
 import dev.rondo.cluster.ring.Donors;
+import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ring.TopologyCodec;
 import java.util.List;
@@ -30,6 +31,17 @@ public final class DonorRegistration {
     this.membership = membership;
     this.sender = sender;
     rings.addListener(this::forgetLost);
+    rings.followedBy(this::followers);
+  }
+
+  /**
+   * The other nodes of this node's former ring have other rows, and may fail before they follow.
+   */
+  private List<NodeId> followers(Ring former) {
+    MembershipView view = membership.view();
+    return former.contains(view.self().id())
+        ? view.liveOthers().stream().filter(former::contains).toList()
+        : List.of();
   }
 
   private void forgetLost(@Nullable Topology before, Topology after) {
@@ -69,7 +81,7 @@ public final class DonorRegistration {
     }
     Round current = roundIn(topology.identity().founder());
     current.stored.add(view.self().id());
-    current.stored.addAll(topology.gone());
+    current.stored.addAll(topology.gone()); // they are in no majority that serves
     List<NodeId> missing =
         rings.members().stream()
             .filter(node -> view.isLive(node) && !current.stored.contains(node))

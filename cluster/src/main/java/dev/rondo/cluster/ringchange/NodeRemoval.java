@@ -41,13 +41,15 @@ public final class NodeRemoval {
     if (node.equals(view.self().id())) {
       return ForgetResult.SELF;
     }
-    if (view.isLive(node)) {
+    boolean isDonor = rings.donors().and(view.donors()).contains(node);
+    // a donor is a stranger until it has followed the other nodes of its former ring
+    if (view.isLive(node)
+        || (isDonor && view.strangers().stream().map(Member::id).anyMatch(node::equals))) {
       return ForgetResult.LIVE;
     }
     boolean hasSlots =
         topology != null && (topology.ring().contains(node) || topology.origin().contains(node));
     boolean isMember = view.member(node) != null && !view.hasLeft(node);
-    boolean isDonor = rings.donors().and(view.donors()).contains(node);
     if (isDonor) {
       rings.record(Donors.forgotten(node));
     }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,6 +53,7 @@ public final class RingHolder implements SharedState {
   private final List<BiConsumer<@Nullable Topology, Topology>> entering =
       new CopyOnWriteArrayList<>();
   private volatile BiPredicate<@Nullable Ring, Ring> mayEnter = (own, other) -> true;
+  private volatile Function<Ring, List<NodeId>> followers = former -> List.of();
   private volatile @Nullable Topology topology;
   private volatile Donors donors = Donors.NONE;
   private volatile Value value = NONE;
@@ -133,6 +135,11 @@ public final class RingHolder implements SharedState {
   /** Sets the condition for the first ring, and for that of another cluster. */
   void enterOnlyIf(BiPredicate<@Nullable Ring, Ring> condition) {
     mayEnter = condition;
+  }
+
+  /** Sets which nodes of its former ring this node records as donors in another cluster. */
+  void followedBy(Function<Ring, List<NodeId>> nodes) {
+    followers = nodes;
   }
 
   /**
@@ -239,7 +246,11 @@ public final class RingHolder implements SharedState {
         && (before == null || !before.identity().isSubstitute(self))) {
       beforeSubstituting.run();
     }
-    keep(newer, merged(newer, isSameCluster ? donors : donors.withoutEnded(), offered));
+    Donors own =
+        before == null || isSameCluster
+            ? donors
+            : donors.carriedTo(newer, offered).merged(Donors.of(followers.apply(before.ring())));
+    keep(newer, merged(newer, own, offered));
     if (before != null && before.contains(self) && !newer.contains(self) && newer.follows(before)) {
       dismissed = true;
     }

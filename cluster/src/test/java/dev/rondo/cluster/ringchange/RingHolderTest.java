@@ -18,6 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of the cluster version and the donors when a newer ring arrives. */
 final class RingHolderTest {
@@ -31,6 +33,7 @@ final class RingHolderTest {
           .create(NODES, 1)
           .with(ClusterIdentity.of(SELF, ClusterVersion.PREVIOUS));
   private static final ClusterIdentity UPGRADED = OLD.identity().upgradedTo(ClusterVersion.CURRENT);
+  private static final Ring WINNER = OLD.with(ClusterIdentity.of(OTHER, ClusterVersion.CURRENT));
 
   private final KeptInMemory file = new KeptInMemory();
   private final RingHolder rings = new RingHolder(SELF, file);
@@ -109,12 +112,40 @@ final class RingHolderTest {
   }
 
   @Test
-  void onlyActiveDonorsAreCarriedToTheWinningCluster() {
-    rings.record(Donors.of(List.of(DONOR)).merged(Donors.forgotten(OTHER)));
+  void activeAndForgottenDonorsAreCarriedToTheWinningCluster() {
+    Donors carried = Donors.of(List.of(DONOR)).merged(Donors.forgotten(new NodeId(4)));
+    rings.record(carried.merged(ended(new NodeId(5))));
 
-    rings.propose(OLD.with(ClusterIdentity.of(OTHER, ClusterVersion.CURRENT)));
+    rings.propose(WINNER);
 
-    assertThat(rings.donors()).isEqualTo(Donors.of(List.of(DONOR)));
+    assertThat(new RingHolder(SELF, file).donors()).isEqualTo(carried);
+  }
+
+  @Test
+  void aNodeOfTheWinningClusterIsNotForgottenByTheLosingOne() {
+    rings.record(Donors.forgotten(OTHER).merged(Donors.forgotten(DONOR)));
+
+    rings.offer(TopologyCodec.encode(Topology.of(WINNER), ended(DONOR)));
+
+    assertThat(rings.donors()).isEqualTo(ended(DONOR));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {ClusterVersion.PREVIOUS, ClusterVersion.CURRENT})
+  void followersAreSavedWithTheWinningRingWhateverTheLosingOneRecorded(int losingVersion) {
+    KeptInMemory saved = new KeptInMemory();
+    RingHolder holder = new RingHolder(SELF, saved);
+    holder.propose(OLD.with(ClusterIdentity.of(SELF, losingVersion)));
+    holder.record(ended(DONOR));
+    holder.followedBy(former -> List.of(DONOR));
+
+    holder.propose(WINNER);
+
+    assertThat(new RingHolder(SELF, saved).donors().active()).containsExactly(DONOR);
+  }
+
+  private static Donors ended(NodeId donor) {
+    return Donors.of(List.of(donor)).nextStepOf(donor);
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.ring.ClusterIdentity;
+import dev.rondo.cluster.ringchange.ForgetResult;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.storage.key.Key;
@@ -159,6 +160,47 @@ final class BootstrapSimulationTest {
           IntStream.range(0, 10)
               .forEach(i -> assertThat(reply(cluster, lone, "GET a" + i)).isEqualTo("1"));
           assertThat(reply(cluster, older.get(1), "GET b")).isEqualTo("2");
+        });
+  }
+
+  @Test
+  void formerDonorThatHasYetToFollowIsAwaitedAndCannotBeForgottenWhileItRuns() {
+    Seeds.run(
+        Seeds.count(1, 3),
+        simulation -> {
+          SimCluster cluster = withSeeds(simulation, 4, 3);
+          SimMember old = cluster.member(0);
+          SimMember first = cluster.member(2);
+          SimMember follower = cluster.member(3);
+          startApart(cluster, List.of(old, cluster.member(1)));
+          follower.runAlone(Map.of("own", "1"), metadata -> {});
+          cluster.network.isolate(List.of(first.machine, follower.machine));
+          first.start();
+          simulation.runUntil("it has a cluster of its own", LIMIT, first::isServing);
+          follower.start();
+          simulation.runUntil(
+              "the follower has handed over its key, and joined",
+              LIMIT,
+              () ->
+                  first.node().ring().contains(follower.id())
+                      && first.node().topology().plan() == null);
+
+          cluster.network.heal();
+          cluster.network.cut(follower.machine, cluster.member(1).machine); // so it cannot enter
+          simulation.runUntil(
+              "one has entered", LIMIT, () -> identity(first).equals(identity(old)));
+          simulation.runFor(Duration.ofSeconds(3));
+
+          assertThat(identity(follower)).isNotEqualTo(identity(old));
+          assertThat(old.node().state().donors()).contains(follower.id());
+          assertThat(old.node().admin().forget(follower.id())).isEqualTo(ForgetResult.LIVE);
+          if (simulation.schedule().variant("follower is lost")) {
+            follower.vanish();
+            cluster.forget(old, follower);
+          }
+          cluster.heal();
+          assertThat(cluster.present()).allMatch(member -> identity(member).equals(identity(old)));
+          assertThat(reply(cluster, old, "MGET own unknown")).isEqualTo("1, (nil)");
         });
   }
 
