@@ -2,8 +2,8 @@
  * The rules for vector clocks (Dynamo paper, section 4.4): a node's names in them ({@code Actors}),
  * when they are shortened ({@code ClockPruning}), and what a deletion leaves.
  *
- * <p>The value itself, {@link dev.rondo.storage.version.VectorClock}, is part of each stored row.
- * The replica's {@code VersionedUpdate} advances it.
+ * <p>The value itself, {@link dev.rondo.storage.version.VectorClock}, is part of the version of
+ * each stored row. The replica's {@code NewEntries} advances it.
  *
  * <p>A write's number in the vector clock is its hybrid time. A node that counted its writes could
  * use a number twice, after a power failure that lost the end of the log. Two different writes with
