@@ -6,7 +6,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.store.StoreSettings;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.engine.DiskStore;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -43,7 +43,7 @@ final class AlterRows {
           Entry strange =
               new Entry(
                   DataType.STRING,
-                  VectorClock.EMPTY.advance(99, 7),
+                  RowVersion.EMPTY.advance(99, 7),
                   Entry.NO_EXPIRY,
                   0,
                   SingleElement.of(new Dot(99, 7, 7), new byte[] {'?'}));
