@@ -109,6 +109,12 @@ final class DamageSimulationTest {
     cluster.history.checkNoReaderGoesBack();
     cluster.history.checkNoWriterWorksOnLess();
     cluster.history.checkNothingIsLost(cluster);
+    // a node recovers 16 rows in a tick, which can be slower than this test damages them
+    simulation.runUntil(
+        "the damaged rows are recovered",
+        WORK,
+        Duration.ofMillis(100),
+        () -> cluster.members.stream().allMatch(member -> member.unreadable().isEmpty()));
     for (SimMember member : cluster.members) {
       assertThat(member.rows().values()).noneMatch(Entry::isUnreadable);
     }
