@@ -19,10 +19,12 @@ record WriteChecks(
     boolean isRetry,
     boolean stopsAtIntent,
     boolean keepsRefusal) {
-  static final WriteChecks NONE = of(ExpiryDoubt.NONE, null);
+  static final WriteChecks NONE = new WriteChecks(ExpiryDoubt.NONE, null, false, false, false);
 
   static WriteChecks of(ExpiryDoubt doubt, @Nullable RetryGuard guard) {
-    return new WriteChecks(doubt, guard, guard != null && !guard.isLater(), false, false);
+    return guard == null && !doubt.exists()
+        ? NONE
+        : new WriteChecks(doubt, guard, guard != null && !guard.isLater(), false, false);
   }
 
   /** The checks of a write outside a transaction that other replicas receive. */

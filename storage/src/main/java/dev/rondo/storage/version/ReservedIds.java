@@ -109,7 +109,7 @@ final class ReservedIds {
 
   /** The version that has these counters. */
   static RowVersion unpack(VectorClock counters, @Nullable CausalHistory history) {
-    VectorClock clock = counters.size() < 2 ? counters : counters.without(ReservedIds::isNote);
+    VectorClock clock = counters.without(ReservedIds::isNote);
     if (clock.size() == counters.size()) {
       return RowVersion.of(counters);
     }

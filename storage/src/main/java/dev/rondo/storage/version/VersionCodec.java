@@ -34,7 +34,11 @@ public final class VersionCodec {
 
   public static RowVersion decode(ByteCursor from) {
     VectorClock counters = decodeCounters(from);
-    boolean hasHistory = counters.size() > 1 && counters.indexOf(ReservedIds.HAS_HISTORY) >= 0;
+    return counters.size() < 2 ? RowVersion.of(counters) : withNotes(counters, from);
+  }
+
+  private static RowVersion withNotes(VectorClock counters, ByteCursor from) {
+    boolean hasHistory = counters.indexOf(ReservedIds.HAS_HISTORY) >= 0;
     return ReservedIds.unpack(
         counters, hasHistory ? CausalHistoryCodec.read(counters, from) : null);
   }
