@@ -12,8 +12,10 @@ import dev.rondo.storage.store.Store;
 import dev.rondo.storage.version.HybridClock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +42,10 @@ final class RowRecovery {
   private final Store store;
   private final HybridClock clock;
   private final Set<Key> inProgress = ConcurrentHashMap.newKeySet();
+
+  /** The known rows take turns, so that those which stay on the store's list hold up no others. */
+  private final Queue<Key> turns = new ConcurrentLinkedQueue<>();
+
   private volatile OtherCopies others = OtherCopies.NONE;
 
   RowRecovery(Replica replica, Store store, HybridClock clock) {
@@ -87,10 +93,11 @@ final class RowRecovery {
 
   /** Starts the recovery of rows that are known to be unreadable; called regularly. */
   void tick() {
-    for (Key key : store.unreadable()) {
-      if (inProgress.size() >= WIDTH) {
-        return;
-      }
+    if (turns.isEmpty()) {
+      turns.addAll(store.unreadable());
+    }
+    while (inProgress.size() < WIDTH && !turns.isEmpty()) {
+      Key key = turns.remove();
       if (areElsewhere(key) && inProgress.add(key)) {
         fetch(key);
       }

@@ -1,8 +1,10 @@
 package dev.rondo.server.simulation;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.antientropy.RepairSettings;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.server.simulation.SimCommand.Kind;
@@ -37,6 +39,29 @@ final class DamageSimulationTest {
         simulation ->
             MovementSimulationTest.checkExact(
                 damaged(simulation, MovementSimulationTest.counting())));
+  }
+
+  @Test
+  void rowsThatCannotBeRecoveredHoldUpNoOthers() {
+    Seeds.run(
+        Seeds.count(1),
+        simulation -> {
+          SimCluster cluster = SimCluster.of(simulation, 3).repair(NEVER).fixedShares().formed();
+          SimMember first = cluster.members.get(0);
+          List<Key> keys =
+              SimClient.keys("k", 100).stream()
+                  .map(name -> new Key(0, name.getBytes(UTF_8)))
+                  .toList();
+          SimClient.keys("k", 100)
+              .forEach(name -> cluster.ask(first, Level.Named.ALL, List.of("SET " + name + " v")));
+          simulation.runFor(Duration.ofSeconds(3));
+          List<Key> lost = keys.subList(0, 90);
+          lost.forEach(key -> cluster.members.forEach(member -> member.damage(key)));
+          keys.subList(90, 100).forEach(first::damage);
+          assertThat(first.unreadable()).hasSize(100);
+          simulation.runFor(Duration.ofSeconds(5));
+          assertThat(first.unreadable()).containsExactlyInAnyOrderElementsOf(lost);
+        });
   }
 
   @Test
@@ -109,12 +134,6 @@ final class DamageSimulationTest {
     cluster.history.checkNoReaderGoesBack();
     cluster.history.checkNoWriterWorksOnLess();
     cluster.history.checkNothingIsLost(cluster);
-    // a node recovers 16 rows in a tick, which can be slower than this test damages them
-    simulation.runUntil(
-        "the damaged rows are recovered",
-        WORK,
-        Duration.ofMillis(100),
-        () -> cluster.members.stream().allMatch(member -> member.unreadable().isEmpty()));
     for (SimMember member : cluster.members) {
       assertThat(member.rows().values()).noneMatch(Entry::isUnreadable);
     }
