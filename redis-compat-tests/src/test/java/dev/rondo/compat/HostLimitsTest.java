@@ -81,10 +81,33 @@ class HostLimitsTest {
         }
       }
     }
-    try (Stream<Path> left = Files.walk(temporary)) {
-      // the interpreter's library, which all nodes of a user share
-      assertThat(left.filter(Files::isRegularFile).mapToLong(file -> file.toFile().length()).sum())
-          .isLessThan(1 << 20);
+    assertThat(temporary).isEmptyDirectory();
+  }
+
+  /** luajava's own loader needs this path, which another user may have taken. */
+  @Test
+  void scriptsNeedNoFixedPathInTheTemporaryDirectory(@TempDir Path temporary) throws IOException {
+    Files.createFile(temporary.resolve("libgdx" + System.getProperty("user.name")));
+    List<String> options = new ArrayList<>(RondoProcess.jvmOptions("256m"));
+    options.add("-Djava.io.tmpdir=" + temporary);
+
+    try (RedisUnderTest node = RondoProcess.start(options);
+        RawClient client = node.connect()) {
+      assertThat(client.call("EVAL", "return 7", "0").encode()).isEqualTo(":7\r\n");
+    }
+  }
+
+  /** RocksDB's library is unpacked already, so only Lua's lacks a directory. */
+  @Test
+  void aNodeThatCannotRunScriptsSaysSoAtItsStart(@TempDir Path temporary) {
+    List<String> options = new ArrayList<>(RondoProcess.jvmOptions("256m"));
+    options.add("-Djava.io.tmpdir=" + temporary);
+
+    try (RedisUnderTest node = RondoProcess.startIn(withVolume(temporary, "noexec"), options);
+        RawClient client = node.connect()) {
+      assertThat(node.outputTail(10_000))
+          .contains("this node cannot run scripts or functions: Lua cannot be loaded");
+      assertThat(client.call("SET", "k", "v")).isEqualTo(Reply.line("+OK"));
     }
   }
 

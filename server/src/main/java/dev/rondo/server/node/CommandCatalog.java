@@ -64,6 +64,7 @@ import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.edge.net.CommandSender;
 import dev.rondo.server.redis.lua.Dialect;
+import dev.rondo.server.redis.lua.LuaLibrary;
 import dev.rondo.storage.engine.DiskStore;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -71,9 +72,12 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** All commands of a node: gives each family of handlers the parts that it needs. */
 final class CommandCatalog {
+  private static final Logger LOG = LoggerFactory.getLogger(CommandCatalog.class);
   private final NodeParts parts;
   private final NodeBase base;
   private final Config config;
@@ -175,10 +179,16 @@ final class CommandCatalog {
   }
 
   private ScriptingCommands scripting() {
+    try {
+      LuaLibrary.load();
+    } catch (IllegalStateException e) {
+      LOG.error("event=no-scripts this node cannot run scripts or functions: {}", e.getMessage());
+    }
     ScriptThreads scriptThreads =
         new ScriptThreads(
             base.memory().scriptThreads(),
             () -> new Dialect(parts.redisVersion()),
+            new SecureRandom(),
             System::nanoTime,
             () -> config.get(MonitoringSettings.BUSY_REPLY_THRESHOLD));
     base.resources().add(scriptThreads, ScriptThreads::close);

@@ -14,7 +14,6 @@ import dev.rondo.server.keyspace.expiry.ExpiredKeys;
 import dev.rondo.server.metadata.Metadata;
 import dev.rondo.server.metadata.MetadataFiles;
 import dev.rondo.server.process.Resources;
-import dev.rondo.server.process.UnpackedLibraries;
 import dev.rondo.server.process.WholeFile;
 import dev.rondo.storage.engine.CacheWarmer;
 import dev.rondo.storage.engine.DiskStore;
@@ -60,7 +59,7 @@ record NodeData(
                 settings(config, memory), clock, new SecureRandom(), extras, onLoss(config)),
             DiskStore::close);
     store.pauseExpiry(!alone); // until the nodes agree on the time
-    UnpackedLibraries.delete();
+
     config.onChange(StorageSettings.APPENDFSYNC, store::setFsync);
     configureCompression(store.compression(), config);
     Replica replica =

@@ -81,6 +81,7 @@ public final class DictionaryTrainer {
     ByteBuffer trained = workspace.slice(MAX_SAMPLE_BYTES, DICTIONARY_BYTES);
     samples.forEach(input::put);
     int[] sizes = samples.stream().mapToInt(sample -> sample.length).toArray();
+    ZstdContext.prepare();
     long length = Zstd.trainFromBufferDirect(input, sizes, trained, false);
     if (Zstd.isError(length)) {
       return null;

@@ -8,6 +8,8 @@ import com.github.luben.zstd.ZstdDictDecompress;
 import com.github.luben.zstd.ZstdException;
 import com.github.luben.zstd.util.Native;
 import dev.rondo.storage.bytes.ByteCursor;
+import dev.rondo.storage.files.LibraryDirectory;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +46,14 @@ final class ZstdContext {
 
   /** Loads zstd and allocates the contexts. Unlike a static initializer, this can be retried. */
   static synchronized void prepare() {
-    Native.load(); // before the static initializers of zstd-jni try it
+    if (!Native.isLoaded()) { // before the static initializers of zstd-jni try it
+      try (LibraryDirectory directory = LibraryDirectory.create()) {
+        Native.load(directory.path().toFile());
+      } catch (IOException e) {
+        throw new ExceptionInInitializerError(
+            "zstd cannot be unpacked: " + e); // as Native.load does
+      }
+    }
     while (ALL.size() < CONTEXTS) {
       ALL.add(new ZstdContext());
     }

@@ -1,5 +1,6 @@
 /**
- * Writes files that survive a power failure, for everything that RocksDB does not store.
+ * Writes files that survive a power failure, for everything that RocksDB does not store, and gives
+ * native libraries a private directory.
  *
  * <p>In this module it may use no other sub-package.
  */

@@ -1,46 +1,84 @@
 package dev.rondo.server.redis.lua;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.rondo.storage.files.LibraryDirectory;
+import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
+import java.io.InputStream;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import party.iroiro.luajava.Lua;
-import party.iroiro.luajava.lua51.Lua51;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import party.iroiro.luajava.lua51.Lua51Natives;
 
 /**
- * Lua's native library. luajava unpacks it to one file in the temporary directory, which all
- * processes of a user share, and it writes that file in place. So one process at a time may check
- * whether it exists: another could load half of it.
+ * Lua's native library, and the source of the sandbox.
+ *
+ * <p>luajava would load the library from a fixed path in the shared temporary directory, which
+ * another user can create first, and it has no option for another path. So this class loads the
+ * library, and takes the steps that follow in the constructor of {@link Lua51Natives}.
  */
-final class LuaLibrary {
-  private static final Logger LOG = LoggerFactory.getLogger(LuaLibrary.class);
-
-  static {
-    load();
-  }
+public final class LuaLibrary {
+  @GuardedBy("LuaLibrary.class")
+  private static byte @Nullable [] prelude;
 
   private LuaLibrary() {}
 
-  /** A new interpreter. */
-  static Lua newState() {
-    return new Lua51();
+  /**
+   * Loads both, unless that was done already.
+   *
+   * @throws IllegalStateException with the reason why scripts cannot run
+   */
+  public static void load() {
+    var unused = prelude();
   }
 
-  private static void load() {
-    Path lock =
-        Path.of(
-            System.getProperty("java.io.tmpdir"),
-            "rondo-lua-" + System.getProperty("user.name") + ".lock");
-    try (FileChannel file =
-            FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        FileLock held = file.lock()) {
-      LOG.debug("looking for Lua's library, {}", held);
-      new Lua51().close();
-    } catch (IOException e) {
-      LOG.debug("Lua's library is loaded without a lock: {}", e.getMessage());
+  /** The source of the sandbox, once the library is {@linkplain #load loaded}. */
+  static synchronized byte[] prelude() {
+    if (prelude == null) {
+      try (InputStream in = resource("prelude.lua")) {
+        byte[] source = in.readAllBytes();
+        link();
+        prelude = source;
+      } catch (IOException | ReflectiveOperationException | LinkageError e) {
+        throw new IllegalStateException("Lua cannot be loaded: " + e, e);
+      }
     }
+    return prelude;
+  }
+
+  private static void link() throws IOException, ReflectiveOperationException {
+    String cpu = System.getProperty("os.arch");
+    String name =
+        System.mapLibraryName(
+            "lua51"
+                + (cpu.matches("arm.*|aarch64") ? "arm" : "")
+                + (cpu.contains("64") ? "64" : ""));
+    try (InputStream in = resource("/" + name);
+        LibraryDirectory directory = LibraryDirectory.create()) {
+      Path file = directory.path().resolve(name);
+      Files.copy(in, file);
+      System.load(file.toString());
+    }
+    Method initBindings = Lua51Natives.class.getDeclaredMethod("initBindings");
+    initBindings.setAccessible(true);
+    if (!initBindings.invoke(null).equals(0)) {
+      throw new UnsatisfiedLinkError(name + " does not find its Java classes");
+    }
+    Field field = Lua51Natives.class.getDeclaredField("loaded");
+    field.setAccessible(true);
+    @SuppressWarnings("unchecked") // its declared type
+    AtomicReference<String> loaded = (AtomicReference<String>) field.get(null);
+    loaded.set(name);
+  }
+
+  private static InputStream resource(String name) throws IOException {
+    InputStream in = LuaLibrary.class.getResourceAsStream(name);
+    if (in == null) {
+      throw new FileNotFoundException(name);
+    }
+    return in;
   }
 }

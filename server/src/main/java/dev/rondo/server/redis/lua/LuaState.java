@@ -3,9 +3,6 @@ package dev.rondo.server.redis.lua;
 import dev.rondo.server.redis.lua.LuaData.Num;
 import dev.rondo.server.redis.lua.LuaData.Str;
 import dev.rondo.server.redis.lua.LuaData.Table;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -20,9 +17,11 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import party.iroiro.luajava.Lua;
 import party.iroiro.luajava.LuaNatives;
+import party.iroiro.luajava.lua51.Lua51;
 
 /**
  * An interpreter with the sandbox in it. One thread at a time. When {@link #isUnusable} it has to
@@ -35,7 +34,6 @@ public final class LuaState implements AutoCloseable {
   /** The field with which Redis flags a command error as already counted in the statistics. */
   public static final String COUNTED = "ignore_error_stats_update";
 
-  private static final String PRELUDE = "prelude.lua";
   private static final String[] LIBRARIES = {"", "table", "string", "math", "debug"};
 
   /** Deep enough for what cjson writes, and for any reply. */
@@ -57,7 +55,7 @@ public final class LuaState implements AutoCloseable {
   private final StringChunk strings;
   private final KnownStrings known;
   private final CjsonLibrary cjson = new CjsonLibrary();
-  private final Random48 random = new Random48();
+  private final ScriptRandom random;
   private final Map<String, Integer> compiled = new HashMap<>();
   private final int registry;
   private final int arrayMetatable;
@@ -78,18 +76,21 @@ public final class LuaState implements AutoCloseable {
   /** The length of the arguments of the running script. The limits of requests bound it. */
   private long argumentBytes;
 
-  public LuaState(Dialect dialect) {
-    this(dialect, false);
+  public LuaState(Dialect dialect, RandomGenerator seeds) {
+    this(dialect, seeds, false);
   }
 
   /**
+   * @param seeds gives the seed of {@code math.random}
    * @param isStrict whether it also asks for an {@linkplain ScriptHost#interruption interruption}
    *     before each native call that may take long or need a deep stack
    */
-  public LuaState(Dialect dialect, boolean isStrict) {
+  public LuaState(Dialect dialect, RandomGenerator seeds, boolean isStrict) {
     this.isStrict = isStrict;
     this.dialect = dialect;
-    lua = LuaLibrary.newState();
+    random = new ScriptRandom(seeds.nextLong());
+    byte[] prelude = LuaLibrary.prelude();
+    lua = new Lua51();
     natives = lua.getLuaNatives();
     thread = lua.getPointer();
     registry = natives.getRegistryIndex();
@@ -103,7 +104,7 @@ public final class LuaState implements AutoCloseable {
     arrayMetatable = lua.ref();
     pushNatives(dialect.version());
     lua.setGlobal("native");
-    String failure = loadAsItIs(prelude(), "=prelude");
+    String failure = loadAsItIs(prelude, "=prelude");
     if (failure != null || natives.lua_pcall(thread, 0, PRELUDE_FUNCTIONS, 0) != 0) {
       String why =
           failure == null ? new String(stack().bytes(-1), StandardCharsets.UTF_8) : failure;
@@ -113,17 +114,6 @@ public final class LuaState implements AutoCloseable {
     callFunction = natives.luaL_ref(thread, registry);
     loadLibrary = natives.luaL_ref(thread, registry);
     run = natives.luaL_ref(thread, registry);
-  }
-
-  private static byte[] prelude() {
-    try (InputStream in = LuaState.class.getResourceAsStream(PRELUDE)) {
-      if (in == null) {
-        throw new IllegalStateException("missing: " + PRELUDE);
-      }
-      return in.readAllBytes();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   private LuaStack stack() {
@@ -281,6 +271,7 @@ public final class LuaState implements AutoCloseable {
   /** Calls a prelude function with the values that {@code arguments} pushes. */
   private LuaOutcome call(int function, ScriptHost scriptHost, Consumer<LuaStack> arguments) {
     cjson.reset();
+    random.forgetSeed();
     budgetOfRun = new CopyBudget(this::checkCopies);
     host = scriptHost;
     LuaStack stack = stack();

@@ -494,7 +494,7 @@ ask_first(tables, {'insert', 'remove'}, function(t, position, ...)
 end)
 world.table = protect(tables)
 
--- Mathematics. The random numbers are those of Redis: the same sequence on every machine.
+-- Mathematics. After randomseed, the random numbers are those of Redis.
 
 local mathematics = copy(math)
 local random = native.random

@@ -29,6 +29,7 @@ import dev.rondo.storage.StoreException;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -51,7 +52,7 @@ final class ScriptingNode implements AutoCloseable {
   volatile boolean isMemoryFull;
 
   private final ScriptThreads threads =
-      new ScriptThreads(1, () -> new Dialect("7.2.5"), () -> 0, () -> 60_000L);
+      new ScriptThreads(1, () -> new Dialect("7.2.5"), new Random(1), () -> 0, () -> 60_000L);
 
   ScriptingNode() {
     ScriptTransactions transactions =

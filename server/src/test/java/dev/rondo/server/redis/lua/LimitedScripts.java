@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.rondo.server.command.scripting.runtime.ScriptThread;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -25,7 +26,7 @@ public final class LimitedScripts implements ScriptHost, AutoCloseable {
           });
   private final long maxBytes;
   private int maxLooks;
-  private LuaState lua = new LuaState(DIALECT);
+  private LuaState lua = new LuaState(DIALECT, new Random(1));
   private int looks;
   private long mostBytes;
 
@@ -52,7 +53,7 @@ public final class LimitedScripts implements ScriptHost, AutoCloseable {
   private LuaOutcome run(byte[] source, List<byte[]> arguments) {
     if (lua.isUnusable()) {
       lua.close();
-      lua = new LuaState(DIALECT);
+      lua = new LuaState(DIALECT, new Random(1));
     }
     looks = 0;
     mostBytes = 0;

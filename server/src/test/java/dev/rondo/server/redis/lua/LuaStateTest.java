@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -55,7 +58,7 @@ class LuaStateTest {
     }
   }
 
-  private final LuaState lua = new LuaState(new Dialect("7.2.5"));
+  private final LuaState lua = new LuaState(new Dialect("7.2.5"), new Random(1));
   private final EchoHost host = new EchoHost();
 
   @AfterEach
@@ -204,7 +207,7 @@ class LuaStateTest {
             "while true do pcall(function() while true do end end) end",
             "coroutine.wrap(function() while true do end end)()",
             "while true do xpcall(function() while true do end end, function() end) end")) {
-      try (LuaState state = new LuaState(new Dialect("7.2.5"))) {
+      try (LuaState state = new LuaState(new Dialect("7.2.5"), new Random(1))) {
         byte[] source = script.getBytes(StandardCharsets.ISO_8859_1);
         assertThat(state.compile("x", source)).isNull();
         LuaOutcome outcome = state.run("x", List.of(), List.of(), host);
@@ -243,6 +246,32 @@ class LuaStateTest {
         .isEqualTo(
             LuaData.listOf(
                 List.of(LuaData.of("0.74452500033403"), LuaData.of(35), LuaData.of(111086))));
+  }
+
+  @Test
+  void aSeedEndsWithItsScript() {
+    Set<LuaData> numbers = new HashSet<>();
+    for (int i = 0; i < 10; i++) {
+      assertThat(value("math.randomseed(42) return math.random(100)")).isEqualTo(LuaData.of(75));
+      numbers.add(value("return math.random(2147483646)"));
+    }
+    assertThat(numbers).hasSize(10);
+  }
+
+  @Test
+  void eachInterpreterHasRandomNumbersOfItsOwn() {
+    Random seeds = new Random(1);
+    Set<LuaOutcome> numbers = new HashSet<>();
+    for (int i = 0; i < 10; i++) {
+      try (LuaState state = new LuaState(new Dialect("7.2.5"), seeds)) {
+        assertThat(
+                state.compile(
+                    "id", "return math.random(2147483646)".getBytes(StandardCharsets.US_ASCII)))
+            .isNull();
+        numbers.add(state.run("id", List.of(), List.of(), host));
+      }
+    }
+    assertThat(numbers).hasSize(10);
   }
 
   @Test

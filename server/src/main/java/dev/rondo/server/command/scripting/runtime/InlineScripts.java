@@ -15,6 +15,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +65,7 @@ public final class InlineScripts {
 
   private final ScriptThreads threads;
   private final Supplier<Dialect> dialect;
+  private final RandomGenerator seeds;
 
   private final Map<String, History> histories = new ConcurrentHashMap<>();
 
@@ -72,9 +74,10 @@ public final class InlineScripts {
 
   private volatile boolean isClosed;
 
-  InlineScripts(ScriptThreads threads, Supplier<Dialect> dialect) {
+  InlineScripts(ScriptThreads threads, Supplier<Dialect> dialect, RandomGenerator seeds) {
     this.threads = threads;
     this.dialect = dialect;
+    this.seeds = seeds;
   }
 
   /**
@@ -181,7 +184,7 @@ public final class InlineScripts {
       lua.close();
       lua = null;
     }
-    return lua == null ? new LuaState(wanted, true) : lua;
+    return lua == null ? new LuaState(wanted, seeds, true) : lua;
   }
 
   private void release(LuaState lua) {

@@ -4,6 +4,7 @@ import dev.rondo.server.command.scripting.runtime.ScriptQueue.Task;
 import dev.rondo.server.redis.lua.Dialect;
 import dev.rondo.server.redis.lua.LuaState;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,14 +21,16 @@ public final class ScriptThread {
 
   private final String name;
   private final Supplier<Dialect> dialect;
+  private final RandomGenerator seeds;
   private @Nullable LuaState lua;
   private volatile @Nullable Execution execution;
   private volatile @Nullable Thread thread;
   private volatile long usedBytes;
 
-  ScriptThread(String name, Supplier<Dialect> dialect) {
+  ScriptThread(String name, Supplier<Dialect> dialect, RandomGenerator seeds) {
     this.name = name;
     this.dialect = dialect;
+    this.seeds = seeds;
   }
 
   /**
@@ -92,7 +95,7 @@ public final class ScriptThread {
       state = null;
     }
     if (state == null) {
-      state = new LuaState(dialect.get());
+      state = new LuaState(dialect.get(), seeds);
       lua = state;
     }
     return state;

@@ -14,6 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,7 @@ public final class ScriptThreads implements AutoCloseable {
 
   private final int usualCount;
   private final Supplier<Dialect> dialect;
+  private final RandomGenerator seeds;
   private final LongSupplier nanoClock;
   private final LongSupplier busyMillis;
   private final InlineScripts inline;
@@ -61,15 +63,21 @@ public final class ScriptThreads implements AutoCloseable {
   /**
    * @param count how many threads there are while no script is slow
    * @param dialect what scripts are offered now
+   * @param seeds seeds {@code math.random} of each interpreter; thread-safe
    * @param busyMillis how long a script may run before waiting ones get BUSY; 0 for no limit
    */
   public ScriptThreads(
-      int count, Supplier<Dialect> dialect, LongSupplier nanoClock, LongSupplier busyMillis) {
+      int count,
+      Supplier<Dialect> dialect,
+      RandomGenerator seeds,
+      LongSupplier nanoClock,
+      LongSupplier busyMillis) {
     this.usualCount = count;
     this.dialect = dialect;
+    this.seeds = seeds;
     this.nanoClock = nanoClock;
     this.busyMillis = busyMillis;
-    this.inline = new InlineScripts(this, dialect);
+    this.inline = new InlineScripts(this, dialect, seeds);
   }
 
   /** Runs the scripts that need no thread. */
@@ -166,7 +174,7 @@ public final class ScriptThreads implements AutoCloseable {
     long slow =
         scriptThreads.stream().filter(scriptThread -> isSlow(scriptThread.execution())).count();
     if (scriptThreads.size() < MAX_THREADS && scriptThreads.size() - slow < usualCount) {
-      ScriptThread scriptThread = new ScriptThread("rondo-script-" + started++, dialect);
+      ScriptThread scriptThread = new ScriptThread("rondo-script-" + started++, dialect, seeds);
       scriptThreads.add(scriptThread);
       scriptThread.start(this);
     }

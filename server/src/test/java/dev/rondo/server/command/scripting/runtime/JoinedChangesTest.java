@@ -184,7 +184,8 @@ class JoinedChangesTest {
   @EnumSource(Deletions.class)
   void leaveWhatSingleChangesLeave(Deletions deletions) throws Exception {
     ScriptThreads scriptThreads =
-        new ScriptThreads(2, () -> new Dialect("7.2.5"), System::nanoTime, () -> 60_000L);
+        new ScriptThreads(
+            2, () -> new Dialect("7.2.5"), new Random(1), System::nanoTime, () -> 60_000L);
     try (Node one = new Node(deletions);
         Node other = new Node(deletions)) {
       ScriptTransactions scripts =

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -107,7 +108,8 @@ class ScriptGroupTest {
     InstantSource clock = InstantSource.system();
     store = HeapStores.open(1 << 20, clock, 1);
     replica = new Replica(store, clock, new HybridClock(clock), Deletions.PURGE);
-    scriptThreads = new ScriptThreads(2, () -> new Dialect("7.2.5"), nanos::get, () -> 60_000L);
+    scriptThreads =
+        new ScriptThreads(2, () -> new Dialect("7.2.5"), new Random(1), nanos::get, () -> 60_000L);
     OpenTransaction.Factory local = LocalTransaction.of(replica);
     transactions =
         new ScriptTransactions(

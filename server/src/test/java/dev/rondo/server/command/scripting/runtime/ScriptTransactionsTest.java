@@ -25,6 +25,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
@@ -55,7 +56,8 @@ class ScriptTransactionsTest {
   void open() {
     store = HeapStores.open(1 << 20, clock, 1);
     replica = new Replica(store, clock, new HybridClock(clock), Deletions.PURGE);
-    scriptThreads = new ScriptThreads(2, () -> new Dialect("7.2.5"), nanos::get, () -> 60_000L);
+    scriptThreads =
+        new ScriptThreads(2, () -> new Dialect("7.2.5"), new Random(1), nanos::get, () -> 60_000L);
     transactions =
         new ScriptTransactions(
             scriptThreads, LocalTransaction.of(replica), 1 << 20, bytes -> true, Runnable::run);
