@@ -17,4 +17,12 @@ public interface EnclosingTransaction {
    * Whether an earlier run of the transaction has counted the command, and shown it to monitors.
    */
   boolean hasReported();
+
+  /**
+   * Runs a task that tells of a command, such as a line for MONITOR, unless the transaction's run
+   * is discarded.
+   *
+   * @param bytes the memory that the task holds until then
+   */
+  void whenItCounts(Runnable task, long bytes);
 }

@@ -6,6 +6,7 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.ObjLongConsumer;
 
 /**
  * The clients that see every command: MONITOR. Thread-safe.
@@ -39,12 +40,21 @@ public final class Monitors {
     return monitors.size();
   }
 
-  /** Shows a command to all monitors; those of a script once it has run. */
+  /** Shows a command to all monitors. */
   public void feed(Session sender, byte[][] arguments) {
+    feed(sender, arguments, (task, bytes) -> task.run());
+  }
+
+  /**
+   * Shows a command to all monitors, at a time that the caller chooses.
+   *
+   * @param when takes the task that shows it, and the bytes that this holds
+   */
+  public void feed(Session sender, byte[][] arguments, ObjLongConsumer<Runnable> when) {
     String line = line(sender, arguments);
-    sender.whenItCounts(
-        line.length(),
-        () -> monitors.forEach(each -> each.connection().push(out -> out.simple(line))));
+    when.accept(
+        () -> monitors.forEach(each -> each.connection().push(out -> out.simple(line))),
+        line.length());
   }
 
   private String line(Session sender, byte[][] arguments) {

@@ -5,7 +5,6 @@ import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.cluster.keyspace.WriteOrder;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.acl.Account;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The names follow {@code CLIENT LIST} (Redis command page CLIENT LIST).
  */
 public final class Session {
-  private static final long MAX_POSTPONED_BYTES = 8 << 20;
-
   /** What CLIENT REPLY set. */
   public enum ReplyMode {
     ON,
@@ -57,8 +54,7 @@ public final class Session {
   private ReplyMode replyMode = ReplyMode.ON;
 
   private boolean wantsDebugger;
-  private @Nullable Consumer<Runnable> whenScriptIsDone;
-  private long postponedBytes;
+  private boolean isScript;
 
   private final OwnSubscriptions subscriptions = new OwnSubscriptions();
   private LastWrite lastWrite = LastWrite.NONE;
@@ -326,34 +322,14 @@ public final class Session {
     wantsDebugger = wants;
   }
 
-  /**
-   * Flags this as a script's own session.
-   *
-   * @param whenDone defers an action until the script's attempt is final
-   */
-  public void ofScript(Consumer<Runnable> whenDone) {
-    whenScriptIsDone = whenDone;
+  /** Flags this as a script's own session. */
+  public void ofScript() {
+    isScript = true;
   }
 
   /** Whether a script sends the commands. */
   public boolean isScript() {
-    return whenScriptIsDone != null;
-  }
-
-  /**
-   * Runs an action once the client's last command is final; a script may still be retried. A script
-   * may call commands without end, so its actions beyond a limit are dropped.
-   *
-   * @param bytes the memory that the action holds
-   */
-  void whenItCounts(long bytes, Runnable task) {
-    Consumer<Runnable> later = whenScriptIsDone;
-    if (later == null) {
-      task.run();
-    } else if (postponedBytes < MAX_POSTPONED_BYTES) {
-      postponedBytes += bytes;
-      later.accept(task);
-    }
+    return isScript;
   }
 
   /** RESET: restores the initial state, except for the id, addresses and counters. */

@@ -4,6 +4,7 @@ import static dev.rondo.server.command.table.CommandFlag.ADMIN;
 import static dev.rondo.server.command.table.CommandFlag.SKIP_MONITOR;
 
 import dev.rondo.server.command.Bytes;
+import dev.rondo.server.command.EnclosingTransaction;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandSpec;
@@ -48,10 +49,16 @@ public final class CommandReports {
     return nanoClock;
   }
 
-  /** Sends a command to MONITOR clients early, so that it precedes the commands it runs. */
+  /** Sends a command to MONITOR clients. A script does that early, to precede its commands. */
   public void show(Invocation call) {
-    if (!monitors.isEmpty()) {
-      monitors.feed(call.session(), call.spec().shown(call.arguments()));
+    if (monitors.isEmpty()) {
+      return;
+    }
+    byte[][] shown = call.spec().shown(call.arguments());
+    if (call.keyspace() instanceof EnclosingTransaction transaction) {
+      monitors.feed(call.session(), shown, transaction::whenItCounts);
+    } else {
+      monitors.feed(call.session(), shown);
     }
   }
 
@@ -93,7 +100,7 @@ public final class CommandReports {
     CommandSpec spec = call.spec();
     audit.ran(spec, call.arguments(), call.session(), error);
     if (!monitors.isEmpty() && !spec.is(ADMIN) && !spec.is(SKIP_MONITOR)) {
-      monitors.feed(call.session(), spec.shown(call.arguments()));
+      show(call);
     }
   }
 }

@@ -5,6 +5,7 @@ import dev.rondo.cluster.keyspace.WriteOrder;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.EnclosingTransaction;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.dispatch.DataLimit;
 import dev.rondo.server.command.dispatch.MinReplicas;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -169,11 +171,15 @@ final class ProgramRunner {
       Program program,
       Rights rights) {
     int keyCount = rights.declared().size();
+    ObjLongConsumer<Runnable> whenItCounts =
+        call.keyspace() instanceof EnclosingTransaction outer
+            ? outer::whenItCounts
+            : execution::whenDone;
     TransactionKeyspace keyspace =
-        new TransactionKeyspace(view, call.keyspace().replicas(), execution::afterCommit);
+        new TransactionKeyspace(
+            view, call.keyspace().replicas(), execution::afterCommit, whenItCounts);
     ScriptCommands commands =
-        new ScriptCommands(
-            call, keyspace, session(call, view.nowMillis(), execution), execution, rights);
+        new ScriptCommands(call, keyspace, session(call, view.nowMillis()), execution, rights);
     List<byte[]> arguments = List.of(call.arguments()).subList(FIRST_KEY, call.argumentCount());
     execution.begins(
         new Execution.Running(program.isFunction(), program.name(), List.of(call.arguments())));
@@ -193,14 +199,14 @@ final class ProgramRunner {
   }
 
   /** A script's SELECT and protocol version do not affect its client. */
-  private static Session session(Invocation call, long nowMillis, Execution execution) {
+  private static Session session(Invocation call, long nowMillis) {
     Session client = call.session();
     Session session =
         new Session(client.id(), client.connection(), nowMillis, client.access().account());
     session.access().logIn(client.access().account());
     session.database(client.database());
     session.name(client.name());
-    session.ofScript(execution::whenDone);
+    session.ofScript();
     return session;
   }
 

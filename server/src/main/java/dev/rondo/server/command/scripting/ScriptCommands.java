@@ -4,6 +4,7 @@ import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.acl.AccessLog.Context;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.EnclosingTransaction;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.access.AccessControl;
 import dev.rondo.server.command.access.Denial;
@@ -255,7 +256,12 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
       execution.requireThread(); // an inline run may be discarded later, but its line would stay
       throw LuaFailure.of(ABORTED);
     }
-    LOG.atLevel(ofLogger).log("{}", message);
+    if (LOG.isEnabledForLevel(ofLogger) && call.keyspace() instanceof EnclosingTransaction batch) {
+      batch.whenItCounts(() -> LOG.atLevel(ofLogger).log("{}", message), message.length());
+    } else {
+      // at once, which helps with a script that never ends
+      LOG.atLevel(ofLogger).log("{}", message);
+    }
   }
 
   @Override

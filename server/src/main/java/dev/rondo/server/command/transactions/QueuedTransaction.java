@@ -8,6 +8,7 @@ import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.acl.AccessLog.Context;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.PostponedLines;
 import dev.rondo.server.command.access.AccessControl;
 import dev.rondo.server.command.access.Denial;
 import dev.rondo.server.command.dispatch.CommandContext;
@@ -23,6 +24,7 @@ import dev.rondo.server.session.Session;
 import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.WriteOutcome;
 import dev.rondo.storage.key.Key;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -293,6 +295,8 @@ public final class QueuedTransaction {
     /** The indexes of the commands that any run has completed. */
     private final BitSet completed = new BitSet();
 
+    private final PostponedLines lines = new PostponedLines();
+
     private @Nullable ReplyBuffer written;
 
     Run(
@@ -323,6 +327,9 @@ public final class QueuedTransaction {
     public Optional<Replies> run(Transaction.View view) {
       release();
       afterCommit.clear();
+      if (!isRestartable()) {
+        lines.discard(); // otherwise a completed command is not reported again
+      }
       session.database(firstDatabase); // an earlier run may have selected another
       for (Key key : watched.keys()) {
         if (watched.isTouched(key, view.peek(key))) {
@@ -362,7 +369,7 @@ public final class QueuedTransaction {
         writer.version(session.respVersion());
         ReplyTarget target = reply -> reply.writeTo(writer);
         TransactionKeyspace inside =
-            new TransactionKeyspace(view, keyspace.replicas(), this::defer);
+            new TransactionKeyspace(view, keyspace.replicas(), this::defer, lines::add);
         Denial denial = queued.denial();
         if (denial == null) {
           inside.hasReported(isRestartable() && completed.get(lengths.size()));
@@ -388,12 +395,16 @@ public final class QueuedTransaction {
 
     @Override
     public void success(Optional<Replies> replies) {
+      lines.write();
       runDeferred();
       done.success(replies);
     }
 
     @Override
     public void failure(Throwable cause) {
+      if (changesData && WriteOutcome.of(cause) != WriteOutcome.NOT_APPLIED) {
+        lines.write(); // its commands may have taken effect, and a batch does not run again
+      }
       release();
       session.database(firstDatabase);
       done.failure(

@@ -27,18 +27,24 @@ public final class TransactionKeyspace implements Keyspace, EnclosingTransaction
   private final Transaction.View view;
   private final int replicas;
   private final ObjLongConsumer<Runnable> afterCommit;
+  private final ObjLongConsumer<Runnable> whenItCounts;
   private @Nullable RuntimeException abortCause;
   private boolean hasReported;
 
   /**
    * @param replicas the number of replicas per key
    * @param afterCommit see {@link #afterCommit}
+   * @param whenItCounts see {@link #whenItCounts}
    */
   public TransactionKeyspace(
-      Transaction.View view, int replicas, ObjLongConsumer<Runnable> afterCommit) {
+      Transaction.View view,
+      int replicas,
+      ObjLongConsumer<Runnable> afterCommit,
+      ObjLongConsumer<Runnable> whenItCounts) {
     this.view = view;
     this.replicas = replicas;
     this.afterCommit = afterCommit;
+    this.whenItCounts = whenItCounts;
   }
 
   @Override
@@ -74,6 +80,11 @@ public final class TransactionKeyspace implements Keyspace, EnclosingTransaction
   @Override
   public void afterCommit(Runnable task, long bytes) {
     afterCommit.accept(task, bytes);
+  }
+
+  @Override
+  public void whenItCounts(Runnable task, long bytes) {
+    whenItCounts.accept(task, bytes);
   }
 
   @Override

@@ -4,9 +4,9 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.scratch.ScratchMemory;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.PostponedLines;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.WriteOutcome;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +71,7 @@ public final class Execution {
 
   // State of the current attempt.
   private final AfterCommit afterCommit;
-  private final List<Runnable> whenDone = new ArrayList<>();
+  private final PostponedLines lines = new PostponedLines();
   private final Map<Class<?>, Object> attached = new HashMap<>();
   private boolean done;
   private boolean isInline;
@@ -137,7 +137,7 @@ public final class Execution {
       begun = true;
     }
     afterCommit.discard();
-    whenDone.clear();
+    lines.discard();
     attached.clear();
   }
 
@@ -235,12 +235,15 @@ public final class Execution {
     return !afterCommit.isEmpty();
   }
 
-  /** Runs a task when the attempt has succeeded, whether it has changed anything or not. */
-  public void whenDone(Runnable task) {
+  /**
+   * Writes a line of so many bytes when the attempt has succeeded, whether it has changed anything
+   * or not.
+   */
+  public void whenDone(Runnable task, long bytes) {
     if (done) {
       task.run();
     } else {
-      whenDone.add(task);
+      lines.add(task, bytes);
     }
   }
 
@@ -251,7 +254,7 @@ public final class Execution {
    */
   void done(Runnable answer) {
     done = true;
-    whenDone.forEach(Runnable::run);
+    lines.write();
     if (stopped != null) {
       afterCommit.discard();
     }
