@@ -57,6 +57,7 @@ record Clients(
         new TrackedKeys(
             sessions,
             () -> config.get(NetworkSettings.TRACKING_TABLE_MAX_KEYS),
+            alone ? () -> 0 : base.data().replica()::nextHybridTime,
             System::nanoTime,
             alone ? 0 : LATE_NANOS);
     config.onChange(

@@ -8,6 +8,7 @@ import dev.rondo.server.session.Sessions;
 import dev.rondo.server.session.TrackingOptions;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.HybridInstant;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongPredicate;
@@ -37,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class TrackedKeys implements PutListener, ReadTracker {
   private static final int MAX_KEYS_A_MESSAGE = 1000;
 
-  /** For each key, its readers and the time of their last read. */
+  /** For each key, its readers and the hybrid time of their last read. */
   private final Map<Key, Map<Long, Long>> readers = new ConcurrentHashMap<>();
 
   private final LongAdder items = new LongAdder();
@@ -50,26 +52,28 @@ public final class TrackedKeys implements PutListener, ReadTracker {
   private final ForwardedWrites forwardedWrites;
   private final IntSupplier maxKeys;
   private final AtomicBoolean isMakingRoom = new AtomicBoolean();
-  private final LongSupplier nanoClock;
-  private final long lateNanos;
+  private final LongSupplier hybridClock;
   private volatile boolean listening;
   private volatile boolean broadcasting;
   private volatile Consumer<Runnable> others = Runnable::run;
 
   /** For a single node. */
   public TrackedKeys(Sessions sessions, IntSupplier maxKeys) {
-    this(sessions, maxKeys, () -> 0, 0);
+    this(sessions, maxKeys, () -> 0, () -> 0, 0);
   }
 
   /**
    * @param maxKeys how many keys are remembered at most, 0 for no limit
-   * @param lateNanos how late a change may be reported after a read has already seen it; such a
-   *     reader stays recorded. 0 if changes are reported at once
+   * @param hybridClock the present hybrid time; always 0 if changes are reported at once
+   * @param lateNanos how long after its reply a forwarded write may be reported
    */
   public TrackedKeys(
-      Sessions sessions, IntSupplier maxKeys, LongSupplier nanoClock, long lateNanos) {
-    this.nanoClock = nanoClock;
-    this.lateNanos = lateNanos;
+      Sessions sessions,
+      IntSupplier maxKeys,
+      LongSupplier hybridClock,
+      LongSupplier nanoClock,
+      long lateNanos) {
+    this.hybridClock = hybridClock;
     this.sessions = sessions;
     this.invalidations = new Invalidations(sessions);
     this.maxKeys = maxKeys;
@@ -137,7 +141,7 @@ public final class TrackedKeys implements PutListener, ReadTracker {
 
   @Override
   public void reading(Session session, List<byte[]> keys) {
-    long now = nanoClock.getAsLong();
+    long now = hybridClock.getAsLong();
     for (byte[] key : keys) {
       Key read = new Key(0, key);
       forwardedWrites.reading(session.id(), read);
@@ -166,7 +170,12 @@ public final class TrackedKeys implements PutListener, ReadTracker {
         Iterator<Key> any = readers.keySet().iterator();
         while (readers.size() > most && any.hasNext()) {
           Key name = any.next();
-          notifyReaders(name, takeAll(name), 0);
+          removeReaders(
+              name,
+              (id, readTime) -> {
+                invalidateRead(id, name, 0);
+                return true;
+              });
         }
       } finally {
         isMakingRoom.set(false);
@@ -241,7 +250,7 @@ public final class TrackedKeys implements PutListener, ReadTracker {
   @Override
   public void changed(Key key, long origin, @Nullable Entry entry) {
     if (listening) {
-      changedName(key.inDatabase(0), origin, OwnChange.versionOf(entry));
+      changedName(key.inDatabase(0), origin, entry);
     }
   }
 
@@ -267,9 +276,19 @@ public final class TrackedKeys implements PutListener, ReadTracker {
     };
   }
 
-  private void changedName(Key name, long origin, long version) {
+  private void changedName(Key name, long origin, @Nullable Entry entry) {
+    long version = OwnChange.versionOf(entry);
     LongPredicate isSpared = id -> forwardedWrites.absorbs(id, name, version);
-    notifyReaders(name, take(name, lateNanos, isSpared), origin);
+    // under the key's lock, so that a concurrent write finds the reader or its unsent invalidation
+    removeReaders(
+        name,
+        (id, readTime) -> {
+          if (isSpared.test(id)) {
+            return false;
+          }
+          invalidateRead(id, name, origin);
+          return !isBeforeRead(entry, readTime);
+        });
     if (broadcasting) {
       String text = new String(name.bytes(), StandardCharsets.ISO_8859_1);
       clients.forEach(
@@ -283,44 +302,39 @@ public final class TrackedKeys implements PutListener, ReadTracker {
     }
   }
 
-  private List<Long> takeAll(Key name) {
-    return take(name, 0, id -> false);
+  /**
+   * Whether a change was made before a read, and has only reached this node after it. Redis never
+   * sends such an invalidation. It follows the read's reply so closely that a client such as
+   * Lettuce may store the value afterwards, so that client needs the next one, too.
+   */
+  private static boolean isBeforeRead(@Nullable Entry entry, long readTime) {
+    return entry != null
+        && HybridInstant.of(readTime).millisSince(entry.version().lastChange()) > 0;
   }
 
-  /**
-   * Returns a key's readers, and removes those whose read is older than a given time. Spared
-   * readers are neither returned nor removed.
-   */
-  private List<Long> take(Key name, long keptNanos, LongPredicate isSpared) {
+  private List<Long> takeAll(Key name) {
     List<Long> ids = new ArrayList<>();
-    readers.computeIfPresent(
-        name,
-        (key, times) -> {
-          long now = nanoClock.getAsLong();
-          int before = times.size();
-          times
-              .entrySet()
-              .removeIf(
-                  reader -> {
-                    if (isSpared.test(reader.getKey())) {
-                      return false;
-                    }
-                    ids.add(reader.getKey());
-                    return keptNanos == 0 || now - reader.getValue() > keptNanos;
-                  });
-          items.add(times.size() - before);
-          return times.isEmpty() ? null : times;
-        });
+    removeReaders(name, (id, readTime) -> ids.add(id));
     return ids;
   }
 
-  private void notifyReaders(Key name, List<Long> ids, long origin) {
-    for (long id : ids) {
-      Session session = sessions.find(id);
-      TrackingOptions options = session == null ? null : clients.get(session);
-      if (session != null && options != null && !options.broadcast()) {
-        invalidate(session, options, name, origin);
-      }
+  /** Removes the readers of a key that are chosen by their id and the time of their read. */
+  private void removeReaders(Key name, BiPredicate<Long, Long> isChosen) {
+    readers.computeIfPresent(
+        name,
+        (key, times) -> {
+          int before = times.size();
+          times.entrySet().removeIf(reader -> isChosen.test(reader.getKey(), reader.getValue()));
+          items.add(times.size() - before);
+          return times.isEmpty() ? null : times;
+        });
+  }
+
+  private void invalidateRead(long id, Key name, long origin) {
+    Session session = sessions.find(id);
+    TrackingOptions options = session == null ? null : clients.get(session);
+    if (session != null && options != null && !options.broadcast()) {
+      invalidate(session, options, name, origin);
     }
   }
 

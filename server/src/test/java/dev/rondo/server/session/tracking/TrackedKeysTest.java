@@ -10,7 +10,14 @@ import dev.rondo.server.session.OwnChange;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Sessions;
 import dev.rondo.server.session.TrackingOptions;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.StringParts;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -79,19 +86,41 @@ final class TrackedKeysTest {
   }
 
   @Test
+  void inAClusterAnInvalidationEndsTheTracking() {
+    TrackedKeys inCluster =
+        new TrackedKeys(sessions, () -> 0, () -> HybridClock.ofMillis(1000) + 7, () -> 0, 100);
+    Client client = new Client();
+    inCluster.enable(client.session, PLAIN, () -> {});
+    client.reads("k", "reported");
+    for (int i = 0; i < 100; i++) {
+      inCluster.changed(key("k"), 0, writtenAt(1000 + i));
+      inCluster.changed(key("reported"), 0);
+    }
+    assertThat(client.told()).containsExactly("k", "reported");
+    assertThat(inCluster.items()).isZero();
+  }
+
+  @Test
   void lateChangeKeepsTheReadersTracked() {
-    long[] nanos = {0};
-    TrackedKeys inCluster = new TrackedKeys(sessions, () -> 0, () -> nanos[0], 100);
+    TrackedKeys inCluster =
+        new TrackedKeys(sessions, () -> 0, () -> HybridClock.ofMillis(1000), () -> 0, 100);
     Client client = new Client();
     inCluster.enable(client.session, PLAIN, () -> {});
     client.reads("k");
-    nanos[0] = 100;
-    inCluster.changed(key("k"), 0);
-    nanos[0] = 101;
-    inCluster.changed(key("k"), 0);
-    inCluster.changed(key("k"), 0);
+    inCluster.changed(key("k"), 0, writtenAt(999));
+    inCluster.changed(key("k"), 0, writtenAt(1001));
+    inCluster.changed(key("k"), 0, writtenAt(1002));
     assertThat(client.told()).containsExactly("k", "k");
     assertThat(inCluster.items()).isZero();
+  }
+
+  private static Entry writtenAt(long millis) {
+    return new Entry(
+        DataType.STRING,
+        RowVersion.EMPTY.advance(1, HybridClock.ofMillis(millis)),
+        Entry.NO_EXPIRY,
+        0,
+        MapElements.of(StringParts.of(new byte[0], 1, new byte[] {1}), new Dot(1, 1, 1)));
   }
 
   @Test
@@ -208,7 +237,7 @@ final class TrackedKeysTest {
 
   @Test
   void noLoopRecognisesForwardedWriteBeforeAndAfterItsReply() {
-    TrackedKeys inCluster = new TrackedKeys(sessions, () -> 0, () -> 0, 100);
+    TrackedKeys inCluster = new TrackedKeys(sessions, () -> 0, () -> 0, () -> 0, 100);
     Client client = new Client();
     inCluster.enable(
         client.session, new TrackingOptions(0, false, false, false, true, List.of()), () -> {});
