@@ -16,6 +16,7 @@ import dev.rondo.server.edge.net.NetworkMemory;
 import dev.rondo.server.edge.net.OpenRequests;
 import dev.rondo.server.edge.net.PayloadPool;
 import dev.rondo.server.edge.net.PipelineOrder;
+import dev.rondo.server.edge.net.UnsentInvalidations;
 import dev.rondo.server.edge.tls.Tls;
 import java.io.IOException;
 import java.net.BindException;
@@ -55,6 +56,7 @@ final class ClientPorts {
             new NetworkMemory(base.memory().directBytes() / 2),
             clients.waiting(),
             openRequests,
+            new UnsentInvalidations(),
             () -> pipelineMode(config),
             limits.requestLimits(),
             limits::pushLimit,

@@ -59,7 +59,6 @@ record NodeData(
                 settings(config, memory), clock, new SecureRandom(), extras, onLoss(config)),
             DiskStore::close);
     store.pauseExpiry(!alone); // until the nodes agree on the time
-
     config.onChange(StorageSettings.APPENDFSYNC, store::setFsync);
     configureCompression(store.compression(), config);
     Replica replica =

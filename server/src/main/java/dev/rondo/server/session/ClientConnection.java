@@ -32,6 +32,13 @@ public interface ClientConnection {
     push(message);
   }
 
+  /**
+   * As {@link #pushBehindReplies}, for an invalidation: replies to writes wait until it is sent.
+   */
+  default void invalidate(Consumer<ReplyWriter> message) {
+    pushBehindReplies(message);
+  }
+
   /** Closes once everything written so far was sent. */
   void closeAfterReplies();
 
@@ -47,7 +54,7 @@ public interface ClientConnection {
     closeNow();
   }
 
-  /** Closes at once; what was not sent is dropped. */
+  /** Closes at once; unsent replies, and requests that have not started, are dropped. */
   void closeNow();
 
   /**

@@ -98,7 +98,7 @@ final class ReplicaWait {
     long leftMillis = endMillis - clock.millis();
     if (replicas >= wanted || leftMillis <= 0) {
       call.reply(out -> out.integer(replicas));
-    } else if (call.session().closing()) {
+    } else if (call.session().closing() || call.session().connection().hasHungUp()) {
       call.session().connection().closeUnanswered();
     } else {
       long pause = Math.min(pauseMillis, leftMillis);

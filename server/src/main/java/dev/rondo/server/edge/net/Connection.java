@@ -22,6 +22,9 @@ import org.slf4j.LoggerFactory;
  * One client's channel, as Netty and the session see it. {@link ConnectionInput} runs the requests,
  * {@link ConnectionOutput} sends the replies, and {@link FlowControl} limits both.
  *
+ * <p>A connection that its client closes or resets outlives its channel: the received requests run,
+ * and their replies are discarded.
+ *
  * <p>Runs on the channel's event loop, except the methods of {@link ClientConnection}.
  */
 final class Connection extends ChannelInboundHandlerAdapter implements ClientConnection {
@@ -39,6 +42,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
   private final FlowControl flow;
   private final ConnectionInput input;
   private final ConnectionOutput output;
+
+  /** Whether the node has given up this client, so that none of its requests starts any more. */
+  private volatile boolean isDropped;
+
+  private boolean isReleased;
 
   Connection(NetworkContext context, Channel channel, ClientLoop loop, boolean isDirect) {
     this.context = context;
@@ -104,6 +112,31 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
 
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
+    if (isDropped || !input.hasWork()) {
+      release();
+      return;
+    }
+    runOrClose(
+        () -> {
+          input.end();
+          output.channelClosed();
+        });
+  }
+
+  /**
+   * Whether the client's requests are still executed and answered, if only into a closed channel.
+   */
+  boolean isServed() {
+    return !isDropped;
+  }
+
+  /** The end of the connection, after that of its channel. */
+  private void release() {
+    if (isReleased) {
+      return;
+    }
+    isReleased = true;
+    isDropped = true;
     session.closing(true);
     session.multi().transaction(null);
     input.release();
@@ -114,9 +147,6 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    if (cause instanceof IOException) {
-      input.resumeIfDecoded(); // a client may reset its connection right after its last write
-    }
     fail(cause);
   }
 
@@ -126,10 +156,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
     Throwable reason = cause instanceof DecoderException ? cause.getCause() : cause;
     if (reason instanceof IOException) {
       LOG.debug("connection to {} broke: {}", remoteAddress(), reason.getMessage());
+      ChannelFuture unused = channel.close();
     } else {
       LOG.error("connection to {} failed", remoteAddress(), cause);
+      closeNow();
     }
-    closeNow();
   }
 
   // The session's view.
@@ -173,6 +204,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
   }
 
   @Override
+  public void invalidate(Consumer<ReplyWriter> message) {
+    output.invalidate(message);
+  }
+
+  @Override
   public void closeAfterReplies() {
     execute(output::closeAfterReplies);
   }
@@ -195,8 +231,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
 
   @Override
   public void closeNow() {
+    boolean wasServed = isServed();
+    isDropped = true;
     session.closing(true);
-    ChannelFuture unused = channel.close();
+    if (channel.isActive()) {
+      ChannelFuture unused = channel.close();
+    } else if (wasServed) {
+      executeLater(this::release);
+    }
   }
 
   @Override

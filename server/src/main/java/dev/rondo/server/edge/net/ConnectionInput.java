@@ -230,7 +230,7 @@ final class ConnectionInput implements RequestSink {
     if (isPaused && !heldBack) {
       holdBack();
     }
-    return !isPaused && flow.mayRunQueued(isOldest);
+    return !isPaused && connection.isServed() && flow.mayRunQueued(isOldest);
   }
 
   private void holdBack() {
@@ -263,7 +263,7 @@ final class ConnectionInput implements RequestSink {
   private void start(Command command) {
     ReplyMode replyMode = session.replyMode();
     session.nextReply();
-    PendingReply reply = new PendingReply();
+    PendingReply reply = new PendingReply(command);
     decoded.remove();
     if (order.dispatch(
             command, decoded.peek(), ConsistencyChoice.NONE, reply, replies.pending() > 0)
@@ -291,7 +291,6 @@ final class ConnectionInput implements RequestSink {
     ReplyQueue.Place place = new ReplyQueue.Place();
     reply.open = order.begin(command);
     reply.place = place;
-    reply.command = command;
     reply.failedCommits = output.failedCommits();
     reply.weight = flow.opened(command);
     replies.reserve(place, session.replyMode() != ReplyMode.ON);
@@ -324,6 +323,16 @@ final class ConnectionInput implements RequestSink {
   /** Whether no request is open or paused. */
   boolean isIdle() {
     return replies.pending() == 0 && !heldBack && !awaitsLookahead;
+  }
+
+  /**
+   * Whether a request may still have to start. That includes open ones, which may be queued or
+   * belong to a batch that runs again, but not a reply in parts.
+   */
+  boolean hasWork() {
+    return !decoded.isEmpty()
+        || (stopped && !received.isEmpty())
+        || replies.pending() > (replies.isStreaming() ? 1 : 0);
   }
 
   boolean hasEnded() {
@@ -362,15 +371,19 @@ final class ConnectionInput implements RequestSink {
 
   /** The reply of one request, given now or later, on any thread. */
   private final class PendingReply implements StreamTarget {
+    private final Command command;
     private boolean delivered;
     private boolean always;
     private ReplyQueue.@Nullable Place place;
     private Lanes.@Nullable Open open;
-    private @Nullable Command command;
     private long weight;
 
     /** See {@link CommitGate#failures}. */
     private long failedCommits = Long.MAX_VALUE;
+
+    PendingReply(Command command) {
+      this.command = command;
+    }
 
     @Override
     public void deliver(Reply reply) {
@@ -385,15 +398,11 @@ final class ConnectionInput implements RequestSink {
       delivered = true;
       if (output.failedCommits() > failedCommits) {
         connection.closeNow();
-      } else if (channel.isActive()) {
+      } else if (connection.isServed()) {
         write(reply);
         return;
-      } else if (open != null) {
-        // a client may reset its connection right after its last write
-        order.end(open);
-        startQueued();
       }
-      if (command != null && Audit.mayRecord(command)) {
+      if (Audit.mayRecord(command)) {
         replies.give(reply, true); // closing the connection must not hide an action
       }
     }
@@ -419,7 +428,7 @@ final class ConnectionInput implements RequestSink {
       // never at once: the request gets its place when its handler has returned
       connection.executeLater(
           () -> {
-            if (!channel.isActive()) {
+            if (!connection.isServed()) {
               next.accept(false);
               return;
             }
@@ -452,6 +461,7 @@ final class ConnectionInput implements RequestSink {
         connection.closeNow();
         return;
       }
+      output.followInvalidations(command);
       output.enterGate();
       if (place != null) {
         resumeIfStopped();

@@ -2,12 +2,18 @@ package dev.rondo.server.edge.net;
 
 import dev.rondo.cluster.netty.CommitGate;
 import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.command.table.Command;
+import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.session.Session;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -21,6 +27,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The replies to a pipeline come from several nodes, one after the other, and sending costs as
  * much as a SET. So the first ones wait for the rest: they are <i>gathered</i>.
+ *
+ * <p>After the gate, the reply to a write also waits for the {@link UnsentInvalidations} of its
+ * time: it is <i>delayed</i>, and so are the replies behind it.
  *
  * <p>Used only on the connection's event loop, except for pushes and {@link #unsentBytes}.
  *
@@ -48,7 +57,23 @@ final class ConnectionOutput {
   private final Answers answers = new Answers();
 
   /** Messages that other threads have pushed; each has a task on the event loop. */
-  private final Queue<Runnable> pushes = new ConcurrentLinkedQueue<>();
+  private final Queue<Push> pushes = new ConcurrentLinkedQueue<>();
+
+  /**
+   * @param sent of an invalidation; null for other messages
+   */
+  private record Push(Runnable write, @Nullable CompletableFuture<Void> sent) {}
+
+  /** Committed replies, and the invalidations that they follow. */
+  private record Delayed(ReplyQueue.Chunk chunk, CompletableFuture<Void> invalidations) {}
+
+  private final Queue<Delayed> delayed = new ArrayDeque<>(0);
+
+  /** The invalidations that the replies written so far have to follow. */
+  private CompletableFuture<Void> awaited = CompletableFuture.completedFuture(null);
+
+  /** The invalidations for this client that were written since replies last left. */
+  private List<CompletableFuture<Void>> written = List.of();
 
   private boolean atGate;
 
@@ -92,6 +117,14 @@ final class ConnectionOutput {
     }
   }
 
+  /** To be called after a reply is written; that of a write follows {@link UnsentInvalidations}. */
+  void followInvalidations(Command command) {
+    CompletableFuture<Void> allSent = context.invalidations().allSent();
+    if (!allSent.isDone() && (command.mayWrite() || command.is(CommandFlag.ENDS_TRANSACTION))) {
+      awaited = allSent;
+    }
+  }
+
   /** So many bytes were read from the socket; they count with the replies that wait. */
   void handled(long requestBytes) {
     gate.handled(requestBytes + replies.readableBytes());
@@ -116,7 +149,9 @@ final class ConnectionOutput {
       }
       if (mayGather()) {
         gather();
-      } else if (channel.isActive()) {
+      } else if (!written.isEmpty() || !awaited.isDone() || !delayed.isEmpty()) {
+        connection.runOrClose(() -> hold().leave());
+      } else if (connection.isServed()) {
         cancelGatheringEnd();
         send(() -> sender.take(replies.buffer()));
       }
@@ -126,19 +161,41 @@ final class ConnectionOutput {
     public CommitGate.Held hold() {
       cancelGatheringEnd();
       ReplyQueue.Chunk chunk = sender.waitAtGate(replies.take());
+      Delayed next = new Delayed(chunk, awaited);
+      List<CompletableFuture<Void>> own = written;
+      written = List.of();
       return new CommitGate.Held() {
         @Override
         public void leave() {
-          send(() -> sender.passGate(chunk));
+          delayed.add(next);
+          sendDelayed();
+          if (!delayed.isEmpty()) {
+            Runnable resume = ConnectionOutput.this::sendDelayed;
+            var unused = next.invalidations().thenRun(() -> connection.executeLater(resume));
+          }
+          // Delayed invalidations count too, or clients that write each other's keys deadlock.
+          countAsSent(own);
         }
 
         @Override
         public void drop() {
           chunk.release();
           connection.closeNow();
+          countAsSent(own);
         }
       };
     }
+  }
+
+  private void sendDelayed() {
+    while (!delayed.isEmpty() && delayed.element().invalidations().isDone()) {
+      ReplyQueue.Chunk chunk = delayed.remove().chunk();
+      send(() -> sender.passGate(chunk));
+    }
+  }
+
+  private static void countAsSent(List<CompletableFuture<Void>> invalidations) {
+    invalidations.forEach(sent -> sent.complete(null));
   }
 
   /**
@@ -155,6 +212,7 @@ final class ConnectionOutput {
 
   private boolean mayGather() {
     return gathers
+        && written.isEmpty()
         && replies.pending() > 0
         && replies.readableBytes() <= MAX_GATHERED_BYTES
         && !replies.isStreaming()
@@ -197,7 +255,7 @@ final class ConnectionOutput {
   private void send(Runnable handOver) {
     try {
       handOver.run();
-      if (channel.isActive()) {
+      if (connection.isServed()) {
         flush();
       }
     } catch (RuntimeException | Error e) {
@@ -232,6 +290,12 @@ final class ConnectionOutput {
     }
   }
 
+  /** The client has gone, and has left requests behind. */
+  void channelClosed() {
+    closeWhenSent |= session.closing();
+    send();
+  }
+
   void writabilityChanged() {
     if (channel.isWritable() && sender.hasUnsent()) {
       send();
@@ -242,7 +306,11 @@ final class ConnectionOutput {
     if ((unanswered || replies.pending() == 0)
         && replies.readableBytes() == 0
         && sender.isEmpty()) {
-      channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(closing);
+      if (channel.isActive()) {
+        channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(closing);
+      } else {
+        connection.closeNow();
+      }
     }
   }
 
@@ -266,15 +334,19 @@ final class ConnectionOutput {
   }
 
   void push(Consumer<ReplyWriter> message) {
-    enqueue(() -> replies.push(message::accept));
+    enqueue(() -> replies.push(message::accept), null);
   }
 
   void pushBehindReplies(Consumer<ReplyWriter> message) {
-    enqueue(() -> replies.pushBehindReplies(message::accept));
+    enqueue(() -> replies.pushBehindReplies(message::accept), null);
   }
 
-  private void enqueue(Runnable push) {
-    pushes.add(push);
+  void invalidate(Consumer<ReplyWriter> message) {
+    enqueue(() -> replies.pushBehindReplies(message::accept), context.invalidations().add());
+  }
+
+  private void enqueue(Runnable write, @Nullable CompletableFuture<Void> sent) {
+    pushes.add(new Push(write, sent));
     connection.executeLater(this::writeOldestPush);
   }
 
@@ -286,15 +358,26 @@ final class ConnectionOutput {
   }
 
   private void writeOldestPush() {
-    Runnable push = pushes.poll();
-    if (push == null || !channel.isActive()) {
+    Push push = pushes.poll();
+    if (push == null) {
       return;
+    }
+    CompletableFuture<Void> sent = push.sent();
+    if (!connection.isServed()) {
+      if (sent != null) {
+        sent.complete(null);
+      }
+      return;
+    }
+    if (sent != null) {
+      written = written.isEmpty() ? new ArrayList<>() : written;
+      written.add(sent);
     }
     PushLimit limit = context.pushLimit(session);
     if (softLimitEnd != null && !limit.isSoftlyExceededBy(unsentBytes())) {
       cancelSoftLimitEnd(); // the client has caught up since the last message
     }
-    push.run();
+    push.write().run();
     endGathering();
     enterGate();
     long unsent = unsentBytes();
@@ -335,6 +418,8 @@ final class ConnectionOutput {
   }
 
   void release() {
+    countAsSent(written);
+    written = List.of();
     cancelSoftLimitEnd();
     cancelGatheringEnd();
     replies.release();

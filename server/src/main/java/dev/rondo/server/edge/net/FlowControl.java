@@ -72,6 +72,8 @@ final class FlowControl {
   /** Whether {@link #checkStream} will be called. */
   private boolean watchesStream;
 
+  private boolean isClosed;
+
   /**
    * @param resume runs the requests that may run, and calls {@link #readOn}
    */
@@ -114,7 +116,7 @@ final class FlowControl {
 
   /** A request has started and is not answered yet; returns what {@link #answered} needs. */
   long opened(Command command) {
-    long weight = channel.isActive() ? OpenRequests.weigh(command, replies.pending()) : 0;
+    long weight = isClosed ? 0 : OpenRequests.weigh(command, replies.pending());
     countOpen(weight);
     return weight;
   }
@@ -248,7 +250,7 @@ final class FlowControl {
 
   /** Reports the connection's memory outside the heap. */
   void account() {
-    if (!channel.isActive()) {
+    if (isClosed) {
       return;
     }
     long held = sender.directBytes() + replies.directBytes() + received.directBytes();
@@ -288,6 +290,7 @@ final class FlowControl {
 
   /** To be called when the connection has ended. */
   void close() {
+    isClosed = true;
     context.memory().changed(-accountedBytes);
     accountedBytes = 0;
     countOpen(-openBytes);

@@ -36,6 +36,7 @@ public record NetworkContext(
     NetworkMemory memory,
     WaitingMemory waitingMemory,
     OpenRequests openRequests,
+    UnsentInvalidations invalidations,
     Supplier<PipelineOrder.Mode> pipelineMode,
     Supplier<RequestLimits> requestLimits,
     Function<Session, PushLimit> pushLimits,

@@ -73,9 +73,16 @@ final class ReplySender {
 
   /**
    * Writes as much as the socket accepts. If anything is left, here or in the channel, {@link
-   * #whenSocketIsFree} will run: the socket may have taken all that it was offered.
+   * #whenSocketIsFree} will run: the socket may have taken all that it was offered. A closed
+   * channel takes everything.
    */
   void flush() {
+    if (!channel.isActive()) {
+      for (ByteBuf piece = unsent.poll(); piece != null; piece = unsent.poll()) {
+        piece.release();
+      }
+      return;
+    }
     drain(unsent);
     channel.flush();
     if (hasUnsent() || bytesInChannel() > 0) {

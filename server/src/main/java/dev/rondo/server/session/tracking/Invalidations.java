@@ -43,7 +43,7 @@ final class Invalidations {
 
   private static void push(Session to, boolean redirected, @Nullable List<byte[]> keys) {
     to.connection()
-        .pushBehindReplies(
+        .invalidate(
             out -> {
               if (to.respVersion() == RespVersion.RESP3) {
                 out.push(2);

@@ -295,4 +295,65 @@ final class ConnectionOutputTest {
 
     assertThat(net.audited).containsExactly("ADMIN");
   }
+
+  @Test
+  void replyToAWriteFollowsTheInvalidations() {
+    NetFixture.Client reader = net.connect();
+    NetFixture.Client writer = net.connect();
+    NetFixture.Client other = net.connect();
+    writer.send("WRITE k");
+    reader.connection.invalidate(out -> out.bulk("k")); // its event loop has yet to run
+    net.answerNext();
+    writer.send("NOW later");
+    other.send("FAST unrelated");
+    net.endIteration();
+    assertThat(writer.received()).isEmpty();
+    assertThat(other.received()).isEqualTo(bulk("unrelated"));
+
+    reader.channel.runPendingTasks();
+    assertThat(writer.received()).isEmpty();
+    net.endIteration();
+    assertThat(reader.received()).isEqualTo(bulk("k"));
+    assertThat(writer.received()).isEqualTo(bulk("k") + bulk("later"));
+  }
+
+  @Test
+  void clientsThatWriteEachOthersKeysGetTheirReplies() {
+    NetFixture.Client one = net.connect();
+    NetFixture.Client other = net.connect();
+    one.send("WRITE a");
+    other.send("WRITE b");
+    other.connection.invalidate(out -> out.bulk("a"));
+    one.connection.invalidate(out -> out.bulk("b"));
+    net.answerNext();
+    net.answerNext();
+    one.channel.runPendingTasks();
+    other.channel.runPendingTasks();
+    net.endIteration();
+
+    assertThat(one.received()).isEqualTo(bulk("a") + bulk("b"));
+    assertThat(other.received()).isEqualTo(bulk("b") + bulk("a"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"is killed", "leaves", "does not read", "waits"})
+  void noReaderHoldsUpAWriter(String what) {
+    NetFixture.Client reader = net.connect(new SlowSocket(1));
+    NetFixture.Client writer = net.connect();
+    writer.send("WRITE k");
+    if (what.equals("waits")) {
+      reader.send("LATER x");
+    }
+    reader.connection.invalidate(out -> out.bulk("k"));
+    net.answerNext();
+    if (what.equals("is killed")) {
+      reader.connection.closeNow();
+    } else if (what.equals("leaves")) {
+      reader.leave();
+    }
+    reader.channel.runPendingTasks();
+    net.endIteration();
+
+    assertThat(writer.received()).isEqualTo(bulk("k"));
+  }
 }

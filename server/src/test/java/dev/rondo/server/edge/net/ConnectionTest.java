@@ -4,6 +4,9 @@ import static dev.rondo.server.edge.net.NetFixture.bulk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.session.Session.ReplyMode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -149,5 +152,52 @@ final class ConnectionTest {
     client.send("NOW pong");
     net.endIteration();
     assertThat(client.received()).isEqualTo(bulk("invalidate") + bulk("pong"));
+  }
+
+  /** Answers all calls, and returns their arguments. */
+  private List<String> answerAll(NetFixture.Client client) {
+    List<String> started = new ArrayList<>();
+    client.channel.runPendingTasks();
+    net.endIteration();
+    while (!net.unanswered.isEmpty()) {
+      started.add(net.unanswered.element().text(1));
+      net.answerNext();
+      client.channel.runPendingTasks();
+      net.endIteration();
+      client.channel.runPendingTasks();
+    }
+    return started;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void requestsThatWereReadRunAfterTheClientHasGone(boolean resets) {
+    NetFixture.Client client = net.connect();
+    client.send("WRITE a", "ADMIN b", "BIG 20000000", "SCRIPT c", "SCRIPT_RO d", "WRITE e");
+    if (resets) {
+      client.channel.pipeline().fireExceptionCaught(new IOException("Connection reset"));
+    } else {
+      client.leave();
+    }
+
+    assertThat(answerAll(client)).containsExactly("a", "b", "c", "d", "e");
+    assertThat(client.received()).isEmpty();
+    assertThat(net.sessions.all()).isEmpty();
+    assertThat(net.memory.heldBytes()).isZero();
+    assertThat(net.waitingMemory.heldBytes()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void whatAKilledClientHasQueuedDoesNotRun(boolean hasLeft) {
+    NetFixture.Client client = net.connect();
+    client.send("SCRIPT a", "SCRIPT b", "SCRIPT c", "WRITE d");
+    if (hasLeft) {
+      client.leave();
+    }
+    client.connection.closeNow();
+
+    assertThat(answerAll(client)).containsExactly("a");
+    assertThat(net.sessions.all()).isEmpty();
   }
 }

@@ -57,7 +57,8 @@ final class FlowControlTest {
     assertThat((net.unanswered.size() - 2L * OpenRequests.FREE_REQUESTS) * keyBytes)
         .isLessThan(OpenRequests.BYTES_PER_LOOP);
 
-    var unused = first.channel.close();
+    first.connection.closeNow();
+    first.channel.runPendingTasks();
     NetFixture.answer(net.unanswered.removeLast());
     assertThat(net.unanswered)
         .as("the first one's room is free")

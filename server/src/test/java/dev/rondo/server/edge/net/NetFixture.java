@@ -173,6 +173,7 @@ final class NetFixture implements AutoCloseable {
             memory,
             waitingMemory,
             openRequests,
+            new UnsentInvalidations(),
             () -> pipelineOverlap ? PipelineOrder.Mode.CONNECTION : PipelineOrder.Mode.STRICT,
             () -> RequestLimits.DEFAULT,
             session -> new PushLimit(1 << 20, SOFT_PUSH_BYTES, SOFT_PUSH_SECONDS),
