@@ -24,7 +24,7 @@ jobs:
       - name: Search with fresh seeds
         shell: bash # with pipefail
         run: scripts/simulate --minutes 240 --keep-going | tee simulation.log
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: always()
         with:
           name: simulation
