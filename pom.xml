@@ -66,8 +66,8 @@
     <redis-replicator.version>3.11.0</redis-replicator.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <!-- later releases can crash beside RocksDB on Java 22 and newer: see ZstdContextTest -->
-    <zstd.version>1.5.7-9</zstd.version>
+    <!-- releases with classes for Java 22 can crash beside RocksDB: see ZstdContextTest -->
+    <zstd.version>1.5.7-16</zstd.version>
 
     <!-- test libraries -->
     <archunit.version>1.5.0</archunit.version>

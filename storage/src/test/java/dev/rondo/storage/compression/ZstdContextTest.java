@@ -3,9 +3,12 @@ package dev.rondo.storage.compression;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.util.ZstdVersion;
 import java.io.File;
+import java.util.Arrays;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ZstdContextTest {
@@ -21,5 +24,15 @@ class ZstdContextTest {
       assertThat(jar.stream().map(JarEntry::getName))
           .noneMatch(name -> name.matches("META-INF/versions/.*/Zstd.*"));
     }
+  }
+
+  /** 1.5.7-14 fixed CVE-2026-87795, -87823, -87824, -87825 and -87877. */
+  @Test
+  void theVersionIsPastItsAdvisories() {
+    int[] version =
+        Stream.of(ZstdVersion.VERSION.split("[.-]")).mapToInt(Integer::parseInt).toArray();
+    assertThat(Arrays.compare(version, new int[] {1, 5, 7, 14}))
+        .as(ZstdVersion.VERSION)
+        .isNotNegative();
   }
 }
