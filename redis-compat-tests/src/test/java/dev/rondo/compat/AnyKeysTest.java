@@ -15,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -204,6 +205,8 @@ class AnyKeysTest {
   void transactionSelectsScansAndPublishes() {
     KEYS.forEach(key -> client.set(key, "old"));
     try (Jedis own = connect(2)) {
+      // KEYS may omit a write that another node has just acknowledged
+      Awaitility.await().until(() -> own.keys("key:*").size() == KEYS.size());
       Transaction multi = own.multi();
       multi.del(KEYS.get(0), KEYS.get(1));
       multi.keys("key:*");

@@ -236,7 +236,7 @@ class ClusterClientsTest {
                   LettuceFutures.awaitAll(
                       60, TimeUnit.SECONDS, replies.toArray(RedisFuture[]::new)))
               .isTrue();
-          assertThat(new HashSet<>(redis.keys("key:*"))).hasSize(MANY);
+          Awaitility.await().until(() -> new HashSet<>(redis.keys("key:*")).size() == MANY);
           // It adds up what each node says of the whole cluster.
           Awaitility.await().until(() -> redis.dbsize() == NODES * MANY);
         });

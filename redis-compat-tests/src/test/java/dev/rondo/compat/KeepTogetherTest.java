@@ -88,14 +88,14 @@ final class KeepTogetherTest {
         all.exec();
         assertThat(client.get("in3")).isEqualTo("x");
         client.select(0);
-        assertThat(client.keys("*")).containsExactlyInAnyOrder("b", "c", "d");
+        awaitKeys(client, "b", "c", "d");
         Transaction emptying = client.multi();
         emptying.sendCommand(Protocol.Command.FLUSHDB, "SYNC");
         emptying.set("new", "y");
         emptying.exec();
       }
       try (Jedis other = connect((node + 1) % 3)) {
-        assertThat(other.keys("*")).containsExactly("new");
+        awaitKeys(other, "new");
       }
     }
   }
@@ -111,7 +111,7 @@ final class KeepTogetherTest {
         client.mset("a", "5", "b", "5", "c", "5");
         assertThat(client.eval(script)).isEqualTo(List.of(1L, 0L));
         assertThat(other.mget("a", "b", "c")).containsExactly("1", null, null);
-        assertThat(other.keys("*")).containsExactly("a");
+        awaitKeys(other, "a");
       }
     }
   }
@@ -203,5 +203,12 @@ final class KeepTogetherTest {
         }
       }
     }
+  }
+
+  /** KEYS may omit a write that another node has just acknowledged. */
+  private static void awaitKeys(Jedis client, String... keys) {
+    Awaitility.await()
+        .atMost(LIMIT)
+        .untilAsserted(() -> assertThat(client.keys("*")).containsExactlyInAnyOrder(keys));
   }
 }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
@@ -99,8 +100,7 @@ class MigrationDifferentialTest {
         try (RandomTraffic last = new RandomTraffic(random, redis.masters(), redis.databases())) {
           cutOver(copy, last, random);
         }
-        Contents.assertEqual(
-            Contents.of(List.of(rondo)), Contents.of(redis.masters()), copy.output());
+        awaitEqual(List.of(rondo), redis.masters(), copy.output());
       }
     }
   }
@@ -116,9 +116,17 @@ class MigrationDifferentialTest {
         RunningCopy copy = begin("export", RedisDeployment.url(target), rondo)) {
       traffic.sendUntil(copy::isFollowing);
       cutOver(copy, traffic, random);
-      Contents.assertEqual(
-          Contents.of(redis.masters()), Contents.of(List.of(rondo)), copy.output());
+      awaitEqual(redis.masters(), List.of(rondo), copy.output());
     }
+  }
+
+  /** KEYS may omit a write that another node has just acknowledged. */
+  private static void awaitEqual(
+      List<? extends RedisUnderTest> target, List<? extends RedisUnderTest> source, String output) {
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(30))
+        .untilAsserted(
+            () -> Contents.assertEqual(Contents.of(target), Contents.of(source), output));
   }
 
   private static void cutOver(RunningCopy copy, RandomTraffic traffic, Random random)
