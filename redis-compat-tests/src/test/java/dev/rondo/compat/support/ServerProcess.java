@@ -30,6 +30,9 @@ import org.junit.jupiter.api.condition.OS;
  */
 abstract class ServerProcess implements RedisUnderTest {
 
+  static final Path HOMES = Path.of("target", "servers").toAbsolutePath();
+  static final String OUTPUT = "output.txt";
+
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
   private static final int MAX_CHECKED_BYTES = 16 * 1024 * 1024;
@@ -46,10 +49,10 @@ abstract class ServerProcess implements RedisUnderTest {
   ServerProcess(String name) {
     this.name = name;
     try {
-      Path servers = Files.createDirectories(Path.of("target", "servers").toAbsolutePath());
+      Path servers = Files.createDirectories(HOMES);
       this.home = Files.createTempDirectory(servers, name + "-");
       Files.createDirectory(home.resolve("data"));
-      this.output = Files.createFile(home.resolve("output.txt"));
+      this.output = Files.createFile(home.resolve(OUTPUT));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

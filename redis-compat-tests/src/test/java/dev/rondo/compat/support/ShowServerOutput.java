@@ -19,21 +19,11 @@ final class ShowServerOutput implements TestExecutionExceptionHandler {
             .filter(AgainstEachServer.class::isInstance)
             .flatMap(test -> ((AgainstEachServer) test).startedServer());
     if (server.isPresent() && !(failure instanceof TestAbortedException)) {
-      failure.addSuppressed(new ServerOutput(server.get()));
+      RedisUnderTest its = server.get();
+      failure.addSuppressed(
+          new ServerOutput(
+              its + (its.isAlive() ? "" : " is dead") + "\n" + its.outputTail(MAX_BYTES)));
     }
     throw failure;
-  }
-
-  /** Carries the output; its own stack trace would say nothing. */
-  private static final class ServerOutput extends Exception {
-    private static final long serialVersionUID = 1L;
-
-    ServerOutput(RedisUnderTest server) {
-      super(
-          server + (server.isAlive() ? "" : " is dead") + "\n" + server.outputTail(MAX_BYTES),
-          null,
-          false,
-          false);
-    }
   }
 }
