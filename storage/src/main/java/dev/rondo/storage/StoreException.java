@@ -1,6 +1,9 @@
 package dev.rondo.storage;
 
 import dev.rondo.storage.key.Key;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 
 /** A failure of a store; {@link #kind} says what a caller can do about it. */
@@ -85,6 +88,24 @@ public final class StoreException extends RuntimeException implements WriteOutco
 
   public static StoreException io(String message, Throwable cause) {
     return new StoreException(Kind.IO, message, cause);
+  }
+
+  /**
+   * A failed operation on files, with its reason.
+   *
+   * @param action completes "cannot ..."
+   */
+  public static StoreException cannot(String action, Exception cause) {
+    // for the most common errors, Java's message is only the path
+    String reason = "";
+    if (cause instanceof AccessDeniedException) {
+      reason = ": Permission denied";
+    } else if (cause instanceof NoSuchFileException) {
+      reason = ": No such file or directory";
+    } else if (cause instanceof FileAlreadyExistsException) {
+      reason = ": File exists";
+    }
+    return io("cannot " + action + ": " + cause.getMessage() + reason, cause);
   }
 
   public static StoreException closed() {

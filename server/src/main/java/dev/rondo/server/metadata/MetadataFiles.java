@@ -52,7 +52,7 @@ public final class MetadataFiles implements Metadata.Disk {
     try {
       return Optional.of(decoder.apply(Files.readAllBytes(file)));
     } catch (IOException e) {
-      throw StoreException.io("cannot read " + file, e);
+      throw StoreException.cannot("read " + file, e);
     } catch (IllegalArgumentException e) {
       throw StoreException.corrupt(
           "the file %s in %s is damaged: %s. Delete it and inventory/%s; other nodes send theirs"

@@ -30,7 +30,7 @@ final class CheckpointWriter {
         throw e;
       }
     } catch (IOException e) {
-      throw StoreException.io("cannot create " + target, e);
+      throw StoreException.cannot("create " + target, e);
     }
   }
 

@@ -48,7 +48,7 @@ final class DataDirectory implements FormatFile {
       }
       return read(path, file);
     } catch (IOException e) {
-      throw StoreException.io("cannot open the data directory " + path, e);
+      throw StoreException.cannot("open the data directory " + path.toAbsolutePath(), e);
     }
   }
 
@@ -79,7 +79,7 @@ final class DataDirectory implements FormatFile {
       try {
         write(path, wanted, actor);
       } catch (IOException e) {
-        throw StoreException.io("cannot upgrade the data directory " + path, e);
+        throw StoreException.cannot("upgrade the data directory " + path, e);
       }
       format = wanted;
     }

@@ -175,7 +175,7 @@ final class LostFiles {
     try {
       DurableFiles.write(root.resolve(UNFINISHED), new byte[0]);
     } catch (IOException e) {
-      throw StoreException.io("cannot write to " + root, e);
+      throw StoreException.cannot("write to " + root, e);
     }
   }
 
@@ -211,7 +211,7 @@ final class LostFiles {
       Files.delete(root.resolve(UNFINISHED));
       DurableFiles.force(root);
     } catch (IOException e) {
-      throw StoreException.io("cannot write to " + root, e);
+      throw StoreException.cannot("write to " + root, e);
     }
   }
 }

@@ -58,7 +58,7 @@ final class StoppedStore {
       StoreParts.open(settings, resources, ExpiryRules.NONE, sink -> sink).close();
       return copy;
     } catch (IOException e) {
-      throw StoreException.io("cannot copy the data in " + directory + " to " + scratch, e);
+      throw StoreException.cannot("copy the data in " + directory + " to " + scratch, e);
     }
   }
 

@@ -114,7 +114,7 @@ public final class CommitLog implements Log {
       inventory.forceNames(directory);
       return log;
     } catch (IOException e) {
-      throw StoreException.io("cannot begin a log in " + directory, e);
+      throw StoreException.cannot("begin a log in " + directory, e);
     }
   }
 

@@ -72,7 +72,7 @@ public final class LogReader {
     try {
       return new LogReader(directory, inventory, onDamage).readAll(receiver);
     } catch (IOException e) {
-      throw StoreException.io("cannot read the log in " + directory, e);
+      throw StoreException.cannot("read the log in " + directory, e);
     }
   }
 

@@ -107,7 +107,7 @@ public final class RocksTable implements Table {
               RocksDB.open(options.database(), files.toString(), families, handles));
     } catch (IOException e) {
       options.close();
-      throw StoreException.io("cannot create " + files, e);
+      throw StoreException.cannot("create " + files, e);
     } catch (RocksDBException e) {
       options.close();
       throw openFailure(files, e);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.table.MetaRows;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -100,5 +101,16 @@ class DataDirectoryTest {
       assertThat(MetaRows.readFormat(store.table())).isEqualTo(format);
       assertThat(data.resolve("NODE")).content().startsWith("format " + format + "\n");
     }
+  }
+
+  @Test
+  void saysWhyItCannotOpenADirectory() throws IOException {
+    Path file = Files.createFile(directory.resolve("file"));
+
+    assertThatThrownBy(() -> DataDirectory.open(file, () -> 1L))
+        .hasMessageStartingWith("cannot open the data directory " + file)
+        .hasMessageMatching(".*: (File exists|Not a directory)");
+    assertThat(StoreException.cannot("open it", new AccessDeniedException("/data")))
+        .hasMessage("cannot open it: /data: Permission denied");
   }
 }

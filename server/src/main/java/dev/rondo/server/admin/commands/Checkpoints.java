@@ -204,7 +204,7 @@ public final class Checkpoints {
       Path written = write();
       LOG.info("checkpoint {} is complete", written);
     } catch (IOException e) {
-      failure = StoreException.io("cannot write a checkpoint to " + directory, e);
+      failure = StoreException.cannot("write a checkpoint to " + directory, e);
     } catch (RuntimeException e) {
       failure = e;
     }
