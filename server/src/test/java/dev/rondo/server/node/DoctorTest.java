@@ -124,7 +124,7 @@ class DoctorTest {
         .containsExactly("bus-without-secret", "backup-missing");
     assertThat(first.rondo("doctor", "--wait").out())
         .startsWith("Safe: any one node may fail")
-        .contains("rondo backup --all-nodes");
+        .containsPattern("rondo backup --all-nodes --keep 7 .*--port \\d+");
     await()
         .atMost(LIMIT)
         .untilAsserted(

@@ -124,7 +124,7 @@ final class DoctorCommand implements Callable<Integer> {
     }
   }
 
-  private static Outcome ofCluster(Verdict verdict) {
+  private Outcome ofCluster(Verdict verdict) {
     List<String> lines = new ArrayList<>(List.of(verdict.summary()));
     verdict.findings().forEach(finding -> describe(finding, lines));
     lines.add("");
@@ -146,7 +146,7 @@ final class DoctorCommand implements Callable<Integer> {
         exitStatus, exitStatus == 0 ? "" : verdict.findings().get(0).text(), verdict, lines);
   }
 
-  private static Outcome ofNode(Verdict verdict, String name) throws IOException {
+  private Outcome ofNode(Verdict verdict, String name) throws IOException {
     Optional<Verdict.OfNode> found = NodeName.find(name, verdict);
     if (found.isEmpty()) {
       String unknown =
@@ -170,13 +170,13 @@ final class DoctorCommand implements Callable<Integer> {
     return new Outcome(one.mayStop() ? 0 : WARNING, answer, one, lines);
   }
 
-  private static void describe(Finding finding, List<String> lines) {
+  private void describe(Finding finding, List<String> lines) {
     lines.add("");
     lines.add(
         "%s (%s): %s".formatted(Json.name(finding.severity()), finding.finding(), finding.text()));
     lines.add("  " + finding.remedy());
     if (!finding.command().isEmpty()) {
-      lines.add("    " + finding.command());
+      lines.add("    " + NodeOptions.addressed(finding.command(), spec));
     }
   }
 

@@ -12,8 +12,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IDefaultValueProvider;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
@@ -26,6 +29,18 @@ final class NodeOptions {
   private static final long QUICK_MILLIS = 2_000;
 
   private static final int ATTEMPTS_AT_MAXCLIENTS = 4;
+
+  private static final Pattern ASKS_A_NODE = Pattern.compile("rondo (?!server|plan)");
+  private static final Set<String> REPEATED =
+      Set.of(
+          "--host",
+          "--port",
+          "--user",
+          "--tls",
+          "--verify-hostname",
+          "--cacert",
+          "--cert",
+          "--key");
 
   @Option(
       names = "--host",
@@ -110,6 +125,30 @@ final class NodeOptions {
   /** The node that the options name. */
   Address address() {
     return new Address(host, port);
+  }
+
+  /**
+   * Adds the connection options of a command line to a command that is suggested to its user, if
+   * that command asks a node. The password is never printed.
+   */
+  static String addressed(String suggested, CommandSpec running) {
+    if (!ASKS_A_NODE.matcher(suggested).lookingAt()) {
+      return suggested;
+    }
+    StringBuilder command = new StringBuilder(suggested);
+    for (OptionSpec option : running.commandLine().getParseResult().matchedOptionsSet()) {
+      if (REPEATED.contains(option.longestName())) {
+        command.append(' ').append(option.longestName());
+        if (!option.typeInfo().isBoolean()) {
+          command.append(' ').append(quoted(option.originalStringValues().get(0)));
+        }
+      }
+    }
+    return command.toString();
+  }
+
+  private static String quoted(String word) {
+    return word.matches("[\\w./:@-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 
   /** The timeout of requests to that node. */

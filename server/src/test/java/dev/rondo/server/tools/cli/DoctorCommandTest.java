@@ -42,4 +42,15 @@ class DoctorCommandTest {
     assertThat(pauses).map(Duration::toMillis).containsExactly(500L, 500L);
     assertThat(err.toString()).startsWith("waiting: ").contains("rondo: interrupted");
   }
+
+  @Test
+  void suggestedCommandsRepeatTheConnectionOptionsButNoPassword() {
+    CommandLine line = new CommandLine(new DoctorCommand());
+    line.parseArgs("--port=7002", "--wait", "--tls", "--cacert", "my ca.pem", "--password", "pw");
+
+    assertThat(NodeOptions.addressed("rondo cancel", line.getCommandSpec()))
+        .isEqualTo("rondo cancel --port 7002 --tls --cacert 'my ca.pem'");
+    assertThat(NodeOptions.addressed("rondo plan --help", line.getCommandSpec()))
+        .isEqualTo("rondo plan --help");
+  }
 }
