@@ -20,9 +20,16 @@ record Environment(@Nullable Path file, List<Assignment> assignments) {
   static final String PREFIX = "RONDO_";
   private static final String CONFIG = PREFIX + "CONFIG";
 
-  /** Variables that the start scripts read. */
+  /** Variables of the scripts and of the backup timer, which may share a node's environment. */
   private static final Set<String> OF_SCRIPTS =
-      Set.of(PREFIX + "HOME", PREFIX + "LIB", PREFIX + "JAVA_OPTS");
+      Set.of(
+          "RONDO_BACKUP_OPTIONS",
+          "RONDO_CERTIFICATE_DAYS",
+          "RONDO_CLASSPATH",
+          "RONDO_HOME",
+          "RONDO_JAVA_OPTS",
+          "RONDO_JOBS",
+          "RONDO_LIB");
 
   /**
    * Variables that Kubernetes sets in every container if a service is named rondo or

@@ -12,7 +12,10 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The settings in {@code deploy}, which no compiler checks. */
 class DeployedSettingsTest {
   private static final Path DEPLOY = Path.of("../deploy");
-  private static final Pattern VARIABLE = Pattern.compile("\\bRONDO_([A-Z][A-Z_]*)\\b");
+  private static final Pattern VARIABLE = Pattern.compile("\\bRONDO_([A-Z][A-Z0-9_]*[A-Z0-9])\\b");
 
   /** A setting that is commented out begins in lower case; explanations begin in upper case. */
   private static final Pattern COMMENTED = Pattern.compile("^# ([a-z-]+ \\S+)$");
@@ -102,5 +105,23 @@ class DeployedSettingsTest {
 
     assertThat(parts[0]).doesNotContain("build:");
     assertThat(parts[1]).containsOnlyOnce("build:");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"../deploy", "../scripts"})
+  void noVariableOfAScriptOrAUnitIsAnUnknownSetting(Path directory) throws IOException {
+    try (Stream<Path> all = Files.list(directory)) {
+      for (Path file : all.filter(Files::isRegularFile).toList()) {
+        Map<String, String> variables =
+            VARIABLE
+                .matcher(Files.readString(file))
+                .results()
+                .collect(Collectors.toMap(MatchResult::group, match -> "", (one, other) -> one));
+
+        assertThat(Environment.parse(variables).assignments())
+            .as("%s", file)
+            .allMatch(assignment -> Settings.find(assignment.name()).isPresent());
+      }
+    }
   }
 }
