@@ -5,8 +5,8 @@
 # Settings are options behind "server", or variables: RONDO_NODE_MEMORY is node-memory.
 FROM debian:trixie-slim
 
-# The release of Java to install, unless the base image has Java. From 25 on, the class archive
-# that the package trains also has method profiles.
+# The release of Java to install, unless the base image has Java. From 25 on, the trained
+# class archive also has method profiles.
 ARG JAVA_RELEASE=25
 
 # a fixed number, because Kubernetes compares and assigns numbers
@@ -16,6 +16,9 @@ RUN --mount=type=bind,target=/packages \
     && { command -v java || apt-get install -y --no-install-recommends "openjdk-$JAVA_RELEASE-jre-headless"; } \
     && apt-get install -y --no-install-recommends /packages/rondo_*_all.deb \
     && rm -rf /var/lib/apt/lists/*
+
+# Takes about two minutes. A builder with too little memory says so, and the image works untrained.
+RUN rondo prepare || true
 
 # a container with another user id has the group 0
 RUN chgrp 0 /var/lib/rondo && chmod g=u /var/lib/rondo

@@ -2,6 +2,7 @@ package dev.rondo.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.compat.support.Launcher;
 import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
@@ -13,6 +14,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -153,6 +155,83 @@ class PackageTest {
     assertThat(shell("dpkg-deb --info rondo_*.deb conffiles")).isEqualTo("/etc/rondo/rondo.conf\n");
     assertThat(shell("dpkg-deb --fsys-tarfile rondo_*.deb | tar -xO ./etc/rondo/rondo.conf"))
         .contains("\ndir /var/lib/rondo\n");
+  }
+
+  /** Debian's Java 25 provides no {@code java17-runtime-headless}. */
+  @Test
+  void theDebianPackageAcceptsEveryJavaFrom17On() {
+    Prerequisites.requireProgram("dpkg-deb");
+    assertThat(shell("dpkg-deb --field rondo_*.deb Depends"))
+        .contains("| java-runtime-headless (>= 17)");
+  }
+
+  @Test
+  void installingAndUpgradingTrainNothing() throws IOException {
+    String calls =
+        maintain("postinst configure; postinst configure 0.3.0; postinst triggered /usr/lib/jvm");
+
+    assertThat(calls.lines().filter(call -> call.startsWith("rondo ")))
+        .hasSize(3)
+        .containsOnly("rondo prepare --quick");
+  }
+
+  @Test
+  void purgingEmptiesAMountedVolume() throws IOException {
+    String left =
+        maintain(
+            "mount -t tmpfs none /var/lib/rondo; mkdir /var/lib/rondo/db; touch /var/lib/rondo/db/file;"
+                + " postrm purge >/dev/null; find /var/lib /etc -path '*rondo*'");
+
+    assertThat(left).isEqualTo("/var/lib/rondo\n");
+  }
+
+  /**
+   * Runs the package's scripts in a mount namespace whose system directories are empty. The
+   * programs that would change the machine only print their arguments.
+   */
+  private static String maintain(String commands) throws IOException {
+    List.of("dpkg-deb", "unshare", "mount").forEach(Prerequisites::requireProgram);
+    Prerequisites.require(
+        Program.run(LIMIT, "", List.of("unshare", "-rm", "true")).exitCode() == 0,
+        "this user may not create mount namespaces");
+    Path bin = Files.createTempDirectory(directory, "control");
+    shell("dpkg-deb --control rondo_*.deb " + bin);
+    for (String name : List.of("rondo", "adduser", "chown", "deb-systemd-helper")) {
+      Path program = Files.writeString(bin.resolve(name), "#!/bin/sh\necho " + name + " \"$@\"\n");
+      Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
+    }
+    String setUp =
+        """
+        for path in /run /var/lib /etc; do mount -t tmpfs none $path; done
+        mkdir /var/lib/rondo /etc/rondo /etc/default
+        touch /etc/rondo/rondo.conf
+        PATH="$0:$PATH"
+        """;
+    return run("unshare", "-rm", "sh", "-ec", setUp + commands, bin.toString());
+  }
+
+  @Test
+  void java25NeitherStoresNorLoadsMachineCode() throws IOException {
+    Path home = Files.createDirectories(directory.resolve("java25/bin")).getParent();
+    Files.writeString(home.resolve("release"), "JAVA_VERSION=\"25.0.3\"\n");
+    Path java = Files.writeString(home.resolve("bin/java"), "#!/bin/sh\necho \"$@\"\n");
+    Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
+
+    // the nodes of a training are started like any other
+    assertThat(Launcher.run(List.of("env", "JAVA_HOME=" + home), LIMIT, "rondo", "server").output())
+        .contains("-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching");
+  }
+
+  @Test
+  void theHelpHasOneUsageAndListsPrepare() {
+    assertThat(Launcher.run(LIMIT, "rondo", "--help").output())
+        .containsOnlyOnce("Usage:")
+        .containsPattern("(?m)^  prepare +Trains")
+        .contains("RONDO_JAVA_OPTS");
+    assertThat(Launcher.run(LIMIT, "rondo", "prepare", "--help").output())
+        .contains("Usage: rondo prepare", "--quick", "--if-needed");
+    assertThat(Launcher.run(LIMIT, "rondo", "train", "--help").output())
+        .contains("Usage: rondo train");
   }
 
   @Test

@@ -23,7 +23,13 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "rondo",
     description = "A Redis-compatible session store with no single point of failure.",
-    synopsisSubcommandLabel = "COMMAND")
+    synopsisSubcommandLabel = "COMMAND",
+    footerHeading = "%nEnvironment:%n",
+    footer = {
+      "  JAVA_HOME        Java installation to use, version 17 or newer. Default: java on the PATH",
+      "  RONDO_JAVA_OPTS  Additional options for the server's JVM. They override the computed options.",
+      "  RONDO_LIB        Directory with Rondo's jars. Default: that of the installation or last build"
+    })
 public final class RondoCli implements Runnable {
   private static final int HELP_WIDTH = 100;
   private static final String SETTINGS_SECTION = "settings";
@@ -75,6 +81,7 @@ public final class RondoCli implements Runnable {
             new RebalanceCommand(),
             new PlanCommand(),
             new BenchCommand(environment),
+            new PrepareCommand(),
             new TrainCommand(),
             new ConfigCommand(),
             new VersionCommand())

@@ -48,7 +48,7 @@ final class TrainCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** During an upgrade a node is running, and the kernel would kill it first if memory ran out. */
+  /** A node may be running, and the kernel would kill it first if memory ran out. */
   static void requireMemory(String meminfo, long limitBytes) throws IOException {
     Matcher available = AVAILABLE.matcher(meminfo);
     long megabytes =
