@@ -231,7 +231,9 @@ public final class CoordinatedWrites {
   }
 
   private WritePermit permit(WriteAdmission.Request request, @Nullable Lease lease) {
-    return lease == null ? WritePermit.WITHOUT_LEASE : leaseholder.permit(request, lease);
+    return lease == null
+        ? WritePermit.withoutLease(state.region())
+        : leaseholder.permit(request, lease);
   }
 
   /** Sends what a write of one key did to the other replicas. It is open from its creation on. */

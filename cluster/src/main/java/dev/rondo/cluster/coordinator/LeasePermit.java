@@ -56,6 +56,11 @@ record LeasePermit(
   }
 
   @Override
+  public int region() {
+    return node.state.region();
+  }
+
+  @Override
   public long actor(long own) {
     return isLeased ? node.state.leasedActor() : own;
   }
@@ -78,6 +83,11 @@ record LeasePermit(
     return !version.isOfTerm(
             node.state.leasedActor(), node.leases.lowestFinalBallot(key.slot(), term))
         || node.unconfirmed.isDoubtful(key);
+  }
+
+  @Override
+  public boolean repeatsDeletions() {
+    return request.mode() != WriteAdmission.Mode.READ && request.readsRegions(node.state);
   }
 
   @Override

@@ -111,6 +111,14 @@ public final class WriteAdmission {
       return state.isLeased(level, state.replicas(slot()));
     }
 
+    /**
+     * Whether it must see the LOCAL writes of all regions. The other modes are later steps of a
+     * request, whose first step has seen them.
+     */
+    boolean readsRegions(ClusterState state) {
+      return state.spansRegions(level) && (mode == Mode.SLOPPY || mode == Mode.READ);
+    }
+
     /** The highest of the slots' numbers. */
     long max(IntToLongFunction number) {
       return slots == null
@@ -140,6 +148,11 @@ public final class WriteAdmission {
     record Wait(long millis, ClusterException failure) implements Decision {}
 
     record Refuse(ClusterException failure) implements Decision {}
+  }
+
+  /** See {@link ClusterState#region}. */
+  int region() {
+    return state.region();
   }
 
   /** Counts a write as in flight; to be called before {@link #decide} reads the ring. */
@@ -172,6 +185,10 @@ public final class WriteAdmission {
         request.mode() == Mode.READ
             ? availability.readers(request.level(), replicasOfLevel)
             : availability.writers(slot, request.level());
+    if (obstacle == null && request.readsRegions(state)) {
+      // fallback nodes do not have the LOCAL writes
+      obstacle = availability.readers(Level.Named.EACH_QUORUM, replicas);
+    }
     if (obstacle != null && request.mode() != Mode.IMPORT) {
       return waitPolicy.isWorthWaiting(obstacle, replicasOfLevel, request.deadlineNanos())
           ? new Decision.Wait(WaitPolicy.RECHECK_MILLIS, obstacle)

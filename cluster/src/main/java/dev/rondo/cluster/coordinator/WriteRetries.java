@@ -52,6 +52,7 @@ public final class WriteRetries {
   private final Replica local;
   private final WaitPolicy waitPolicy;
   private final WriteAdmission admission;
+  private final RegionCopies regions;
   private final CoordinatorTakeover takeover;
   private final WriteIntentException.Waiting intents;
 
@@ -60,12 +61,14 @@ public final class WriteRetries {
       Replica local,
       WaitPolicy waitPolicy,
       WriteAdmission admission,
+      RegionCopies regions,
       CoordinatorTakeover takeover,
       WriteIntentException.Waiting intents) {
     this.timers = timers;
     this.local = local;
     this.waitPolicy = waitPolicy;
     this.admission = admission;
+    this.regions = regions;
     this.takeover = takeover;
     this.intents = intents;
   }
@@ -90,6 +93,9 @@ public final class WriteRetries {
 
     private Request request;
     private Completion<T> done;
+
+    /** Once is enough, because later LOCAL writes are concurrent with it. */
+    private boolean hasReadRegions;
 
     /** Of the present attempt. */
     private PendingWrites.@Nullable PendingWrite inFlight;
@@ -119,7 +125,7 @@ public final class WriteRetries {
       inFlight = admission.begin();
       Decision decision = admission.decide(request);
       if (decision instanceof Decision.Run run) {
-        takeover.run(request, run.lease(), () -> runInTurn(run.lease()), this);
+        readAndRun(run.lease());
         return;
       }
       endAttempt();
@@ -128,6 +134,21 @@ public final class WriteRetries {
       } else {
         done.failure(((Decision.Refuse) decision).failure());
       }
+    }
+
+    private void readAndRun(@Nullable Lease lease) {
+      if (hasReadRegions || !regions.areNeededBy(request)) {
+        takeover.run(request, lease, () -> runInTurn(lease), this);
+        return;
+      }
+      regions.merge(
+          request,
+          Completions.then(
+              this,
+              merged -> {
+                hasReadRegions = true;
+                readAndRun(lease);
+              }));
     }
 
     private void runInTurn(@Nullable Lease lease) {
@@ -178,7 +199,10 @@ public final class WriteRetries {
       } else if (cause instanceof WriteIntentException blocked) {
         intents.await(blocked, waitUntilNanos, Completions.then(done, ended -> restart(done)));
       } else {
-        local.locks().retrying(done, waitUntilNanos, this::restart).failure(cause);
+        local
+            .locks(admission.region())
+            .retrying(done, waitUntilNanos, this::restart)
+            .failure(cause);
       }
     }
 

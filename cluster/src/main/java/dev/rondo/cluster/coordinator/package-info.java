@@ -5,6 +5,7 @@
  * <pre>
  *   CoordinatedWrites -> WriteRetries         starts a write again until nothing is in its way
  *                     -> WriteAdmission       checks the slot, its lease and the live replicas
+ *                     -> RegionCopies         merges the regions' writes, at EACH_QUORUM and ALL
  *                     -> CoordinatorTakeover  merges what an earlier coordinator wrote
  *                     -> VersionWriter        makes the new version in this node's copy
  *                     -> Replication          collects the writes of an iteration until its commit

@@ -88,6 +88,11 @@ public sealed interface Level {
     return false;
   }
 
+  /** Whether this level needs a majority in each region, and so sees their LOCAL writes. */
+  default boolean spansRegions() {
+    return this == Named.EACH_QUORUM || this == Named.ALL;
+  }
+
   /** Whether only the leaseholder may answer, so that a read is final. */
   default boolean isSerial() {
     return this == Named.SERIAL || this == Named.LOCAL_SERIAL;

@@ -57,6 +57,19 @@ public record UsedKey(
         && (validUntilMillis == Entry.NO_EXPIRY || (stored != null && !stored.isTombstone()));
   }
 
+  /**
+   * Whether the row is live, and has changed only by writes that a lease does not order. The
+   * effects can be {@linkplain #rebasedOn rebased} on it.
+   */
+  public boolean isCurrentUnder(long lease, @Nullable Entry stored, long nowMillis) {
+    VectorClock present = Entry.versionOf(stored).changes();
+    return stored != null
+        && stored.isLive(nowMillis)
+        && nowMillis <= validUntilMillis
+        && present.covers(version)
+        && present.counterOf(lease) == version.counterOf(lease);
+  }
+
   /** Whether the key has contents afterwards that it did not have. */
   public boolean addsData() {
     return Lists.any(effects, effect -> !(effect instanceof Change.Delete));

@@ -5,19 +5,38 @@ import dev.rondo.storage.version.RowVersion;
 
 /** This node's right to create versions: the slot's lease, if it holds one. */
 public interface WritePermit {
-  /** No lease: versions may have any time, and other nodes may make some as well. */
-  WritePermit WITHOUT_LEASE =
-      new WritePermit() {
-        @Override
-        public boolean allows(Key key, long hybridTime) {
-          return true;
-        }
+  /** For the scope of the cluster, and for a single node. */
+  WritePermit WITHOUT_LEASE = withoutLease(0);
 
-        @Override
-        public long since() {
-          return Long.MAX_VALUE;
-        }
-      };
+  /** No lease: versions may have any time, and other nodes may make some as well. */
+  static WritePermit withoutLease(int region) {
+    return new WritePermit() {
+      @Override
+      public int region() {
+        return region;
+      }
+
+      @Override
+      public boolean allows(Key key, long hybridTime) {
+        return true;
+      }
+
+      @Override
+      public long since() {
+        return Long.MAX_VALUE;
+      }
+
+      @Override
+      public boolean hasLease() {
+        return false;
+      }
+    };
+  }
+
+  /** The region in whose scope the write runs; 0 for the whole cluster. */
+  default int region() {
+    return 0;
+  }
 
   /**
    * Whether a key's version may have a hybrid time; if not, the write fails and changes nothing.
@@ -31,7 +50,7 @@ public interface WritePermit {
    * Whether this node holds the lease. Only then does a write wait for the end of a write intent.
    */
   default boolean hasLease() {
-    return this != WITHOUT_LEASE;
+    return true;
   }
 
   /** Whether the write needs a majority, and so has a ballot; if not, it is a weak write. */
@@ -54,6 +73,14 @@ public interface WritePermit {
    * @throws LeaseEndedException if another node may have written the key meanwhile
    */
   default boolean needsWriteBack(Key key, RowVersion version) {
+    return false;
+  }
+
+  /**
+   * Whether a tombstone is written back even if it is final. The reply then promises that no region
+   * has the key, and the deletion may have had a weaker level, or have failed in a region.
+   */
+  default boolean repeatsDeletions() {
     return false;
   }
 

@@ -73,6 +73,11 @@ public interface ClusterState {
     return scopeOf(Level.Named.LOCAL_QUORUM).region() != region();
   }
 
+  /** Whether requests at a level must see the LOCAL writes of several regions. */
+  default boolean spansRegions(Level level) {
+    return level.spansRegions() && hasRegions();
+  }
+
   /** The level of a majority of this scope. */
   default Level majority() {
     return region() == 0 ? Level.Named.QUORUM : Level.Named.LOCAL_QUORUM;

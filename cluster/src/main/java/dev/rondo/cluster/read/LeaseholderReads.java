@@ -167,9 +167,20 @@ public final class LeaseholderReads {
         return isAbsenceCertain() || term == checkedTerm; // like a missing row, it has no ballot
       }
       return isOfTerm(stored)
+          || hasOnlyChangedInRegions(stored)
           || stored
               .version()
               .isOfTerm(state.leasedActor(), leases.lowestFinalBallot(request.slot(), term));
+    }
+
+    /**
+     * Whether this read has written the row back, and LOCAL writes have followed. They are
+     * concurrent with it, and could follow each further write-back.
+     */
+    private boolean hasOnlyChangedInRegions(Entry stored) {
+      return term == checkedTerm
+          && state.hasRegions()
+          && stored.version().clock().counterOf(state.leasedActor()) >= term;
     }
 
     private boolean isAbsenceCertain() {

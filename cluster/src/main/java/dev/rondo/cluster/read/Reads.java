@@ -390,7 +390,11 @@ public final class Reads {
       } else if (node == null || state.isSwitching(request.slot()) || done.isAbandoned()) {
         attemptLater();
       } else if (node.equals(state.self())) {
-        readAsLeaseholder(request, Completions.orElse(done, this::attemptLater));
+        readAsLeaseholder(
+            request,
+            Completions.orElse(
+                Completions.<@Nullable Entry>then(done, this::answeredByLeaseholder),
+                this::attemptLater));
       } else {
         askOtherLeaseholder(node);
       }
@@ -406,7 +410,7 @@ public final class Reads {
               found -> {
                 Entry stored = found.orElse(null);
                 if (stored == null || stored.isLoaded() || takesVersion) {
-                  success(stored);
+                  answeredByLeaseholder(stored);
                 } else {
                   hasLeaseholderAnswered = true;
                   termCheck().confirmed(Entry.versionOf(stored));
@@ -415,6 +419,14 @@ public final class Reads {
               },
               cause -> attemptLater());
       client.readConfirmed(node, request.key(), kind, request.deadlineNanos(), answer);
+    }
+
+    private void answeredByLeaseholder(@Nullable Entry stored) {
+      if (termCheck == null || termCheck.hasLocalWrites(stored)) {
+        success(stored);
+      } else {
+        attemptLater(); // the replicas have the merge of both
+      }
     }
 
     private void attemptLater() {

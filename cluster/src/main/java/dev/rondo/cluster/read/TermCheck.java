@@ -14,6 +14,7 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.version.RowVersion;
+import dev.rondo.storage.version.VectorClock;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -77,11 +78,38 @@ final class TermCheck {
   @GuardedBy("this")
   private @Nullable RowVersion confirmed;
 
+  /** The first result of the replicas, if the read spans regions; otherwise null. */
+  @GuardedBy("this")
+  private @Nullable RowVersion firstShown;
+
+  @GuardedBy("this")
+  private boolean wasTombstone;
+
   TermCheck(ClusterState state, SlotLeases leases, ReplicaClient client, Reads.Request request) {
     this.state = state;
     this.leases = leases;
     this.client = client;
     this.request = request;
+  }
+
+  /**
+   * Whether the leaseholder's answer has the LOCAL writes that the replicas have shown to a read
+   * that spans regions. Its lease does not cover them.
+   */
+  synchronized boolean hasLocalWrites(@Nullable Entry answer) {
+    // the leaseholder may have purged a tombstone
+    if (firstShown == null || (answer == null && wasTombstone)) {
+      return true;
+    }
+    VectorClock clock = firstShown.changes();
+    for (int i = 0; i < clock.size(); i++) {
+      long actor = clock.actor(i);
+      if (actor != state.leasedActor()
+          && Entry.versionOf(answer).clock().counterOf(actor) < clock.counter(i)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Begins an attempt. */
@@ -122,6 +150,10 @@ final class TermCheck {
   private synchronized boolean isCertain(@Nullable Entry version) {
     if (version == null || scope == Scope.NONE || Objects.equals(version.version(), confirmed)) {
       return true;
+    }
+    if (firstShown == null && state.spansRegions(request.level())) {
+      firstShown = version.version();
+      wasTombstone = version.isTombstone();
     }
     if (hasIntent(version) || scope == Scope.WITH_INTENT) {
       return !hasIntent(version);

@@ -49,7 +49,8 @@ public final class ScopedKeyspace extends DelegatingKeyspace implements OpenTran
 
   /** The levels for work that runs in the scope of one of them. */
   private Consistency confined(Consistency levels, Level deciding) {
-    return isRegional(deciding) && levels.read().isLocal() != levels.write().isLocal()
+    return (isRegional(deciding) || state.spansRegions(deciding))
+            && levels.read().isLocal() != levels.write().isLocal()
         ? new Consistency(deciding, deciding)
         : levels;
   }
@@ -89,11 +90,15 @@ public final class ScopedKeyspace extends DelegatingKeyspace implements OpenTran
     of(level).transact(keys, confined(consistency, level), work, done);
   }
 
-  /** Keys with one coordinator are read where they are written, if that is in this region. */
+  /**
+   * Keys with one coordinator are read where they are written, if that is in this region and the
+   * read need not see the others.
+   */
   private Level levelOfRead(Iterable<Key> keys, Consistency levels) {
     boolean followsWrites =
         levels.write().isLocal()
             && !levels.read().isLocal()
+            && !state.spansRegions(levels.read())
             && !Key.areCrossSlot(StreamSupport.stream(keys.spliterator(), false).toList());
     return followsWrites ? levels.write() : levels.read();
   }
@@ -105,7 +110,9 @@ public final class ScopedKeyspace extends DelegatingKeyspace implements OpenTran
       Consistency consistency,
       Transaction<?> work,
       OpenTransaction.Host host) {
-    Level level = consistency.write();
+    boolean spansRegions =
+        work.kind() == Transaction.Kind.READS && state.spansRegions(consistency.read());
+    Level level = spansRegions ? consistency.read() : consistency.write();
     return of(level).transactions().open(keyspace, keys, confined(consistency, level), work, host);
   }
 

@@ -42,7 +42,7 @@ final class LocalKeyspace implements Keyspace {
   LocalKeyspace(Replica replica) {
     this.replica = replica;
     this.store = replica.store();
-    this.locks = replica.locks();
+    this.locks = replica.locks(0);
   }
 
   @Override
@@ -77,7 +77,8 @@ final class LocalKeyspace implements Keyspace {
       turn.whenDue(() -> update(key, consistency, update, done));
     } else if (satisfiable(consistency.write(), "write", done)) {
       RowWrite<T> write = replica.writes().local(key, update);
-      new SingleWrite<T>(replica, SingleWrite.Kind.LOCAL, key, write, update.origin(), done) {
+      new SingleWrite<T>(
+          replica, SingleWrite.Kind.LOCAL, locks, key, write, update.origin(), done) {
         @Override
         void fail(Throwable cause) {
           locks

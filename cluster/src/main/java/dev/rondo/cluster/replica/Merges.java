@@ -290,6 +290,7 @@ public final class Merges {
   }
 
   private <T> void start(Key key, RowWrite<T> write, Completion<T> done) {
-    new SingleWrite<>(replica, SingleWrite.Kind.MERGED, key, write, 0, done).start();
+    new SingleWrite<>(replica, SingleWrite.Kind.MERGED, replica.locks(0), key, write, 0, done)
+        .start();
   }
 }

@@ -37,7 +37,8 @@ record NextRows(NewEntries entries, boolean isRetry) {
     RowVersion version = Entry.versionOf(stored);
     boolean needsWriteBack =
         permit().needsWriteBack(entries.key(), version)
-            || (isRetry && version.isForeignTo(versioning().actor()));
+            || (isRetry && version.isForeignTo(versioning().actor()))
+            || (stored != null && permit().repeatsDeletions() && stored.isTombstone());
     if (stored == null && isRetry && permit().isLeased()) {
       // the first attempt may be a failed write, which must not take effect after this reply
       return NextRow.writtenBack(entries.tombstone(StoredRow.ABSENT.entry()));

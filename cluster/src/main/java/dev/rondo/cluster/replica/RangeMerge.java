@@ -2,6 +2,7 @@ package dev.rondo.cluster.replica;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.keyspace.KeyLocks;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
@@ -50,7 +51,7 @@ final class RangeMerge {
   private final OwnCopy own;
   private RangeSource source;
   private @Nullable Draft draft;
-  private KeyLocks.@Nullable KeyLock lock;
+  private List<KeyLocks.KeyLock> locks = List.of();
 
   /** What was merged into the draft so far. */
   private Entry built = ABSENT;
@@ -245,8 +246,9 @@ final class RangeMerge {
                 () -> {
                   if (round > 1) {
                     // this node's clients would always be one write ahead
-                    lock = lock == null ? replica.locks().open() : lock;
-                    lock.add(List.of(key)); // another merge may have had it in the round before
+                    locks = locks.isEmpty() ? Lists.map(replica.allLocks(), KeyLocks::open) : locks;
+                    // another merge may have had it in the round before
+                    locks.forEach(lock -> lock.add(List.of(key)));
                   }
                   addToDraft(own, bytes -> attach(round + 1));
                 }));
@@ -356,9 +358,7 @@ final class RangeMerge {
   private void release() {
     source.close();
     own.close();
-    if (lock != null) {
-      lock.close();
-    }
+    locks.forEach(KeyLocks.KeyLock::close);
     Draft finished = draft;
     if (finished != null) {
       store.execute(

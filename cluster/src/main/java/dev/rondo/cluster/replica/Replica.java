@@ -47,6 +47,7 @@ public final class Replica {
   private final RecentDeltas recent = new RecentDeltas(RECENT_BYTES);
 
   private final KeyLocks locks;
+  private final KeyLocks regionLocks;
   private final GenerationRules generations = new GenerationRules();
   private final UndoWindow undoWindow;
   private final Merges merges;
@@ -96,7 +97,9 @@ public final class Replica {
             this::notesDeletions,
             undoWindow::isOpen,
             generations);
-    this.locks = new KeyLocks(() -> new KeyLocks.Age(hybridClock.next(), store.actor()));
+    Supplier<KeyLocks.Age> now = () -> new KeyLocks.Age(hybridClock.next(), store.actor());
+    this.locks = new KeyLocks(now);
+    this.regionLocks = new KeyLocks(now);
     this.lost = new RowRecovery(this, store, hybridClock);
     this.merges = new Merges(this, store, clock, recent);
     this.writes = new VersionWriter(this, versioning);
@@ -162,9 +165,19 @@ public final class Replica {
     return undoWindow;
   }
 
-  /** The keys that commands and scripts have locked: other writes to them wait. */
-  public KeyLocks locks() {
-    return locks;
+  /**
+   * The keys that commands and scripts of one scope have locked. Only that scope's writes wait for
+   * them, so that no LOCAL write waits for the WAN.
+   *
+   * @param region of this node; 0 for the whole cluster, and for a single node
+   */
+  public KeyLocks locks(int region) {
+    return region == 0 ? locks : regionLocks;
+  }
+
+  /** The locks of all scopes. */
+  List<KeyLocks> allLocks() {
+    return List.of(locks, regionLocks);
   }
 
   /** Starts the recovery of rows that are known to be unreadable; called regularly. */

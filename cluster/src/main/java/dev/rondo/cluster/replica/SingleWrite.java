@@ -1,6 +1,7 @@
 package dev.rondo.cluster.replica;
 
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.keyspace.KeyLocks;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -32,6 +33,7 @@ class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion
 
   private final Replica replica;
   private final Kind kind;
+  private final KeyLocks locks;
   private final Key key;
   private final RowWrite<T> write;
   private final long origin;
@@ -49,12 +51,20 @@ class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion
   private boolean missesBody;
 
   /**
+   * @param locks of the write's scope, if its kind waits for locks
    * @param origin the client, as in {@link PutListener#changed}
    */
   SingleWrite(
-      Replica replica, Kind kind, Key key, RowWrite<T> write, long origin, Completion<T> done) {
+      Replica replica,
+      Kind kind,
+      KeyLocks locks,
+      Key key,
+      RowWrite<T> write,
+      long origin,
+      Completion<T> done) {
     this.replica = replica;
     this.kind = kind;
+    this.locks = locks;
     this.key = key;
     this.write = write;
     this.origin = origin;
@@ -128,7 +138,7 @@ class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion
     RuntimeException obstacle =
         kind == Kind.MERGED || kind == Kind.WRITE_BACK
             ? null
-            : replica.locks().obstacleToWrite(key, null, changes);
+            : locks.obstacleToWrite(key, null, changes);
     if (obstacle != null) {
       throw obstacle;
     }

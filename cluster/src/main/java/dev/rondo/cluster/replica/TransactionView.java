@@ -170,7 +170,7 @@ final class TransactionView implements Transaction.View {
       used.add(key);
     }
     if (obstacle == null && waitsForLocks) {
-      obstacle = replica.locks().obstacleToWrite(key, lock, changes);
+      obstacle = replica.locks(permit.region()).obstacleToWrite(key, lock, changes);
     }
   }
 

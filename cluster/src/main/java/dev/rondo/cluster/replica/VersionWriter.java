@@ -88,7 +88,9 @@ public final class VersionWriter {
                 .replicated(kind == SingleWrite.Kind.REPLICATED && permit.hasLease()),
             replica.isObserved(key));
     Completion<T> last = Completions.map(done, result -> write);
-    new SingleWrite<>(replica, kind, key, write, update.origin(), last).start();
+    new SingleWrite<>(
+            replica, kind, replica.locks(permit.region()), key, write, update.origin(), last)
+        .start();
   }
 
   /**

@@ -51,6 +51,7 @@ public final class ReplicaClient {
   private final Timers timers;
   private final CoalescedResends shared;
   private final CoalescedResends fetches;
+  private final CoalescedResends longFetches;
   private final MissedChanges missed;
   private final CatchUps catchUps;
 
@@ -62,6 +63,7 @@ public final class ReplicaClient {
     this.timers = timers;
     this.shared = new CoalescedResends(timers);
     this.fetches = new CoalescedResends(timers);
+    this.longFetches = new CoalescedResends(timers);
     this.catchUps = new CatchUps(this, missed, timers);
   }
 
@@ -254,7 +256,22 @@ public final class ReplicaClient {
     fetches.write(
         new Destination(node, deadlineNanos),
         key,
-        end -> fetchNow(node, key, deadlineNanos, Written.from(end)),
+        end ->
+            fetchNow(
+                node,
+                key,
+                deadlineNanos,
+                until(timers.deadlineIn(MAX_FETCH_MILLIS), Written.from(end))),
+        Written.to(done));
+  }
+
+  /** As {@link #fetchMissed}, for a caller that has no other replica to turn to. */
+  public void fetchMissedUntilDeadline(
+      NodeId node, Key key, long deadlineNanos, Completion<Done> done) {
+    longFetches.write(
+        new Destination(node, deadlineNanos),
+        key,
+        end -> fetchNow(node, key, deadlineNanos, until(deadlineNanos, Written.from(end))),
         Written.to(done));
   }
 
@@ -270,12 +287,11 @@ public final class ReplicaClient {
   }
 
   private void fetchNow(NodeId node, Key key, long deadlineNanos, Completion<Done> done) {
-    Completion<Done> once = until(timers.deadlineIn(MAX_FETCH_MILLIS), done);
     local.stored(
         key,
         false,
         Completions.<@Nullable Entry>then(
-            once, mine -> requestMissed(node, key, mine, deadlineNanos, once)));
+            done, mine -> requestMissed(node, key, mine, deadlineNanos, done)));
   }
 
   private void requestMissed(

@@ -8,6 +8,7 @@ import dev.rondo.cluster.clone.CloneDelivery;
 import dev.rondo.cluster.coordinator.CoordinatedWrites;
 import dev.rondo.cluster.coordinator.CoordinatorTakeover;
 import dev.rondo.cluster.coordinator.Exports;
+import dev.rondo.cluster.coordinator.RegionCopies;
 import dev.rondo.cluster.coordinator.Replication;
 import dev.rondo.cluster.coordinator.WeakRewrite;
 import dev.rondo.cluster.coordinator.WriteAdmission;
@@ -133,6 +134,7 @@ public final class ReplicatedKeyspace implements Keyspace {
             local,
             waitPolicy,
             writes,
+            new RegionCopies(state, availability, client),
             new CoordinatorTakeover(state, local, requests, leases, client, reads::merged),
             this::awaitIntent);
     this.replication =

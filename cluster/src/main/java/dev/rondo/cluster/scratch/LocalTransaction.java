@@ -120,7 +120,7 @@ public final class LocalTransaction implements OpenTransaction {
       return;
     }
     if (!isApplied) {
-      lock = lock == null ? replica.locks().open() : lock;
+      lock = lock == null ? replica.locks(0).open() : lock;
       lock(used);
     }
     done.success(isApplied ? Outcome.ENDED : Outcome.RUN_AGAIN);

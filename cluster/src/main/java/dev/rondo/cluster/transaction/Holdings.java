@@ -4,9 +4,11 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.keyspace.KeyLocks;
+import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transaction.LeaseholderRequest.LockOwner;
+import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.StoreTransaction.Held;
 import dev.rondo.storage.tree.PageExport;
@@ -78,7 +80,7 @@ final class Holdings {
 
     private Holding(LockOwner lockOwner) {
       this.id = Id.of(lockOwner);
-      this.lock = local.locks().open(lockOwner.kind(), lockOwner.age());
+      this.lock = local.locks(state.region()).open(lockOwner.kind(), lockOwner.age());
       renew();
     }
 
@@ -172,6 +174,21 @@ final class Holdings {
     return holding == null ? null : holding.lock;
   }
 
+  /**
+   * Whether an attempt may go on with a key. Its lock does not stop LOCAL writes, so their changes
+   * are concurrent with the attempt. As conflicts, they could fail every attempt.
+   *
+   * @param lock that the attempt has had since it read the key; null for none
+   */
+  boolean isCurrent(
+      UsedKey used, @Nullable Entry stored, long nowMillis, KeyLocks.@Nullable KeyLock lock) {
+    return used.isCurrent(stored, nowMillis)
+        || (state.hasRegions()
+            && lock != null
+            && lock.has(used.key())
+            && used.isCurrentUnder(state.leasedActor(), stored, nowMillis));
+  }
+
   void release(LockOwner lockOwner, List<Key> keys) {
     Holding holding = find(lockOwner);
     if (holding != null) {
@@ -193,6 +210,6 @@ final class Holdings {
         holding.close();
       }
     }
-    local.locks().tick(nowNanos);
+    local.locks(state.region()).tick(nowNanos);
   }
 }

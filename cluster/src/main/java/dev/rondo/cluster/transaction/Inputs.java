@@ -126,7 +126,11 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   }
 
   private boolean mayUseOwnCopy(int slot) {
-    return way.asWriter() && !way.locks() && leases.held(slot) != null && leases.isUpToDate(slot);
+    return way.asWriter()
+        && !way.locks()
+        && !leaseholders.spansRegions(attempt.lockOwner.level())
+        && leases.held(slot) != null
+        && leases.isUpToDate(slot);
   }
 
   /**

@@ -9,6 +9,7 @@ import dev.rondo.cluster.coordinator.CoordinatedWrites;
 import dev.rondo.cluster.coordinator.WriteAdmission;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.CommitStep;
+import dev.rondo.cluster.keyspace.KeyLocks;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.peer.ClusterState;
@@ -60,6 +61,7 @@ final class IntentService {
     }
     List<Key> keys = UsedKey.keysOf(asked.keys());
     Holding holding = holdings.open(asked.lockOwner(), keys);
+    KeyLocks.KeyLock earlier = Lists.all(keys, holding.lock::has) ? holding.lock : null;
     holding.lock.add(keys);
     if (!Lists.all(keys, holding.lock::has)) {
       done.success(LeaseholderReply.CONFLICT);
@@ -75,7 +77,7 @@ final class IntentService {
     Loop.forEach(
         KeyGroups.byCoordinator(state, asked.keys(), UsedKey::key),
         KeyGroups.KEYS_AT_ONCE,
-        (group, groupDone) -> set(asked, group, groupDone),
+        (group, groupDone) -> set(asked, group, earlier, groupDone),
         Completions.orElseOn(
             ConflictException.class,
             Completions.map(done, all -> LeaseholderReply.DONE),
@@ -83,7 +85,10 @@ final class IntentService {
   }
 
   private void set(
-      LeaseholderRequest.SetIntents asked, List<UsedKey> group, Completion<Done> done) {
+      LeaseholderRequest.SetIntents asked,
+      List<UsedKey> group,
+      KeyLocks.@Nullable KeyLock earlier,
+      Completion<Done> done) {
     WriteAdmission.Request request = requestOf(asked.lockOwner(), group, asked.keys().size());
     if (writes.hasToWait(request)) {
       done.failure(ClusterException.unavailable("a slot's lease was not granted in time"));
@@ -91,7 +96,7 @@ final class IntentService {
     }
     Transaction<Done> work =
         view -> {
-          if (!Lists.all(group, used -> maySetIntent(used, asked.intent(), view))) {
+          if (!Lists.all(group, used -> maySetIntent(used, asked.intent(), earlier, view))) {
             throw new ConflictException(null);
           }
           group.forEach(used -> setIntent(used.key(), asked.intent(), view));
@@ -105,12 +110,13 @@ final class IntentService {
    * since the commit began may have removed other intents, and the version of a missing key does
    * not show it.
    */
-  private boolean maySetIntent(UsedKey used, WriteIntent intent, Transaction.View view) {
+  private boolean maySetIntent(
+      UsedKey used, WriteIntent intent, KeyLocks.@Nullable KeyLock earlier, Transaction.View view) {
     Entry stored = view.stored(used.key());
     WriteIntent present = state.intentOf(Entry.versionOf(stored));
     return (present == null || present.equals(intent))
         && intent.time() > local.store().flushedUpTo(used.key().database())
-        && used.isCurrent(stored, local.nowMillis());
+        && holdings.isCurrent(used, stored, local.nowMillis(), earlier);
   }
 
   private void setIntent(Key key, @Nullable WriteIntent intent, Transaction.View view) {
@@ -152,7 +158,7 @@ final class IntentService {
         };
     Transaction<Done> work =
         view -> {
-          group.forEach(used -> end(used, asked.intent(), view));
+          group.forEach(used -> end(used, asked, view));
           return Done.DONE;
         };
     coordinated.transact(
@@ -164,9 +170,13 @@ final class IntentService {
         Completions.after(wake, done));
   }
 
-  private void end(UsedKey used, WriteIntent intent, Transaction.View view) {
+  private void end(UsedKey used, LeaseholderRequest.EndIntents asked, Transaction.View view) {
     RowVersion present = Entry.versionOf(view.stored(used.key()));
-    if (!intent.equals(state.intentOf(present))) {
+    if (!asked.intent().equals(state.intentOf(present))) {
+      if (used.isChanged() && !present.isEmpty() && state.spansRegions(asked.lockOwner().level())) {
+        // a resolver applies the effects at QUORUM, so a write-back takes them to all regions
+        setIntent(used.key(), state.intentOf(present), view);
+      }
       return; // it has ended before, or was never set, or its database was flushed
     }
     used.rebasedOn(present).applyTo(view);

@@ -291,7 +291,11 @@ final class KeyService {
                     stored ->
                         LeaseholderReply.of(
                             state.intentOf(Entry.versionOf(stored)) == null
-                                && used.isCurrent(stored, local.nowMillis())))),
+                                && holdings.isCurrent(
+                                    used,
+                                    stored,
+                                    local.nowMillis(),
+                                    holdings.lockOf(asked.lockOwner()))))),
         Completions.orElseOn(
             ConflictException.class,
             Completions.map(
@@ -309,13 +313,15 @@ final class KeyService {
       LeaseholderRequest.WriteAll write,
       TransactionClient client,
       Completion<LeaseholderReply> done) {
+    KeyLocks.KeyLock lock = leasedLockOf(write.lockOwner());
     Transaction<LeaseholderReply> work =
         view -> {
           if (!Lists.all(
-              write.keys(), used -> used.isCurrent(view.stored(used.key()), view.nowMillis()))) {
+              write.keys(),
+              used -> holdings.isCurrent(used, view.stored(used.key()), view.nowMillis(), lock))) {
             return LeaseholderReply.CONFLICT;
           }
-          write.keys().forEach(used -> used.applyTo(view));
+          write.keys().forEach(used -> apply(used, view));
           return LeaseholderReply.DONE;
         };
     write(
@@ -345,13 +351,28 @@ final class KeyService {
             view -> {
               Entry stored = view.stored(used.key()); // a key without a row was flushed, or is new
               boolean merges = !hasLease && lock != null && lock.has(used.key());
-              if (stored != null && !merges && !used.isCurrent(stored, view.nowMillis())) {
+              if (stored != null
+                  && !merges
+                  && !holdings.isCurrent(used, stored, view.nowMillis(), lock)) {
                 throw ClusterException.timeout("a key has changed since the command read it");
               }
-              used.applyTo(view);
+              apply(used, view);
               return LeaseholderReply.DONE;
             },
         done);
+  }
+
+  /**
+   * A weak attempt has this node's actor, so its effects would cover this node's LOCAL_ONE writes.
+   */
+  private KeyLocks.@Nullable KeyLock leasedLockOf(LockOwner lockOwner) {
+    return state.isLeased(lockOwner.level()) ? holdings.lockOf(lockOwner) : null;
+  }
+
+  /** The effects spare the LOCAL writes that have passed the attempt's lock. */
+  private void apply(UsedKey used, Transaction.View view) {
+    Entry stored = state.hasRegions() ? view.stored(used.key()) : null;
+    (stored == null ? used : used.rebasedOn(stored.version())).applyTo(view);
   }
 
   /** Runs a write under the attempt's lock, and releases its keys as soon as it is applied. */
@@ -366,7 +387,9 @@ final class KeyService {
     long deadlineNanos = deadlineOfWrite(lockOwner, used);
     Runnable release = () -> holdings.release(lockOwner, keys);
     coordinated.transact(
-        WriteAdmission.Request.of(keys, lockOwner.level(), deadlineNanos).in(mode),
+        // step 1 has read the regions, and what they have written since is concurrent
+        WriteAdmission.Request.of(keys, lockOwner.level(), deadlineNanos)
+            .in(state.spansRegions(lockOwner.level()) ? WriteAdmission.Mode.STRICT : mode),
         client.turn(),
         hasLease ->
             work.choose(hasLease)

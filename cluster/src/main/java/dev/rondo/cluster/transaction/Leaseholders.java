@@ -142,6 +142,11 @@ final class Leaseholders {
     return ClusterException.unavailable("no replica of a key can be reached");
   }
 
+  /** See {@link ClusterState#spansRegions}. */
+  boolean spansRegions(Level level) {
+    return state.spansRegions(level);
+  }
+
   boolean isSelf(NodeId leaseholder) {
     return leaseholder.equals(state.self());
   }

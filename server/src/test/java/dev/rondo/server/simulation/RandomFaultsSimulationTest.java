@@ -68,6 +68,7 @@ final class RandomFaultsSimulationTest {
 
     Visitors visitors = new Visitors(cluster);
     SharedKeys sharedKeys = new SharedKeys(cluster);
+    MixedLevels mixedLevels = new MixedLevels(cluster, visitors::mayHaveLostKeys);
     RandomFaults faults = new RandomFaults(cluster, visitors, outsiders);
     simulation.runFor(Duration.ofSeconds(1));
     int rounds = Effort.of(3, 4) - deployment.regions().size(); // regions need more CPU time
@@ -78,6 +79,7 @@ final class RandomFaultsSimulationTest {
       }
       faults.checkPaymentsAndPipelines();
       visitors.checkAllAreServed();
+      mixedLevels.check();
       sharedKeys.checkRegionsAgree();
       cluster.repair(); // brings back what only one replica has kept
       faults.failOver();

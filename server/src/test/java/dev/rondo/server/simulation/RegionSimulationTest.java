@@ -43,6 +43,7 @@ final class RegionSimulationTest {
     final SimClient client;
     final RoamingUsers users;
     final SharedKeys sharedKeys;
+    final MixedLevels mixedLevels;
 
     /** The keys that were written at a level of the whole cluster. */
     final Map<String, Level> global = new LinkedHashMap<>();
@@ -63,6 +64,7 @@ final class RegionSimulationTest {
       }
       users = new RoamingUsers(cluster, regions, 40);
       sharedKeys = new SharedKeys(cluster);
+      mixedLevels = new MixedLevels(cluster, () -> false);
     }
 
     <T> T anyOf(List<T> some) {
@@ -211,6 +213,7 @@ final class RegionSimulationTest {
 
     void check() {
       users.stop();
+      mixedLevels.check();
       cluster.runOut(ROUND);
       sharedKeys.checkRegionsAgree();
       simulation.runFor(Duration.ofSeconds(2));

@@ -38,7 +38,7 @@ final class SimConnection implements ClientConnection {
   private final Dispatcher dispatcher;
   private final Session session;
   private final PipelineOrder order;
-  private final ConsistencyChoice levels;
+  private ConsistencyChoice levels;
   private final Queue<Request> unsent = new ArrayDeque<>();
   private final List<Request> open = new ArrayList<>();
 
@@ -91,6 +91,12 @@ final class SimConnection implements ClientConnection {
   static int numberIn(byte[] request) {
     Matcher address = ADDRESS.matcher(new String(request, StandardCharsets.ISO_8859_1));
     return address.find() ? Integer.parseInt(address.group(1)) : 0;
+  }
+
+  /** Gives reads another level than writes. */
+  SimConnection readingAt(Level level) {
+    levels = new ConsistencyChoice(level, levels.write());
+    return this;
   }
 
   /** Sends commands as a pipeline; the last one's answer is passed on. */

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scripts that wait for a thread, and those that run. Scripts of one slot run one after the other,
+ * Scripts that wait for a thread, and those that run. Scripts of one lane run one after the other,
  * because they are likely to change the same keys and would then have to run twice. But a script
  * does not wait for a slow one that declares other keys. Not thread-safe.
  */
@@ -34,9 +34,14 @@ final class ScriptQueue {
     /** Called instead of {@code run} when the task will not run. */
     void refuse(RuntimeException why);
 
-    /** The slot of the first key; tasks without keys wait for no other. */
-    default int slot() {
-      return keys().isEmpty() ? -1 : keys().iterator().next().slot();
+    /** Whether it runs at a LOCAL level. */
+    default boolean isLocal() {
+      return false;
+    }
+
+    /** Its queue; tasks without keys wait for no other. */
+    default int lane() {
+      return keys().isEmpty() ? -1 : laneOf(keys().iterator().next().slot(), isLocal());
     }
   }
 
@@ -52,36 +57,44 @@ final class ScriptQueue {
     this.isSlow = isSlow;
   }
 
+  /**
+   * The lane of the scripts whose first key is in a slot. Those at LOCAL levels have their own,
+   * because the others may wait for the WAN.
+   */
+  static int laneOf(int slot, boolean isLocal) {
+    return 2 * slot + (isLocal ? 1 : 0);
+  }
+
   /** Adds a task; returns false if too many wait. */
   boolean add(Task task) {
     if (waitingCount == MAX_WAITING) {
       return false;
     }
     waitingCount++;
-    waiting.computeIfAbsent(task.slot(), slot -> new ArrayDeque<>()).add(task);
+    waiting.computeIfAbsent(task.lane(), lane -> new ArrayDeque<>()).add(task);
     return true;
   }
 
-  /** Adds a task before the others of its slot. */
+  /** Adds a task before the others of its lane. */
   void addFirst(Task task) {
     waitingCount++;
-    waiting.computeIfAbsent(task.slot(), slot -> new ArrayDeque<>()).addFirst(task);
+    waiting.computeIfAbsent(task.lane(), lane -> new ArrayDeque<>()).addFirst(task);
   }
 
-  /** The first tasks that wait for a slot. */
-  List<Task> first(int slot, int max) {
-    Deque<Task> ofSlot = waiting.get(slot);
-    return ofSlot == null ? List.of() : ofSlot.stream().limit(max).toList();
+  /** The first tasks that wait in a lane. */
+  List<Task> first(int lane, int max) {
+    Deque<Task> ofLane = waiting.get(lane);
+    return ofLane == null ? List.of() : ofLane.stream().limit(max).toList();
   }
 
   /** Removes a waiting task; returns false if it does not wait. */
   boolean withdraw(Task task) {
-    Deque<Task> ofSlot = waiting.get(task.slot());
-    if (ofSlot == null || !ofSlot.remove(task)) {
+    Deque<Task> ofLane = waiting.get(task.lane());
+    if (ofLane == null || !ofLane.remove(task)) {
       return false;
     }
-    if (ofSlot.isEmpty()) {
-      waiting.remove(task.slot());
+    if (ofLane.isEmpty()) {
+      waiting.remove(task.lane());
     }
     waitingCount--;
     return true;
@@ -93,7 +106,7 @@ final class ScriptQueue {
         .anyMatch(each -> next(each.getKey(), each.getValue()) != null);
   }
 
-  /** Returns the next task and flags it as running; null for none. Slots are served round-robin. */
+  /** Returns the next task and flags it as running; null for none. Lanes are served round-robin. */
   @Nullable Task next() {
     Task next = null;
     for (Map.Entry<Integer, Deque<Task>> each : waiting.entrySet()) {
@@ -103,11 +116,11 @@ final class ScriptQueue {
       }
     }
     if (next != null) {
-      int slot = next.slot();
-      Deque<Task> ofSlot = Objects.requireNonNull(waiting.remove(slot));
-      ofSlot.remove(next);
-      if (!ofSlot.isEmpty()) {
-        waiting.put(slot, ofSlot);
+      int lane = next.lane();
+      Deque<Task> ofLane = Objects.requireNonNull(waiting.remove(lane));
+      ofLane.remove(next);
+      if (!ofLane.isEmpty()) {
+        waiting.put(lane, ofLane);
       }
       waitingCount--;
       running.add(next);
@@ -115,28 +128,28 @@ final class ScriptQueue {
     return next;
   }
 
-  private @Nullable Task next(int slot, Deque<Task> ofSlot) {
-    List<Task> before = slot < 0 ? List.of() : running(slot);
+  private @Nullable Task next(int lane, Deque<Task> ofLane) {
+    List<Task> before = lane < 0 ? List.of() : running(lane);
     if (before.isEmpty()) {
-      return ofSlot.peek();
+      return ofLane.peek();
     }
     if (!before.stream().allMatch(isSlow)) {
       return null;
     }
-    return ofSlot.stream()
+    return ofLane.stream()
         .filter(task -> before.stream().allMatch(other -> areApart(task, other)))
         .findFirst()
         .orElse(null);
   }
 
-  List<Task> running(int slot) {
-    List<Task> ofSlot = new ArrayList<>(1);
+  List<Task> running(int lane) {
+    List<Task> ofLane = new ArrayList<>(1);
     for (Task task : running) {
-      if (task.slot() == slot) {
-        ofSlot.add(task);
+      if (task.lane() == lane) {
+        ofLane.add(task);
       }
     }
-    return ofSlot;
+    return ofLane;
   }
 
   private static boolean areApart(Task one, Task other) {
@@ -155,18 +168,18 @@ final class ScriptQueue {
 
   /** Whether a task has to wait for one that runs, even if that is slow. */
   boolean waitsFor(Task waiter, Task obstacle) {
-    return waiter.slot() == obstacle.slot() && !areApart(waiter, obstacle);
+    return waiter.lane() == obstacle.lane() && !areApart(waiter, obstacle);
   }
 
   /** Removes the waiting tasks that fulfil a condition. */
   List<Task> remove(Predicate<Task> condition) {
     List<Task> removed = new ArrayList<>();
-    Iterator<Deque<Task>> slots = waiting.values().iterator();
-    while (slots.hasNext()) {
-      Deque<Task> ofSlot = slots.next();
-      ofSlot.removeIf(task -> condition.test(task) && removed.add(task));
-      if (ofSlot.isEmpty()) {
-        slots.remove();
+    Iterator<Deque<Task>> lanes = waiting.values().iterator();
+    while (lanes.hasNext()) {
+      Deque<Task> ofLane = lanes.next();
+      ofLane.removeIf(task -> condition.test(task) && removed.add(task));
+      if (ofLane.isEmpty()) {
+        lanes.remove();
       }
     }
     waitingCount -= removed.size();

@@ -133,6 +133,13 @@ final class ScriptRun<T extends @Nullable Object>
   }
 
   @Override
+  public boolean isLocal() {
+    Consistency levels = request.consistency();
+    return levels.write().isLocal()
+        && !(request.work().kind().onlyReads() && levels.read().spansRegions());
+  }
+
+  @Override
   public Execution execution() {
     return execution;
   }

@@ -91,7 +91,8 @@ public final class ScriptThreads implements AutoCloseable {
       return false;
     }
     synchronized (this) {
-      return !queue.running(slot).isEmpty();
+      return !queue.running(ScriptQueue.laneOf(slot, false)).isEmpty()
+          || !queue.running(ScriptQueue.laneOf(slot, true)).isEmpty();
     }
   }
 
@@ -134,9 +135,9 @@ public final class ScriptThreads implements AutoCloseable {
     useThreads();
   }
 
-  /** The first tasks that wait for the slot of another one. */
+  /** The first tasks that wait in the lane of another one. */
   synchronized List<Task> waitingBehind(Task task, int max) {
-    return queue.first(task.slot(), max);
+    return queue.first(task.lane(), max);
   }
 
   /** Takes a task from the queue if it still waits, and if a condition holds while it does. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.replica.Replica;
@@ -171,6 +172,28 @@ class ScriptTransactionsTest {
     late.get(0).get(30, TimeUnit.SECONDS);
     assertThat(stored(KEY)).isEqualTo("late");
     assertThat(stored(OTHER)).isEqualTo("of attempt 2");
+  }
+
+  @Test
+  void localScriptDoesNotWaitForOneOfAnotherLevel() throws Exception {
+    CompletableFuture<Boolean> began = new CompletableFuture<>();
+    CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
+    CompletableFuture<Boolean> global = start(KEY, view -> began.complete(true) && mayEnd.join());
+    began.get(30, TimeUnit.SECONDS);
+    Consistency levels = new Consistency(Level.Named.LOCAL_ONE, Level.Named.LOCAL_ONE);
+
+    CompletableFuture<String> local =
+        future(
+            done ->
+                transactions.run(
+                    replica.keyspace(), List.of(KEY), levels, view -> text(view.read(KEY)), done));
+
+    try {
+      assertThat(local.get(30, TimeUnit.SECONDS)).isEqualTo("none");
+    } finally {
+      mayEnd.complete(true);
+    }
+    assertThat(global.get(30, TimeUnit.SECONDS)).isTrue();
   }
 
   @Test
