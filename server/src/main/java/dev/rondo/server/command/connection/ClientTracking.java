@@ -3,8 +3,10 @@ package dev.rondo.server.command.connection;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.server.redis.syntax.Numbers;
+import dev.rondo.server.session.Caching;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Sessions;
 import dev.rondo.server.session.TrackingOptions;
@@ -14,10 +16,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** The CLIENT subcommands for client-side caching. */
-final class ClientTracking {
+/** The CLIENT subcommands for client-side caching. The Sentinel port shares their syntax. */
+public final class ClientTracking {
   private static final int NO_REDIRECTION = -1;
 
   private final Sessions sessions;
@@ -29,29 +32,36 @@ final class ClientTracking {
   }
 
   void tracking(Invocation call) {
-    TrackingOptions asked = parse(call);
     Session session = call.session();
-    if (new Arguments(call.arguments(), 2).nextIs("ON", "OFF")) {
-      TrackingOptions before = session.caching().tracking();
-      check(asked, before);
-      TrackingOptions options = before == null ? withAllKeys(asked) : joined(asked, before);
-      if (call.mayWait()) {
-        tracked.enable(session, options, call::replyOk);
-      } else {
-        tracked.enable(session, options, () -> {});
-        call.replyOk();
-      }
-    } else {
+    TrackingOptions options =
+        after(call.arguments(), session.caching().tracking(), id -> sessions.find(id) != null);
+    if (options == null) {
       tracked.disable(session);
+      call.replyOk();
+    } else if (call.mayWait()) {
+      tracked.enable(session, options, call::replyOk);
+    } else {
+      tracked.enable(session, options, () -> {});
       call.replyOk();
     }
   }
 
-  private TrackingOptions parse(Invocation call) {
+  /** A connection's options after CLIENT TRACKING; null for OFF. */
+  public static @Nullable TrackingOptions after(
+      byte[][] arguments, @Nullable TrackingOptions before, LongPredicate isClient) {
+    TrackingOptions asked = parse(arguments, isClient);
+    if (!new Arguments(arguments, 2).nextIs("ON", "OFF")) {
+      return null;
+    }
+    check(asked, before);
+    return before == null ? withAllKeys(asked) : joined(asked, before);
+  }
+
+  private static TrackingOptions parse(byte[][] arguments, LongPredicate isClient) {
     long redirect = 0;
     Set<String> flags = new HashSet<>();
     List<String> prefixes = new ArrayList<>();
-    for (Arguments in = new Arguments(call.arguments(), 3); in.hasNext(); ) {
+    for (Arguments in = new Arguments(arguments, 3); in.hasNext(); ) {
       String word = in.nextWord();
       switch (word) {
         case "REDIRECT" -> {
@@ -59,7 +69,7 @@ final class ClientTracking {
           if (redirect != 0) {
             throw new CommandException("ERR A client can only redirect to a single other client");
           }
-          redirect = redirection(id);
+          redirect = redirection(id, isClient);
         }
         case "PREFIX" -> prefixes.add(in.nextText());
         case "BCAST", "OPTIN", "OPTOUT", "NOLOOP" -> flags.add(word);
@@ -75,9 +85,9 @@ final class ClientTracking {
         prefixes);
   }
 
-  private long redirection(byte[] text) {
+  private static long redirection(byte[] text, LongPredicate isClient) {
     long id = Numbers.parseLong(text);
-    if (sessions.find(id) == null) {
+    if (!isClient.test(id)) {
       throw new CommandException("ERR The client ID you want redirect to does not exist");
     }
     return id;
@@ -158,19 +168,23 @@ final class ClientTracking {
   }
 
   static void caching(Invocation call) {
-    TrackingOptions options = call.session().caching().tracking();
+    checkCaching(call.arguments(), call.session().caching().tracking());
+    call.session().caching().cachingGiven(true);
+    call.replyOk();
+  }
+
+  /** Refuses a CLIENT CACHING that does not fit a connection's options. */
+  public static void checkCaching(byte[][] arguments, @Nullable TrackingOptions options) {
     if (options == null) {
       throw new CommandException(
           "ERR CLIENT CACHING can be called only when the client is in tracking mode with OPTIN or"
               + " OPTOUT mode enabled");
     }
-    if (new Arguments(call.arguments(), 2).nextIs("YES", "NO")) {
+    if (new Arguments(arguments, 2).nextIs("YES", "NO")) {
       requireMode(options.optIn(), "YES", "OPTIN");
     } else {
       requireMode(options.optOut(), "NO", "OPTOUT");
     }
-    call.session().caching().cachingGiven(true);
-    call.replyOk();
   }
 
   private static void requireMode(boolean isOn, String word, String mode) {
@@ -187,25 +201,30 @@ final class ClientTracking {
   }
 
   static void info(Invocation call) {
-    Session session = call.session();
-    TrackingOptions options = session.caching().tracking();
-    List<String> flags = flags(session, options);
-    call.reply(
-        out -> {
-          out.map(3);
-          out.bulk("flags");
-          out.set(flags.size());
-          flags.forEach(out::bulk);
-          out.bulk("redirect");
-          out.integer(options == null ? NO_REDIRECTION : options.redirect());
-          out.bulk("prefixes");
-          List<String> prefixes = options == null ? List.of() : options.prefixes();
-          out.array(prefixes.size());
-          prefixes.forEach(prefix -> out.bulk(Bytes.of(prefix)));
-        });
+    Caching caching = call.session().caching();
+    call.reply(info(caching.tracking(), caching.cachingGiven(), caching.redirectionBroken()));
   }
 
-  private static List<String> flags(Session session, @Nullable TrackingOptions options) {
+  /** The reply to CLIENT TRACKINGINFO. */
+  public static Reply info(
+      @Nullable TrackingOptions options, boolean cachingGiven, boolean isBroken) {
+    List<String> flags = flags(options, cachingGiven, isBroken);
+    return out -> {
+      out.map(3);
+      out.bulk("flags");
+      out.set(flags.size());
+      flags.forEach(out::bulk);
+      out.bulk("redirect");
+      out.integer(options == null ? NO_REDIRECTION : options.redirect());
+      out.bulk("prefixes");
+      List<String> prefixes = options == null ? List.of() : options.prefixes();
+      out.array(prefixes.size());
+      prefixes.forEach(prefix -> out.bulk(Bytes.of(prefix)));
+    };
+  }
+
+  private static List<String> flags(
+      @Nullable TrackingOptions options, boolean cachingGiven, boolean isBroken) {
     List<String> flags = new ArrayList<>();
     flags.add(options == null ? "off" : "on");
     if (options != null) {
@@ -215,19 +234,19 @@ final class ClientTracking {
       if (options.optIn()) {
         flags.add("optin");
       }
-      if (options.optIn() && session.caching().cachingGiven()) {
+      if (options.optIn() && cachingGiven) {
         flags.add("caching-yes");
       }
       if (options.optOut()) {
         flags.add("optout");
       }
-      if (options.optOut() && session.caching().cachingGiven()) {
+      if (options.optOut() && cachingGiven) {
         flags.add("caching-no");
       }
       if (options.noLoop()) {
         flags.add("noloop");
       }
-      if (session.caching().redirectionBroken()) {
+      if (isBroken) {
         flags.add("broken_redirect");
       }
     }

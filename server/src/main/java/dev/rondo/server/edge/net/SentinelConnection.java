@@ -15,10 +15,11 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * The socket of one client of the Sentinel port. Requests and replies are small, so a client whose
  * unread replies fill the channel's buffer is disconnected. Runs on the channel's event loop.
  */
-final class SentinelConnection extends ChannelInboundHandlerAdapter implements RequestSink {
+final class SentinelConnection extends ByteToMessageDecoder implements RequestSink {
   private static final Logger LOG = LoggerFactory.getLogger(SentinelConnection.class);
   private static final RequestLimits LIMITS = new RequestLimits(4 << 10, 128, 16 << 10);
 
@@ -43,19 +44,19 @@ final class SentinelConnection extends ChannelInboundHandlerAdapter implements R
     decoder.authenticated(true); // the limits are small for all clients
   }
 
+  /** The superclass keeps the bytes of an incomplete request for the next call. */
   @Override
-  public void channelRead(ChannelHandlerContext ctx, Object message) {
-    ByteBuf bytes = (ByteBuf) message;
+  protected void decode(ChannelHandlerContext ctx, ByteBuf bytes, List<Object> unused) {
     try {
-      if (!isClosing) {
+      if (isClosing) {
+        bytes.skipBytes(bytes.readableBytes());
+      } else {
         decoder.decode(bytes, this);
       }
     } catch (ProtocolException e) {
       out.error(e);
       send();
       closeAfterReplies();
-    } finally {
-      bytes.release();
     }
   }
 

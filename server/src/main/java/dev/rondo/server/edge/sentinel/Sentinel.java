@@ -58,6 +58,10 @@ public final class Sentinel {
     return !masters.equals(before.masters());
   }
 
+  boolean hasHadClient(long id) {
+    return id > 0 && id <= lastClientId.get();
+  }
+
   AuditLog audit() {
     return audit;
   }

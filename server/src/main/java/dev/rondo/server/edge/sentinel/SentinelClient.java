@@ -4,7 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RespVersion;
+import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.replies.ErrorReplies;
+import dev.rondo.server.redis.syntax.InvalidValueException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -25,8 +28,6 @@ public final class SentinelClient {
           "MYID",
           "REPLICAS <name>",
           "SENTINELS <name>");
-  private static final List<String> CLIENT_HELP =
-      List.of("GETNAME", "ID", "SETINFO <attribute> <value>", "SETNAME <name>");
 
   /** For so long after a move, other sentinels may still name another master. */
   static final int DOUBT_TICKS = 10_000 / SentinelAvailability.TICK_MILLIS;
@@ -36,8 +37,8 @@ public final class SentinelClient {
   private final String remoteHost;
   private final String localHost;
   private final SentinelSubscriptions subscriptions = new SentinelSubscriptions();
+  private final ClientOptions options;
   private boolean isLoggedIn;
-  private String name = "";
 
   /** The master that this client was last given; null before the first. */
   private @Nullable Candidate known;
@@ -48,20 +49,24 @@ public final class SentinelClient {
   SentinelClient(Sentinel sentinel, long id, String remoteHost, String localHost) {
     this.sentinel = sentinel;
     this.id = id;
+    this.options = new ClientOptions(id, sentinel::hasHadClient);
     this.remoteHost = remoteHost;
     this.localHost = localHost;
     this.isLoggedIn = !sentinel.needsPassword();
   }
 
-  /** Answers a request, and returns whether the connection stays open. */
+  /** Answers a request into an empty buffer, and returns whether the connection stays open. */
   public boolean answer(byte[][] arguments, ReplyWriter out) {
     SentinelRequest request = SentinelRequest.of(arguments);
     String command = request.keyword(0);
     try {
       checkAllowed(command, out);
       run(command, request, out);
-    } catch (CommandException e) {
-      out.error(String.valueOf(e.getMessage()));
+    } catch (CommandException | InvalidValueException e) {
+      out.error(Bytes.of(ErrorReplies.textOf(e)));
+    }
+    if (options.dropsReply() && !command.endsWith("subscribe")) {
+      var unused = out.buffer().takeBytes();
     }
     return !command.equals("quit");
   }
@@ -94,7 +99,9 @@ public final class SentinelClient {
         out.ok();
       }
       case "ping" -> ping(request, out);
-      case "client" -> client(request, out);
+      case "client" -> options.run(request, out);
+      case "command" -> SentinelCommands.run(request, out);
+      case "acl" -> acl(request, out);
       case "info" -> info(request, out);
       case "role" -> {
         request.requireSize(1, 1);
@@ -240,7 +247,7 @@ public final class SentinelClient {
 
   private void hello(SentinelRequest request, ReplyWriter out) {
     RespVersion version = request.size() > 1 ? version(request.word(1)) : out.version();
-    String newName = name;
+    String newName = null;
     int at = 2;
     while (at < request.size()) {
       if (request.keyword(at).equals("auth") && at + 2 < request.size()) {
@@ -259,7 +266,9 @@ public final class SentinelClient {
               + " AUTH <user> <pass> option can be used to authenticate the client and select the"
               + " RESP protocol version at the same time");
     }
-    name = newName;
+    if (newName != null) {
+      options.name(newName);
+    }
     out.version(version);
     SentinelReplies.hello(sentinel, id, out);
   }
@@ -298,32 +307,12 @@ public final class SentinelClient {
     }
   }
 
-  private void client(SentinelRequest request, ReplyWriter out) {
-    switch (request.subcommand()) {
-      case "setname" -> {
-        request.requireSubcommandSize(3);
-        name = request.word(2);
-        out.ok();
-      }
-      case "setinfo" -> {
-        request.requireSubcommandSize(4);
-        out.ok();
-      }
-      case "getname" -> {
-        request.requireSubcommandSize(2);
-        if (name.isEmpty()) {
-          out.nil();
-        } else {
-          out.bulk(name);
-        }
-      }
-      case "id" -> {
-        request.requireSubcommandSize(2);
-        out.integer(id);
-      }
-      case "help" -> SentinelReplies.help("CLIENT", CLIENT_HELP, out);
-      default -> throw request.unknownSubcommand();
+  private static void acl(SentinelRequest request, ReplyWriter out) {
+    if (!request.subcommand().equals("whoami")) {
+      throw request.unknownSubcommand();
     }
+    request.requireSubcommandSize(2);
+    out.bulk("default");
   }
 
   private void info(SentinelRequest request, ReplyWriter out) {

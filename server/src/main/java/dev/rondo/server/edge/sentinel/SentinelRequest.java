@@ -30,6 +30,10 @@ record SentinelRequest(List<String> words) {
     return word(at).getBytes(ISO_8859_1);
   }
 
+  byte[][] allBytes() {
+    return words.stream().map(word -> word.getBytes(ISO_8859_1)).toArray(byte[][]::new);
+  }
+
   /** A word in lower case. */
   String keyword(int at) {
     return word(at).toLowerCase(Locale.ROOT);

@@ -12,7 +12,8 @@
  * itself. The port is separate because clients subscribe to all its channels, and send it no
  * password. The cost: all clients of one machine use one node.
  *
- * <p>In this module it may use {@code audit}, {@code command}, {@code config} and {@code syntax}.
+ * <p>In this module it may use {@code audit}, {@code command}, {@code config}, {@code session} and
+ * {@code syntax}.
  */
 @NullMarked
 package dev.rondo.server.edge.sentinel;

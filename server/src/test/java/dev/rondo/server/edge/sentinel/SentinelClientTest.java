@@ -167,4 +167,24 @@ class SentinelClientTest {
 
     assertThat(call("psubscribe more")).startsWith("-ERR too many");
   }
+
+  @Test
+  void trackedPrefixesAreBounded() {
+    for (int i = 0; i < ClientOptions.MAX_PREFIXES; i++) {
+      assertThat(call("client tracking on bcast prefix p" + i + ":")).isEqualTo("+OK");
+    }
+    assertThat(call("client tracking on bcast prefix more")).startsWith("-ERR too many");
+  }
+
+  @Test
+  void describesTheConnectionAndEachCommandThatItKnows() {
+    call("hello 2 setname shop");
+    call("client setinfo LIB-NAME rueidis");
+    assertThat(call("client info")).contains("id=1 name=shop ", " lib-name=rueidis ");
+    assertThat(call("command info role get"))
+        .isEqualTo("*2 *10 role :1 *0 :0 :0 :0 *0 *0 *0 *0 $-1");
+    assertThat(Arrays.stream(call("command list").split(" ")).skip(1).map(this::call))
+        .hasSize(14)
+        .noneMatch(reply -> reply.contains("unknown command"));
+  }
 }
