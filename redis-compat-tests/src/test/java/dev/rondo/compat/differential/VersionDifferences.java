@@ -90,9 +90,9 @@ record VersionDifferences(double redisVersion) {
 
   /**
    * Whether a command may leave different data in the two servers, and so is not sent. Redis 8
-   * restores a payload whose checksum is zero, treats the lowest integer differently in lists,
-   * takes a client's name with a zero byte, and lowers ENTRIESREAD. Redis 8.8 breaks the protocol
-   * when an error of FUNCTION quotes a line break.
+   * restores a payload whose checksum is zero, treats the lowest integer differently in lists, and
+   * takes a client's name with a zero byte. Some versions before 8.8 keep an ENTRIESREAD that is
+   * too high. Redis 8.8 breaks the protocol when an error of FUNCTION quotes a line break.
    */
   boolean diverges(Command command) {
     if (redisVersion >= 8.0 && redisVersion < 8.8 && meetsFaultOfEarly8(command)) {
@@ -105,7 +105,9 @@ record VersionDifferences(double redisVersion) {
           case "LSET" ->
               Set.of(LOWEST_INTEGER, Long.toString(Long.MAX_VALUE)).contains(command.word(2));
           case "CLIENT", "HELLO" -> command.words().stream().anyMatch(word -> word.contains("\0"));
-          case "XGROUP" -> command.words().stream().anyMatch("ENTRIESREAD"::equalsIgnoreCase);
+          case "XGROUP" ->
+              redisVersion < 8.8
+                  && command.words().stream().anyMatch("ENTRIESREAD"::equalsIgnoreCase);
           case "FUNCTION" -> command.words().stream().anyMatch(word -> word.contains("\r\n"));
           default -> false;
         };

@@ -70,6 +70,11 @@ final class GroupCommands {
       }
       return new Options(makeStream, entriesRead);
     }
+
+    /** A group cannot have read more entries than were ever added. */
+    StreamGroup groupAt(StreamId id, StreamView stream) {
+      return new StreamGroup(id, Math.min(entriesRead, stream.metadata().entriesAdded()));
+    }
   }
 
   /** Redis checks the argument count only after validating everything before the id. */
@@ -88,7 +93,7 @@ final class GroupCommands {
           StreamView stream = options.makeStream() ? StreamView.of(current) : streamOf(current);
           requireAtMost(MAX_TO_CREATE, call);
           StreamId id = idOf(call, stream, StreamIds::parse);
-          StreamGroup state = new StreamGroup(id, options.entriesRead());
+          StreamGroup state = options.groupAt(id, stream);
           if (stream.group(name) != null) {
             throw new CommandException("BUSYGROUP Consumer Group name already exists");
           }
@@ -114,7 +119,7 @@ final class GroupCommands {
           requireAtMost(MAX_TO_SET_ID, call);
           StreamEdits edits = new StreamEdits(stream);
           StreamId id = idOf(call, stream, StreamIds::parseOrEdge);
-          new GroupEdits(group, edits).putState(new StreamGroup(id, options.entriesRead()));
+          new GroupEdits(group, edits).putState(options.groupAt(id, stream));
           edits.publish(Events.XGROUP_SETID);
           return edits.change(true);
         },
