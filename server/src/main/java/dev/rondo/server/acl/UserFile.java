@@ -4,6 +4,7 @@ import dev.rondo.server.redis.syntax.TextFile;
 import dev.rondo.storage.files.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,7 +40,7 @@ public final class UserFile {
       super(message);
     }
 
-    /** What is wrong. */
+    /** What is wrong, in UTF-8 with one character per byte, as the lines of the file are. */
     public String reason() {
       return String.valueOf(getMessage());
     }
@@ -61,7 +62,7 @@ public final class UserFile {
         continue;
       }
       List<String> words = Rules.words(line);
-      String place = path + ":" + (i + 1);
+      String place = name() + ":" + (i + 1);
       int errorsBefore = errors.length();
       if (!words.get(0).equals(KEYWORD) || words.size() < 2) {
         errors
@@ -91,16 +92,21 @@ public final class UserFile {
     users.replaceAll(read);
   }
 
+  /** The path in the encoding of the lines that a message quotes beside it. */
+  private String name() {
+    return Text.of(path.toString().getBytes(StandardCharsets.UTF_8));
+  }
+
   private List<String> lines() throws UnusableException {
     try {
       return TextFile.content(Files.readAllBytes(path)).lines().toList();
     } catch (CharacterCodingException e) {
       throw new UnusableException(
-          path + " is damaged: it begins as UTF-16 or UTF-32 and is neither");
+          name() + " is damaged: it begins as UTF-16 or UTF-32 and is neither");
     } catch (IOException e) {
       throw new UnusableException(
           "Error loading ACLs, opening file '%s': %s"
-              .formatted(path, e.getClass().getSimpleName()));
+              .formatted(name(), e.getClass().getSimpleName()));
     }
   }
 

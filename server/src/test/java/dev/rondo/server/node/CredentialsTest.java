@@ -1,6 +1,7 @@
 package dev.rondo.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,6 +77,23 @@ final class CredentialsTest {
       two.send(
           "AUTH third", "CONFIG SET requirepass first"); // the value that the setting has already
       awaitBoth(one, "first");
+    }
+  }
+
+  @Test
+  void anErrorQuotesAnAccentedWordAsItIsWritten() throws IOException {
+    Path file = Files.writeString(directory.resolve("users.acl"), "user default on nopass +@all\n");
+    try (LocalNode node = new LocalNode(directory)) {
+      node.start("--aclfile", file.toString());
+      Files.writeString(file, "user shop on café\n");
+      assertThat(node.send("ACL LOAD")).contains("operation 'café'");
+    }
+    try (LocalNode node = new LocalNode(directory)) {
+      assertThatThrownBy(() -> node.start("--aclfile", file.toString()))
+          .hasMessageContaining("operation 'café'");
+    }
+    try (LocalNode node = new LocalNode(directory)) {
+      assertThatThrownBy(() -> node.start("--user", "shop on café")).hasMessageContaining("'café'");
     }
   }
 }

@@ -91,7 +91,7 @@ public final class UsersConfig {
         users.load(lines.stream().map(UsersConfig::bytes).toList(), names);
       } catch (RuleException e) {
         throw ConfigException.unusable(
-            NetworkSettings.USER, "'%s': %s".formatted(e.rule(), e.reason()));
+            NetworkSettings.USER, text("'%s': %s".formatted(e.rule(), e.reason())));
       }
       config.onRewrite(
           NetworkSettings.USER, () -> users.configLines().stream().map(UsersConfig::text).toList());
@@ -105,7 +105,7 @@ public final class UsersConfig {
     try {
       file.load(names);
     } catch (UserFile.UnusableException e) {
-      throw ConfigException.unusable(NetworkSettings.ACLFILE, e.reason());
+      throw ConfigException.unusable(NetworkSettings.ACLFILE, text(e.reason()));
     }
   }
 
