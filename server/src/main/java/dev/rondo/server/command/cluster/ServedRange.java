@@ -5,6 +5,7 @@ import dev.rondo.server.command.cluster.ClusterReport.KnownNode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +68,11 @@ record ServedRange(int first, int last, KnownNode master, List<KnownNode> replic
                         node.isCaughtUp(),
                         node.member().isInFullService())))
         .orElse(nodes.get(0));
+  }
+
+  /** The replicas in the master's data centre. */
+  Stream<KnownNode> nearReplicas() {
+    return replicas.stream().filter(node -> node.dataCentre().equals(master.dataCentre()));
   }
 
   /** Whether another range has the same master and the same replicas. */

@@ -65,8 +65,11 @@ final class SlotMap {
         .toList();
   }
 
-  /** The replicas of some ranges, each once. */
+  /**
+   * The replicas of some ranges, each once. Those outside their master's data centre are omitted,
+   * because clients read from any listed node, and refresh their slot map from it.
+   */
   List<Endpoint> replicasOf(List<ServedRange> ranges) {
-    return replicas(ranges.stream().flatMap(range -> range.replicas().stream()).distinct());
+    return replicas(ranges.stream().flatMap(ServedRange::nearReplicas).distinct());
   }
 }

@@ -21,24 +21,16 @@ import java.util.Map;
 final class TopologyReplies {
   private TopologyReplies() {}
 
-  /**
-   * Each range's bounds, master and reachable replicas. Replicas in other data centres are omitted,
-   * because clients refresh their slot map from any node listed here.
-   */
+  /** Each range's bounds, master and reachable replicas. */
   static Reply slots(SlotMap map, boolean listsReplicas) {
     List<ServedRange> ranges = ServedRange.of(map.report());
     return out -> {
       out.array(ranges.size());
       for (ServedRange range : ranges) {
-        String dataCentre = range.master().dataCentre();
         List<Endpoint> replicas =
-            map.replicas(
-                range.replicas().stream()
-                    .filter(
-                        node ->
-                            listsReplicas
-                                && node.isLive()
-                                && node.dataCentre().equals(dataCentre)));
+            map.replicasOf(List.of(range)).stream()
+                .filter(replica -> listsReplicas && replica.node().isLive())
+                .toList();
         out.array(3 + replicas.size());
         out.integer(range.first());
         out.integer(range.last());
@@ -58,8 +50,8 @@ final class TopologyReplies {
 
   /**
    * A shard for each master, because clients such as rueidis keep only one; and one without slots
-   * for each node that has no place in the ring. A node answers for any slot, so a shard lists the
-   * replicas of all its ranges.
+   * for each node of this data centre that has no place in the ring. A node answers for any slot,
+   * so a shard lists the replicas of all its ranges.
    */
   static Reply shards(SlotMap map, boolean listsReplicas) {
     ClusterReport report = map.report();
@@ -104,6 +96,7 @@ final class TopologyReplies {
 
   private static List<KnownNode> withoutSlots(ClusterReport report) {
     return report.present().stream()
+        .filter(node -> node.dataCentre().equals(report.dataCentre()))
         .filter(node -> report.ranges().stream().noneMatch(it -> it.replicas().contains(node.id())))
         .toList();
   }

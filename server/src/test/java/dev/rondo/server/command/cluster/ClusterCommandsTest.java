@@ -154,9 +154,21 @@ final class ClusterCommandsTest {
     assertThat(shown(client.run("CLUSTER", "SLOTS")))
         .contains(":5000 :10000 *4 $9 127.0.0.1 :7002 ", ":10001 :16382 *4 $9 127.0.0.1 :7001 ")
         .doesNotContain(":7003");
+    assertThat(client.run("CLUSTER", "SHARDS")).contains("replica").doesNotContain(":7003");
+    assertThat(client.run("CLUSTER", "REPLICAS", ID_2)).doesNotContain(":7003");
+    assertThat(client.run("CLUSTER", "RANGES")).as("for tools").contains(":7003");
     cluster.set(2, "east", MemberState.UP, Status.DOWN);
     assertThat(shown(client.run("CLUSTER", "SLOTS")))
         .contains(":5000 :10000 *4 $9 127.0.0.1 :7003 ");
+  }
+
+  @Test
+  void shardsOmitNodesThatWaitToJoinInAnotherDataCentre() {
+    cluster.withoutRing();
+    cluster.set(1, "east", MemberState.UP, Status.LIVE);
+    cluster.set(2, "east", MemberState.JOINING, Status.LIVE);
+    cluster.set(3, "west", MemberState.JOINING, Status.LIVE);
+    assertThat(member().run("CLUSTER", "SHARDS")).contains(":7002").doesNotContain(":7003");
   }
 
   private final List<NodeId> forgotten = new ArrayList<>();
