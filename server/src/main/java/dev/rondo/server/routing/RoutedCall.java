@@ -146,15 +146,21 @@ sealed class RoutedCall permits RoutedBatch, RoutedTransaction {
         local,
         consistency,
         reply -> {
-          ReplyBuffer buffer = ReplyBuffer.pooled();
-          reply.writeTo(new ReplyWriter(buffer, session.respVersion()));
-          byte[] encoded = buffer.takeBytes();
-          buffer.release();
+          byte[] encoded = encode(reply);
           Answers.<Done>gather(
               ForwardedErrors.isError(encoded) ? List.of() : peers.state().liveOthers(),
               (node, done) -> peers.insist(node, forwarded(), Peers.NOTHING, () -> true, done),
               answers -> deliver(encoded, out -> out.encoded(encoded), target));
         });
+  }
+
+  /** A reply in the client's protocol. */
+  final byte[] encode(Reply reply) {
+    ReplyBuffer buffer = ReplyBuffer.pooled();
+    reply.writeTo(new ReplyWriter(buffer, session.respVersion()));
+    byte[] encoded = buffer.takeBytes();
+    buffer.release();
+    return encoded;
   }
 
   /**

@@ -39,6 +39,9 @@ final class RoutedTransaction extends RoutedCall {
   private final QueuedTransaction transaction;
   private final Predicate<Queued> isForwarded;
 
+  /** Whether the last attempt was routed as a {@link FlushTransaction}. */
+  private boolean onlyFlushes;
+
   /**
    * @param queue the commands of a MULTI
    * @param isForwarded chooses the commands that run on the coordinator
@@ -57,7 +60,8 @@ final class RoutedTransaction extends RoutedCall {
 
   @Override
   Route route(Router router) {
-    return router.route(transaction, consistency);
+    onlyFlushes = router.onlyFlushes(transaction);
+    return onlyFlushes ? Route.HERE : router.route(transaction, consistency);
   }
 
   @Override
@@ -111,7 +115,14 @@ final class RoutedTransaction extends RoutedCall {
 
   @Override
   void runHere(ReplyTarget target) {
-    if (transaction.has(CommandFlag.ABOUT_CONNECTIONS)) {
+    if (onlyFlushes) {
+      new FlushTransaction(this)
+          .run(
+              transaction,
+              Completions.of(
+                  replies -> runOthers(FlushTransaction::includes, replies, target),
+                  cause -> refuse(cause, target)));
+    } else if (transaction.has(CommandFlag.ABOUT_CONNECTIONS)) {
       runInParts(target);
     } else if (transaction.has(CommandFlag.DENYOOM) && dispatcher.checks().refusesData(session)) {
       dispatcher.refuse(

@@ -192,6 +192,11 @@ final class Router {
     return state.replicas(slot).contains(state.self());
   }
 
+  /** Whether a transaction is a {@link FlushTransaction}, unless one node can lock all keys. */
+  boolean onlyFlushes(QueuedTransaction transaction) {
+    return !state.keepsTogether() && FlushTransaction.is(transaction);
+  }
+
   /** Where a transaction runs: on the coordinator of its first key, watched, read or written. */
   Route route(QueuedTransaction transaction, Consistency consistency) {
     boolean oneSlot = needsOneSlot.getAsBoolean();

@@ -128,6 +128,51 @@ final class ForwardedTransactionTest {
     assertThat(here.run("get " + ours)).isEqualTo("$-1\r\n");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"flushdb", "flushall async"})
+  void aFlushWithoutOtherCommandsOnKeysReachesAllNodes(String flush) {
+    here.run("mset %s 1 %s 2".formatted(ours, theirs));
+    assertThat(exec(here, flush)).isEqualTo("*1\r\n+OK\r\n");
+    assertThat(there.run("exists %s %s".formatted(ours, theirs))).isEqualTo(":0\r\n");
+    here.run("set %s 1".formatted(theirs));
+    assertThat(exec(here, "ping", flush, "echo a")).isEqualTo("*3\r\n+PONG\r\n+OK\r\n$1\r\na\r\n");
+    assertThat(there.run("exists " + theirs)).isEqualTo(":0\r\n");
+  }
+
+  @Test
+  void eachFlushEmptiesTheDatabaseThatIsSelectedAtItsPlace() {
+    for (int database = 0; database < 4; database++) {
+      there.run("select " + database);
+      there.run("set %s 1".formatted(theirs));
+    }
+    assertThat(exec(here, "flushdb", "select 1", "flushdb now", "select 2", "flushdb", "select 3"))
+        .isEqualTo("*6\r\n+OK\r\n+OK\r\n-ERR syntax error\r\n+OK\r\n+OK\r\n+OK\r\n");
+    assertThat(here.session.database()).isEqualTo(3);
+    for (int database = 0; database < 4; database++) {
+      there.run("select " + database);
+      assertThat(there.run("exists " + theirs)).isEqualTo(":" + database % 2 + "\r\n");
+    }
+    assertThat(exec(here, "flushdb now")).isEqualTo("*1\r\n-ERR syntax error\r\n");
+  }
+
+  @Test
+  void aFlushThatFailsAbortsItsTransaction() {
+    here.run("set %s 1".formatted(ours));
+    cluster.ring.dead.add(there.id);
+    assertThat(exec(here, "client setname n", "select 1", "flushall")).startsWith("-CLUSTERDOWN");
+    assertThat(here.session.name()).isEmpty();
+    assertThat(here.run("get " + ours)).isEqualTo("$1\r\n1\r\n");
+  }
+
+  @Test
+  void aFlushIsRefusedBesideACountOrAWatchedKey() {
+    here.run("set %s 1".formatted(ours));
+    assertThat(exec(here, "dbsize", "flushdb")).startsWith("-CROSSSLOT");
+    here.run("watch " + ours);
+    assertThat(exec(here, "flushdb")).startsWith("-CROSSSLOT");
+    assertThat(here.run("get " + ours)).isEqualTo("$1\r\n1\r\n");
+  }
+
   @Test
   void swapdbEndsTheTransaction() {
     assertThat(exec(here, "set %s 1".formatted(ours), "swapdb 0 1"))

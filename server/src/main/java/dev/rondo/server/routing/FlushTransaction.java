@@ -1,0 +1,87 @@
+package dev.rondo.server.routing;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.keyspace.DelegatingKeyspace;
+import dev.rondo.server.command.table.Command;
+import dev.rondo.server.command.table.CommandFlag;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.transactions.QueuedTransaction;
+import dev.rondo.server.command.transactions.QueuedTransaction.Queued;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The flushes of a transaction that has no other command on keys. No node can lock all keys of a
+ * cluster, but a flush is atomic by itself. So this keyspace collects the databases that the
+ * commands name, and empties them in one flush.
+ */
+final class FlushTransaction extends DelegatingKeyspace {
+  private final RoutedCall exec;
+  private final Set<Integer> databases = new TreeSet<>();
+  private final List<Completion<Done>> flushes = new ArrayList<>();
+
+  FlushTransaction(RoutedCall exec) {
+    super(exec.dispatcher.keyspace());
+    this.exec = exec;
+  }
+
+  /** Whether a transaction flushes, and neither watches nor otherwise uses any key. */
+  static boolean is(QueuedTransaction transaction) {
+    return transaction.keys().isEmpty()
+        && transaction.queue().stream().anyMatch(queued -> queued.spec().flushes())
+        && transaction.queue().stream().allMatch(queued -> includes(queued) || !usesKeys(queued));
+  }
+
+  /** Whether a command is a flush or chooses its database. The others run afterwards. */
+  static boolean includes(Queued queued) {
+    CommandSpec spec = queued.spec();
+    return queued.usesData() && (spec.flushes() || spec.name().equals("select"));
+  }
+
+  /** DBSIZE names no key, but its reply depends on its place in the queue. */
+  private static boolean usesKeys(Queued queued) {
+    return queued.usesData() || queued.isProgram() || queued.spec().is(CommandFlag.READONLY);
+  }
+
+  @Override
+  public void flush(List<Integer> named, Completion<Done> done) {
+    databases.addAll(named);
+    flushes.add(done);
+  }
+
+  /** Runs the commands that it {@link #includes}, and passes on their encoded replies. */
+  void run(QueuedTransaction transaction, Completion<List<byte[]>> done) {
+    int firstDatabase = exec.session.database();
+    List<Command> commands = transaction.only(FlushTransaction::includes).commands();
+    byte[][] replies = new byte[commands.size()][];
+    for (int i = 0; i < replies.length; i++) {
+      int at = i;
+      exec.dispatcher.run(
+          commands.get(at),
+          exec.session,
+          this,
+          exec.consistency,
+          reply -> replies[at] = exec.encode(reply));
+    }
+    Completion<Done> flushed =
+        Completions.of(
+            result -> {
+              flushes.forEach(each -> each.success(result));
+              done.success(List.of(replies));
+            },
+            cause -> {
+              flushes.forEach(each -> each.failure(cause));
+              exec.session.database(firstDatabase);
+              done.failure(cause);
+            });
+    if (databases.isEmpty()) {
+      flushed.success(Done.DONE); // each flush had a syntax error
+    } else {
+      exec.dispatcher.keyspace().flush(List.copyOf(databases), flushed);
+    }
+  }
+}
