@@ -504,6 +504,7 @@ final class ClusterMember implements OtherNodes {
 
   @Override
   public boolean announceStop(long noticeMillis) {
+    Optional.ofNullable(slotMaps).ifPresent(StaleSlotMaps::drain);
     return new MemberStop(node, scheduler).announce(noticeMillis);
   }
 

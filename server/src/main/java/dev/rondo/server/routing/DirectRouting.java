@@ -36,7 +36,8 @@ public record DirectRouting(
 
   /**
    * Redirects only to a master that also coordinates the slot. Otherwise that node would forward
-   * the command, too.
+   * the command, too. A node that drains redirects all slots that it has handed over, because some
+   * clients refresh their slot map only after MOVED.
    */
   @Override
   public @Nullable String redirection(Command command, Session session, Consistency consistency) {
@@ -47,9 +48,13 @@ public record DirectRouting(
     int slot = first.slot();
     maps.routed(session, slot);
     NodeId master = maps.masters().stableOther(slot);
-    if (master == null
-        || staysHere(command, session, slot)
-        || !master.equals(state.writeCoordinator(slot, consistency.write()))) {
+    if (master == null || staysHere(command, session, slot)) {
+      return null;
+    }
+    NodeId coordinator = state.writeCoordinator(slot, consistency.write());
+    if (maps.masters().isDraining()
+        ? state.self().equals(coordinator)
+        : !master.equals(coordinator) || isReplicaRead(command, session, slot)) {
       return null;
     }
     NodeAddress address = addresses.of(master, session.connection().isEncrypted());
@@ -63,8 +68,7 @@ public record DirectRouting(
         || command.is(CommandFlag.PUBSUB)
         // another connection would not have the watched keys
         || session.multi().watchedKeyCount() > 0
-        || command.keys(session.database()).stream().anyMatch(key -> key.slot() != slot)
-        || isReplicaRead(command, session, slot);
+        || command.keys(session.database()).stream().anyMatch(key -> key.slot() != slot);
   }
 
   /** After READONLY, a client reads from a replica on purpose. */

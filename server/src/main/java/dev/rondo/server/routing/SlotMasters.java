@@ -28,12 +28,18 @@ public final class SlotMasters {
    */
   static final int STABLE_TICKS = 12;
 
+  /**
+   * One second. A node that stops has only its drain time to redirect its clients, and by then the
+   * next master has heard of the stop.
+   */
+  static final int DRAINING_TICKS = 4;
+
   /** One second, in which the next master learns that it has a slot. */
   static final int OVERLAP_TICKS = 4;
 
   private final ClusterState state;
 
-  /** The master at the last tick, if that is another node in full service. */
+  /** The master at the last tick, if that is another node to which clients may go. */
   private final @Nullable NodeId[] candidates = new NodeId[Slots.COUNT];
 
   /** The tick at which each candidate was first seen. */
@@ -49,11 +55,26 @@ public final class SlotMasters {
   private volatile BitSet recentlyOwn = new BitSet();
   private volatile List<Run> lastRuns = List.of();
   private volatile long version;
+  private volatile boolean isDraining;
   private long ticks;
 
   public SlotMasters(ClusterState state) {
     this.state = state;
     Arrays.setAll(ownAtTick, i -> new BitSet());
+  }
+
+  /** Notes that this node has begun to stop. */
+  void drain() {
+    isDraining = true;
+  }
+
+  boolean isDraining() {
+    return isDraining;
+  }
+
+  /** A master that warms up or is slow is still better than this node while it stops. */
+  private boolean takesClients(NodeId master) {
+    return isDraining || !state.isLagging(master);
   }
 
   /** To be called four times per second. Returns whether another master has become stable. */
@@ -67,7 +88,7 @@ public final class SlotMasters {
       NodeId master = run.master();
       boolean isOwn = state.self().equals(master);
       own.set(run.from(), run.to(), isOwn);
-      NodeId candidate = master == null || isOwn || state.isLagging(master) ? null : master;
+      NodeId candidate = master == null || isOwn || !takesClients(master) ? null : master;
       for (int slot = run.from(); slot < run.to(); slot++) {
         hasSettled |= observe(slot, candidate);
       }
@@ -89,23 +110,24 @@ public final class SlotMasters {
       candidates[slot] = candidate;
       candidateSince[slot] = ticks;
       stable.set(slot, null);
-    } else if (ticks - candidateSince[slot] == STABLE_TICKS) {
+    } else if (candidate != null
+        && stable.get(slot) == null
+        && ticks - candidateSince[slot] >= (isDraining ? DRAINING_TICKS : STABLE_TICKS)) {
       stable.set(slot, candidate);
-      return candidate != null;
+      return true;
     }
     return false;
   }
 
   /**
    * The other node that is the master of a slot, and has been in full service as such for {@link
-   * #STABLE_TICKS}; otherwise null. For this node's slots it costs one array access.
+   * #STABLE_TICKS}; otherwise null. While this node drains, it is any master of the last {@link
+   * #DRAINING_TICKS}. For this node's slots it costs one array access.
    */
   @Nullable NodeId stableOther(int slot) {
     NodeId master = stable.get(slot);
     // the view may have changed since the last tick
-    return master != null && master.equals(masterOf(slot)) && !state.isLagging(master)
-        ? master
-        : null;
+    return master != null && master.equals(masterOf(slot)) && takesClients(master) ? master : null;
   }
 
   /** The slots of which this node is the master; the set belongs to the caller. */

@@ -81,6 +81,11 @@ public final class StaleSlotMaps {
     return masters;
   }
 
+  /** Redirects clients sooner, because this node has begun to stop. */
+  public void drain() {
+    masters.drain();
+  }
+
   /** To be called four times per second. */
   public void tick() {
     boolean hasSettled = masters.tick();

@@ -130,6 +130,33 @@ final class DirectRoutingTest {
     assertThat(run("set THEIRS v")).isEqualTo(moved);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDrainingNodeRedirectsTheSlotsThatItHasHandedOver(boolean isSuccessorCold) {
+    settle();
+    here.slotMaps.drain();
+    cluster.ring.laggards.add(here.id);
+    if (isSuccessorCold) {
+      cluster.nodes.forEach(node -> cluster.ring.cold.add(node.id));
+    }
+    tick(SlotMasters.DRAINING_TICKS);
+    assertThat(run("set OURS v")).as("the successor may still redirect back").isEqualTo(OK);
+    tick(1);
+    assertThat(run("set OURS v")).startsWith("-MOVED").endsWith(":7001\r\n");
+    client.levels().readOnly(true);
+    assertThat(run("get OURS")).startsWith("-MOVED");
+    assertThat(here.run("get " + ours)).as("a plain client").isEqualTo("$1\r\nv\r\n");
+  }
+
+  @Test
+  void aDrainingNodeServesTheSlotsThatItStillCoordinates() {
+    here.slotMaps.drain();
+    cluster.ring.cold.add(here.id);
+    cluster.ring.leaseholder = here.id;
+    settle();
+    assertThat(run("set OURS v")).isEqualTo(OK);
+  }
+
   @Test
   void aColdMasterGetsNoRedirectionsEvenIfAllReplicasAreCold() {
     cluster.nodes.forEach(node -> cluster.ring.cold.add(node.id));

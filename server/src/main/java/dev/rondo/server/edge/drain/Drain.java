@@ -2,6 +2,7 @@ package dev.rondo.server.edge.drain;
 
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.server.command.connection.Handoffs;
+import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.FailoverSettings;
 import dev.rondo.server.config.MonitoringSettings;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The first step of a graceful shutdown: the node serves on while its clients move to other nodes.
- * The Sentinel port and the readiness probe report the stop by themselves.
+ * The Sentinel port, the direct port and the readiness probe report the stop by themselves.
  *
  * @param awaitNoClients waits for so many milliseconds at most; whether all clients have left
  */
@@ -50,6 +51,7 @@ public record Drain(
   public void run() {
     boolean clientsCanLearn =
         config.get(FailoverSettings.SENTINEL_PORT) != 0
+            || config.get(ClusterSettings.DIRECT_PORT) != 0
             || config.get(MonitoringSettings.ADMIN_PORT) != 0
             || !config.get(FailoverSettings.HANDOFF_ADDRESS).isEmpty();
     int limitMillis = config.get(FailoverSettings.SHUTDOWN_DRAIN_TIME);
