@@ -35,6 +35,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The table in CLIENTS.md. An operation may fail while a client reconnects, but no answer may be
@@ -51,6 +53,7 @@ class ClusterLibrariesTest {
   private final Map<String, ClusterLibrary> libraries = new LinkedHashMap<>();
   private final List<RedisUnderTest> nodes = new ArrayList<>();
   private List<Integer> directPorts = List.of();
+  private boolean startsAtDirectPort;
 
   /** For a library that cannot receive its own messages, the one to whose channels it publishes. */
   private final Map<String, String> receivers = new HashMap<>();
@@ -78,9 +81,12 @@ class ClusterLibrariesTest {
   }
 
   /** The clients that connect during the restart know only two masters. */
-  @Test
-  void allGetCompleteAnswersBeforeAndAfterARestart() throws IOException {
-    RondoCluster cluster = startRondo(3, "--pubsub-counts", "node");
+  @ParameterizedTest(name = "cluster-as-one-server {0}")
+  @ValueSource(strings = {"no", "yes"})
+  void allGetCompleteAnswersBeforeAndAfterARestart(String asOneServer) throws IOException {
+    RondoCluster cluster =
+        startRondo(3, "--pubsub-counts", "node", "--cluster-as-one-server", asOneServer);
+    startsAtDirectPort = asOneServer.equals("yes");
     checkFreshClients();
 
     cluster.node(1).shutDown();
@@ -93,11 +99,13 @@ class ClusterLibrariesTest {
     forEach(this::checkCommands);
   }
 
-  @Test
-  void lettuceFindsAReplicaOnlyInClusterNodes() {
-    startRondo(2, "--cluster-nodes-replicas", "yes");
+  @ParameterizedTest(name = "cluster-as-one-server {0}")
+  @ValueSource(strings = {"no", "yes"})
+  void lettuceFindsAReplicaOnlyInClusterNodes(String asOneServer) {
+    startRondo(2, "--cluster-nodes-replicas", "yes", "--cluster-as-one-server", asOneServer);
+    startsAtDirectPort = asOneServer.equals("yes");
     fill();
-    try (ClusterLibrary lettuce = new LettuceLibrary(nodes.get(0).port(), ReadFrom.REPLICA)) {
+    try (ClusterLibrary lettuce = new LettuceLibrary(seedPort(), ReadFrom.REPLICA)) {
       assertThat(KEYS.stream().map(lettuce::replicaRead)).isEqualTo(KEYS);
       assertThat(lettuce.replicaScan()).hasSameElementsAs(KEYS);
       assertThat(lettuce.keys()).containsExactlyInAnyOrderElementsOf(KEYS);
@@ -193,8 +201,12 @@ class ClusterLibrariesTest {
     }
   }
 
+  private int seedPort() {
+    return startsAtDirectPort ? directPorts.get(0) : nodes.get(0).port();
+  }
+
   private void connect(String suffix) throws IOException {
-    int port = nodes.get(0).port();
+    int port = seedPort();
     libraries.put("Jedis" + suffix, new JedisLibrary(port));
     libraries.put("Lettuce" + suffix, new LettuceLibrary(port, ReadFrom.REPLICA_PREFERRED));
     libraries.put("Redisson" + suffix, new RedissonLibrary(port));

@@ -360,8 +360,8 @@ public final class ClusterSettings {
           "cluster-as-one-server",
           yesNo(),
           false,
-          "Present the cluster as a standalone server, for clients that switch to cluster"
-              + " mode automatically. Cluster clients then cannot connect.");
+          "Present the cluster as a standalone server on the client port, for clients that switch"
+              + " to cluster mode automatically. Cluster clients then connect to direct-port.");
 
   public static final Setting<Boolean> SLOTS_REPLICAS =
       fixed(
@@ -437,7 +437,7 @@ public final class ClusterSettings {
     return config.get(ENABLED) || !config.get(SEEDS).isEmpty();
   }
 
-  /** Whether a node with this config reports to clients that it is a member of a cluster. */
+  /** Whether the client port reports that the node is in a cluster. A direct port always does. */
   public static boolean showsCluster(Config config) {
     return isCluster(config) && !config.get(AS_ONE_SERVER);
   }

@@ -104,9 +104,8 @@ final class ClientPorts {
     if (port == 0) {
       return;
     }
-    if (!ClusterSettings.showsCluster(config)) {
-      throw ConfigException.unusable(
-          ClusterSettings.DIRECT_PORT, "it needs a cluster, without cluster-as-one-server");
+    if (!ClusterSettings.isCluster(config)) {
+      throw ConfigException.unusable(ClusterSettings.DIRECT_PORT, "it needs a cluster");
     }
     var unused = listen(port, encryption, true);
   }

@@ -208,9 +208,6 @@ final class CommandCatalog {
   }
 
   private SlotsView slotsView() {
-    if (!ClusterSettings.showsCluster(config)) {
-      return SlotsView.NONE;
-    }
     if (!config.get(ClusterSettings.SLOTS_REPLICAS)) {
       return SlotsView.MASTERS;
     }
@@ -232,7 +229,12 @@ final class CommandCatalog {
     return Stream.of(
         new AclCommands(users.users(), others.users(), users.file(), users.log(), background, clock)
             .rows(),
-        new ClusterCommands(others.control(doctor), slotsView(), background).rows(),
+        new ClusterCommands(
+                others.control(doctor),
+                slotsView(),
+                ClusterSettings.showsCluster(config),
+                background)
+            .rows(),
         new BackupCommands(parts.snapshots().backups()).rows(),
         new CommandCommands().rows(),
         new CompressionCommands(store.compression()).rows(),
@@ -244,7 +246,8 @@ final class CommandCatalog {
                 store::pauseExpiry)
             .rows(),
         new DoctorCommands(doctor::verdict, doctor.inquiry()::answer).rows(),
-        new InfoCommand(sections -> InfoReport.render(stats.get(), sections)).rows(),
+        new InfoCommand((sections, isDirect) -> InfoReport.render(stats.get(), sections, isDirect))
+            .rows(),
         new LatencyCommands(
                 metrics.latency(),
                 metrics.commands(),

@@ -8,19 +8,20 @@ import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.table.CommandSpec;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /** INFO. */
 public final class InfoCommand {
   /** Tells tools that scans on this connection cover only some slots. */
   private static final String DIRECT_PORT = "\r\n# Connection\r\nrondo_direct_port:1\r\n";
 
-  private final Function<List<String>, String> report;
+  private final BiFunction<List<String>, Boolean, String> report;
 
   /**
-   * @param report the text for INFO's arguments; called on event loops
+   * @param report the text for INFO's arguments, and for whether the client is on the direct port;
+   *     called on event loops
    */
-  public InfoCommand(Function<List<String>, String> report) {
+  public InfoCommand(BiFunction<List<String>, Boolean, String> report) {
     this.report = report;
   }
 
@@ -35,8 +36,10 @@ public final class InfoCommand {
   }
 
   private void info(Invocation call) {
-    boolean showsPort = call.argumentCount() == 1 && call.session().connection().isDirect();
-    String text = report.apply(Bytes.texts(call.arguments(), 1)) + (showsPort ? DIRECT_PORT : "");
+    boolean isDirect = call.session().connection().isDirect();
+    boolean showsPort = isDirect && call.argumentCount() == 1;
+    String text =
+        report.apply(Bytes.texts(call.arguments(), 1), isDirect) + (showsPort ? DIRECT_PORT : "");
     call.reply(out -> out.verbatim("txt", text));
   }
 }

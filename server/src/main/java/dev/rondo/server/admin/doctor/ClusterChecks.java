@@ -48,6 +48,7 @@ final class ClusterChecks {
     checks.bus();
     checks.backups();
     checks.versions();
+    checks.databases();
     checks.forwarding();
   }
 
@@ -248,6 +249,22 @@ final class ClusterChecks {
               "The upgrade is not complete.",
               "It completes when all nodes are up and the ring does not change. To see them, run:",
               "rondo status"));
+    }
+  }
+
+  private void databases() {
+    boolean showsCluster =
+        answers.values().stream()
+            .anyMatch(
+                facts ->
+                    facts.leases() != null
+                        && "no".equals(facts.settings().get("cluster-as-one-server")));
+    if (showsCluster && answers.values().stream().anyMatch(Facts::usesOtherDatabases)) {
+      findings.accept(
+          Check.DATABASES_HIDDEN.found(
+              "There are keys outside database 0, but clients that detect a cluster use only database 0.",
+              "Set direct-port on all nodes, and give that port to cluster clients. Then set cluster-as-one-server yes.",
+              ""));
     }
   }
 

@@ -60,6 +60,12 @@ public record Facts(
     @Nullable String secrets,
     Map<String, String> settings) {
 
+  /** Whether the node stores data outside database 0. */
+  boolean usesOtherDatabases() {
+    return limits.stream()
+        .anyMatch(it -> it.storedBytes() > 0 && it.setting().matches("maxmemory-database [1-9].*"));
+  }
+
   /**
    * The data directory and its disk.
    *

@@ -23,24 +23,25 @@ public final class InfoReport {
   }
 
   /** In the order in which Redis 7.2 prints them; the sections of Redis 8 come last. */
-  private static final List<Section> SECTIONS =
-      List.of(
-          new Section("server", true, InfoSections::server),
-          new Section("clients", true, InfoSections::clients),
-          new Section("memory", true, InfoSections::memory),
-          new Section("persistence", true, InfoActivitySections::persistence),
-          new Section("stats", true, InfoActivitySections::stats),
-          new Section("replication", true, InfoSections::replication),
-          new Section("cpu", true, InfoSections::cpu),
-          new Section("modules", true, stats -> new InfoSection("Modules")),
-          new Section("commandstats", false, InfoActivitySections::commandStatistics),
-          new Section("errorstats", true, InfoActivitySections::errorStatistics),
-          new Section("latencystats", false, InfoActivitySections::latencyStatistics),
-          new Section("cluster", true, InfoSections::cluster),
-          new Section("tls", true, InfoSections::tls),
-          new Section("keyspace", true, InfoActivitySections::keyspace),
-          new Section("keysizes", true, InfoActivitySections::keySizes),
-          new Section("threads", true, InfoActivitySections::threads));
+  private static List<Section> sections(boolean showsCluster) {
+    return List.of(
+        new Section("server", true, stats -> InfoSections.server(stats, showsCluster)),
+        new Section("clients", true, InfoSections::clients),
+        new Section("memory", true, InfoSections::memory),
+        new Section("persistence", true, InfoActivitySections::persistence),
+        new Section("stats", true, InfoActivitySections::stats),
+        new Section("replication", true, InfoSections::replication),
+        new Section("cpu", true, InfoSections::cpu),
+        new Section("modules", true, stats -> new InfoSection("Modules")),
+        new Section("commandstats", false, InfoActivitySections::commandStatistics),
+        new Section("errorstats", true, InfoActivitySections::errorStatistics),
+        new Section("latencystats", false, InfoActivitySections::latencyStatistics),
+        new Section("cluster", true, stats -> InfoSections.cluster(stats, showsCluster)),
+        new Section("tls", true, InfoSections::tls),
+        new Section("keyspace", true, InfoActivitySections::keyspace),
+        new Section("keysizes", true, InfoActivitySections::keySizes),
+        new Section("threads", true, InfoActivitySections::threads));
+  }
 
   private InfoReport() {}
 
@@ -48,10 +49,12 @@ public final class InfoReport {
    * The text for INFO's arguments: names of sections in any case, {@code default}, {@code all},
    * {@code everything}; none means default. Unknown names are ignored; sections come in Redis's
    * order and once.
+   *
+   * @param isDirect whether the client is on the direct port, which is always part of a cluster
    */
-  public static String render(NodeStats stats, List<String> arguments) {
+  public static String render(NodeStats stats, List<String> arguments, boolean isDirect) {
     List<String> wanted = arguments.isEmpty() ? List.of("default") : arguments;
-    return SECTIONS.stream()
+    return sections(isDirect || stats.node().clusterEnabled()).stream()
         .filter(section -> wanted.stream().anyMatch(section::isSelectedBy))
         .filter(section -> !section.name().equals("tls") || stats.certificates() != null)
         .map(section -> section.renderer().apply(stats).text())

@@ -15,7 +15,7 @@ final class InfoSections {
 
   private InfoSections() {}
 
-  static InfoSection server(NodeStats stats) {
+  static InfoSection server(NodeStats stats, boolean showsCluster) {
     Node node = stats.node();
     long upSeconds = stats.nowMicros() / MICROS_A_SECOND - node.startedMillis() / 1000;
     int hz = stats.limits().hz();
@@ -25,7 +25,7 @@ final class InfoSections {
         .addText("redis_git_sha1", "00000000")
         .add("redis_git_dirty", 0)
         .add("redis_build_id", 0)
-        .addText("redis_mode", node.clusterEnabled() ? "cluster" : "standalone")
+        .addText("redis_mode", showsCluster ? "cluster" : "standalone")
         .addText("rondo_version", node.version())
         .addText("os", node.os())
         .add("arch_bits", 64)
@@ -90,11 +90,9 @@ final class InfoSections {
             Math.max(0, certificate.expiry().getEpochSecond() - nowSeconds));
   }
 
-  static InfoSection cluster(NodeStats stats) {
-    Node node = stats.node();
-    InfoSection section =
-        new InfoSection("Cluster").add("cluster_enabled", node.clusterEnabled() ? 1 : 0);
-    return node.isMember() && !node.clusterEnabled()
+  static InfoSection cluster(NodeStats stats, boolean showsCluster) {
+    InfoSection section = new InfoSection("Cluster").add("cluster_enabled", showsCluster ? 1 : 0);
+    return stats.node().isMember() && !showsCluster
         ? section.add("rondo_as_one_server", 1)
         : section;
   }

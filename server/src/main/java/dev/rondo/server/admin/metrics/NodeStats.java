@@ -63,7 +63,7 @@ public record NodeStats(
    * @param eventLoops threads that serve clients
    * @param executable what was started
    * @param configFile the config file's path, or empty
-   * @param clusterEnabled whether it reports that it is one of a cluster
+   * @param clusterEnabled whether its client port reports that it is one of a cluster
    * @param isMember whether it is one, even if it presents the cluster as one server
    */
   public record Node(

@@ -81,15 +81,23 @@ public final class ClusterCommands {
 
   private final @Nullable ClusterControl cluster;
   private final SlotsView view;
+  private final boolean showsCluster;
   private final Background background;
   private final SlotsReply slots;
 
   /**
    * @param cluster null on a single node
    * @param background runs long work
+   * @param showsCluster whether the client port answers CLUSTER SLOTS, SHARDS and NODES, by which
+   *     clients detect a cluster; the direct port always does
    */
-  public ClusterCommands(@Nullable ClusterControl cluster, SlotsView view, Background background) {
+  public ClusterCommands(
+      @Nullable ClusterControl cluster,
+      SlotsView view,
+      boolean showsCluster,
+      Background background) {
     this.view = view;
+    this.showsCluster = showsCluster;
     this.slots = new SlotsReply(view.listsReplicas());
     this.cluster = cluster;
     this.background = background;
@@ -254,7 +262,13 @@ public final class ClusterCommands {
   }
 
   private Handler ifShown(Handler handler) {
-    return view == SlotsView.NONE ? ClusterCommands::refuse : handler;
+    return call -> {
+      if (!showsCluster && !call.session().connection().isDirect()) {
+        refuse(call);
+      } else {
+        handler.handle(call);
+      }
+    };
   }
 
   private static void refuse(Invocation call) {

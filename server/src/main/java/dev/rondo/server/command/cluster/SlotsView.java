@@ -7,9 +7,7 @@ public enum SlotsView {
   /** CLUSTER NODES lists replicas, too, if the nodes have direct ports. */
   ALL_IN_NODES,
   /** They list no replicas, because some clients allow a node only one role. */
-  MASTERS,
-  /** CLUSTER SLOTS, SHARDS and NODES are refused, because clients detect a cluster by them. */
-  NONE;
+  MASTERS;
 
   boolean listsReplicas() {
     return this == ALL || this == ALL_IN_NODES;

@@ -41,7 +41,7 @@ public final class ConnectionCommands {
 
   /**
    * @param serverVersion the version of Redis that HELLO names
-   * @param clusterEnabled whether the node is one of a cluster, for HELLO
+   * @param clusterEnabled whether the client port reports a cluster, for HELLO
    * @param databases how many databases there are
    * @param clock the clock of the sessions' timestamps
    * @param unblocking ends a client's wait

@@ -21,15 +21,15 @@ final class HelloCommand {
           + " protocol version at the same time";
 
   private final Supplier<String> serverVersion;
-  private final String mode;
+  private final boolean clusterEnabled;
   private final Login login;
 
   /**
-   * @param clusterEnabled whether the node is one of a cluster
+   * @param clusterEnabled whether the client port reports a cluster
    */
   HelloCommand(Supplier<String> serverVersion, boolean clusterEnabled, Login login) {
     this.serverVersion = serverVersion;
-    this.mode = clusterEnabled ? "cluster" : "standalone";
+    this.clusterEnabled = clusterEnabled;
     this.login = login;
   }
 
@@ -75,7 +75,7 @@ final class HelloCommand {
     out.bulk("id");
     out.integer(session.id());
     out.bulk("mode");
-    out.bulk(mode);
+    out.bulk(clusterEnabled || session.connection().isDirect() ? "cluster" : "standalone");
     out.bulk("role");
     out.bulk("master");
     out.bulk("modules");

@@ -85,7 +85,8 @@ final class AdminClient implements AutoCloseable {
                     new Background(this::execute),
                     ConfigSetListener.NONE)
                 .rows(),
-            new InfoCommand(sections -> InfoReport.render(stats(), sections)).rows(),
+            new InfoCommand((sections, isDirect) -> InfoReport.render(stats(), sections, isDirect))
+                .rows(),
             new PersistenceCommands(checkpoints).rows(),
             new LatencyCommands(
                     latency,

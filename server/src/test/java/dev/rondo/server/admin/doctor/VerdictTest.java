@@ -218,6 +218,29 @@ class VerdictTest {
     }
   }
 
+  private Stream<String> findingsWithDataIn(int database, long bytes, String asOneServer) {
+    String fields =
+        """
+        "leases":{"held":9,"share-percent":100,"phase":"full","delay-millis":0,"cause":"disk",\
+        "round-trip-micros":{}},\
+        "limits":[{"setting":"maxmemory-database %d","stored-bytes":%d,"max-bytes":900}]"""
+            .formatted(database, bytes);
+    String json =
+        FACTS
+            .replace("\"limits\":[]", fields)
+            .replace("\"databases\":\"16", "\"cluster-as-one-server\":\"" + asOneServer);
+    facts = Map.of(new NodeId(3), JsonReader.read(json, Facts.class));
+    return verdict("uuu", "123").findings().stream().map(Finding::finding);
+  }
+
+  @Test
+  void keysOutsideDatabase0GiveAdviceUntilTheClusterIsOneServer() {
+    assertThat(findingsWithDataIn(10, 5, "no")).contains("databases-hidden");
+    assertThat(findingsWithDataIn(10, 5, "yes")).doesNotContain("databases-hidden");
+    assertThat(findingsWithDataIn(10, 0, "no")).doesNotContain("databases-hidden");
+    assertThat(findingsWithDataIn(0, 5, "no")).doesNotContain("databases-hidden");
+  }
+
   private Verdict withThirdNode(String phase) {
     String leases =
         """

@@ -25,7 +25,7 @@ class InfoReportTest {
   }
 
   private static List<String> titles(String... arguments) {
-    return InfoReport.render(STATS, List.of(arguments))
+    return InfoReport.render(STATS, List.of(arguments), false)
         .lines()
         .filter(line -> line.startsWith("#"))
         .map(line -> line.substring(2))
@@ -34,7 +34,7 @@ class InfoReportTest {
 
   @Test
   void looksAsItAlwaysDid() throws IOException {
-    assertThat(InfoReport.render(STATS, List.of("everything")).split("\r\n", -1))
+    assertThat(InfoReport.render(STATS, List.of("everything"), false).split("\r\n", -1))
         .containsExactly(
             Stream.concat(resourceLines("info-everything.txt").stream(), Stream.of(""))
                 .toArray(String[]::new));
@@ -44,7 +44,7 @@ class InfoReportTest {
   @Test
   void hasTheFieldsOfRedisInItsOrder() throws IOException {
     List<String> ours =
-        InfoReport.render(STATS, List.of("all"))
+        InfoReport.render(STATS, List.of("all"), false)
             .lines()
             .map(line -> line.startsWith("#") ? line : line.replaceAll(":.*", ""))
             .toList();
@@ -78,7 +78,7 @@ class InfoReportTest {
             new TlsReport.Certificate("0A1B", Instant.ofEpochSecond(1_700_000_190)),
             new TlsReport.Certificate("0C", Instant.ofEpochSecond(1_700_000_000)),
             null);
-    assertThat(InfoReport.render(NodeStatsFixture.stats(certificates), List.of("tls")))
+    assertThat(InfoReport.render(NodeStatsFixture.stats(certificates), List.of("tls"), false))
         .hasLineCount(5)
         .startsWith("# TLS\r\ntls_server_cert_serial:0A1B\r\n")
         .contains("\r\ntls_server_cert_expires_in_seconds:100\r\n")
@@ -93,12 +93,12 @@ class InfoReportTest {
 
   @Test
   void showsNothingForAnUnknownSection() {
-    assertThat(InfoReport.render(STATS, List.of("foo"))).isEmpty();
+    assertThat(InfoReport.render(STATS, List.of("foo"), false)).isEmpty();
   }
 
   @Test
   void separatesSectionsByABlankLine() {
-    assertThat(InfoReport.render(STATS, List.of("modules", "cluster")))
+    assertThat(InfoReport.render(STATS, List.of("modules", "cluster"), false))
         .isEqualTo("# Modules\r\n\r\n# Cluster\r\ncluster_enabled:0\r\n");
   }
 

@@ -84,6 +84,7 @@ final class ClusterCommandsTest {
                                     store, nodeClock, new HybridClock(nodeClock), Deletions.PURGE)
                                 .keyspace()),
                     view,
+                    true,
                     new Background(Runnable::run))
                 .rows());
     rows.addAll(new StringCommands(() -> 512L << 20).rows());
@@ -296,7 +297,7 @@ final class ClusterCommandsTest {
   @Test
   void commandInfoMatchesRedis() throws IOException {
     List<CommandSpec> rows =
-        new ClusterCommands(null, view, new Background(Runnable::run))
+        new ClusterCommands(null, view, true, new Background(Runnable::run))
             .rows().stream()
                 .flatMap(row -> Stream.concat(Stream.of(row), row.subcommands().values().stream()))
                 .toList();
