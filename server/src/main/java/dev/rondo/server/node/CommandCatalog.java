@@ -44,7 +44,6 @@ import dev.rondo.server.command.keys.KeyCommands;
 import dev.rondo.server.command.lists.ListCommands;
 import dev.rondo.server.command.pubsub.PubSubCommands;
 import dev.rondo.server.command.scripting.ScriptingCommands;
-import dev.rondo.server.command.scripting.runtime.ScriptCache;
 import dev.rondo.server.command.scripting.runtime.ScriptThreads;
 import dev.rondo.server.command.scripting.runtime.ScriptTransactions;
 import dev.rondo.server.command.sets.SetCommands;
@@ -200,7 +199,7 @@ final class CommandCatalog {
             base.memory().interpreterBytes(),
             clients.waiting()::hold,
             others.broadcast()::whenArrived),
-        new ScriptCache(parts.metrics().server()::scriptEvicted),
+        parts.scripts(),
         base.data().libraries(),
         others.exchange(),
         ClusterSettings.isCluster(config),

@@ -34,4 +34,9 @@ record CountedTraffic(ServerStatistics statistics) implements Traffic {
   public void outputLimitExceeded() {
     statistics.outputLimitExceeded();
   }
+
+  @Override
+  public void evicted() {
+    statistics.clientEvicted();
+  }
 }

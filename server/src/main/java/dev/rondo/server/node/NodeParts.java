@@ -16,6 +16,7 @@ import dev.rondo.server.command.dispatch.CommandChecks;
 import dev.rondo.server.command.dispatch.CommandReports;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.dispatch.MinReplicas;
+import dev.rondo.server.command.scripting.runtime.ScriptCache;
 import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.EvictionSettings;
@@ -47,6 +48,7 @@ record NodeParts(
     OtherNodes others,
     CommandMetrics metrics,
     BigKeys bigKeys,
+    ScriptCache scripts,
     MaxMemoryConfig dataLimits,
     Snapshots snapshots,
     NodeMetadata nodeMetadata,
@@ -79,6 +81,7 @@ record NodeParts(
             others,
             metrics,
             new BigKeys(),
+            new ScriptCache(metrics.server()::scriptEvicted),
             dataLimits,
             Snapshots.open(
                 base, new BackupSource(base, others, clients.users().users(), nodeMetadata)),

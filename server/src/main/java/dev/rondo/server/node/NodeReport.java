@@ -1,11 +1,13 @@
 package dev.rondo.server.node;
 
 import dev.rondo.server.admin.commands.Checkpoints;
+import dev.rondo.server.admin.metrics.KeySample;
 import dev.rondo.server.admin.metrics.KeySampler;
 import dev.rondo.server.admin.metrics.NodeIdentity;
 import dev.rondo.server.admin.metrics.NodeStats;
 import dev.rondo.server.admin.metrics.ProcessProbe;
 import dev.rondo.server.admin.metrics.ServerStatistics;
+import dev.rondo.server.command.scripting.functions.Library;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.config.NetworkSettings;
@@ -82,6 +84,7 @@ final class NodeReport {
         server.stats(),
         store.statistics(),
         saves(),
+        scripts(),
         parts.metrics().commands().stats(),
         parts.metrics().errors().stats(),
         parts.clients().users().log().counts(),
@@ -102,7 +105,9 @@ final class NodeReport {
   }
 
   private NodeStats.Saves saves() {
-    Checkpoints.Status status = parts.snapshots().checkpoints().status();
+    Checkpoints checkpoints = parts.snapshots().checkpoints();
+    Checkpoints.Status status = checkpoints.status();
+    Checkpoints.LogRewrites rewrites = checkpoints.logRewrites();
     return new NodeStats.Saves(
         status.inProgress(),
         status.lastSavedMillis(),
@@ -110,7 +115,21 @@ final class NodeReport {
         status.lastTookMillis(),
         status.startedMillis(),
         status.saves(),
-        status.failuresInARow());
+        status.failuresInARow(),
+        checkpoints.unsavedChanges(),
+        rewrites.inProgress(),
+        rewrites.count(),
+        rewrites.failuresInARow());
+  }
+
+  private NodeStats.Scripts scripts() {
+    List<Library> libraries = parts.base().data().libraries().all();
+    return new NodeStats.Scripts(
+        parts.scripts().size(),
+        parts.scripts().bytes(),
+        libraries.size(),
+        libraries.stream().mapToLong(library -> library.functions().size()).sum(),
+        libraries.stream().mapToLong(library -> library.body().length).sum());
   }
 
   private List<NodeStats.Database> databases() {
@@ -119,8 +138,10 @@ final class NodeReport {
     for (int i = 0; i < config.get(StorageSettings.DATABASES); i++) {
       long keys = store.size(i);
       if (keys > 0) {
+        KeySample sample = keySamples.of(i);
         databases.add(
-            new NodeStats.Database(i, keys, store.sizeWithExpiry(i), 0, keySamples.of(i)));
+            new NodeStats.Database(
+                i, keys, store.sizeWithExpiry(i), sample.averageTtlMillis(), sample));
       }
     }
     return databases;

@@ -26,6 +26,7 @@ record Snapshots(Checkpoints checkpoints, NodeBackups backups, LastBackup lastBa
         new Checkpoints(
             base.directory().resolve("checkpoints"),
             base.store()::checkpoint,
+            () -> base.store().statistics().committedRows(),
             base.clock(),
             base.background());
     LastBackup lastBackup = new LastBackup(WholeFile.lastBackup(base.directory()), base.clock());

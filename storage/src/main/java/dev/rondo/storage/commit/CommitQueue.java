@@ -242,7 +242,11 @@ public final class CommitQueue implements AutoCloseable {
 
   private void written(OpenBatch.Taken batch, boolean forced) {
     commits.increment();
-    committedRows.add(batch.operations().size());
+    int rows = 0;
+    for (BatchOperation operation : batch.operations()) {
+      rows += operation instanceof BatchOperation.EndOfFile ? 0 : 1;
+    }
+    committedRows.add(rows);
     outcomes.written(batch, forced);
     open.reuse(batch);
   }

@@ -13,8 +13,8 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +60,14 @@ public final class Checkpoints {
       long saves,
       long failuresInARow) {}
 
+  /**
+   * What BGREWRITEAOF did.
+   *
+   * @param count how many rewrites were started since the node was started
+   * @param failuresInARow how many have failed since the last success
+   */
+  public record LogRewrites(boolean inProgress, long count, long failuresInARow) {}
+
   /** A step before a checkpoint. */
   public interface Preparation {
     void run() throws IOException;
@@ -67,24 +75,34 @@ public final class Checkpoints {
 
   private final Path directory;
   private final Consumer<Path> copier;
+  private final LongSupplier changes;
   private final InstantSource clock;
   private final Executor executor;
-  private final AtomicBoolean rewritingLog = new AtomicBoolean();
   private volatile Preparation preparation = () -> {};
+  private volatile long savedChanges;
 
   @GuardedBy("this")
   private Status status;
+
+  @GuardedBy("this")
+  private LogRewrites rewrites = new LogRewrites(false, 0, 0);
 
   /**
    * @param directory where the checkpoints go; made when it is missing
    * @param copier writes a copy of the data into a directory that does not exist yet, see {@link
    *     dev.rondo.storage.store.Store#checkpoint}
+   * @param changes how often the data has changed since the node was started
    * @param executor writes them
    */
   public Checkpoints(
-      Path directory, Consumer<Path> copier, InstantSource clock, Executor executor) {
+      Path directory,
+      Consumer<Path> copier,
+      LongSupplier changes,
+      InstantSource clock,
+      Executor executor) {
     this.directory = directory;
     this.copier = copier;
+    this.changes = changes;
     this.clock = clock;
     this.executor = executor;
     this.status = new Status(false, clock.millis(), true, -1, -1, 0, 0);
@@ -97,6 +115,16 @@ public final class Checkpoints {
 
   public synchronized Status status() {
     return status;
+  }
+
+  public synchronized LogRewrites logRewrites() {
+    return rewrites;
+  }
+
+  /** How often the data has changed since the last complete checkpoint was begun. */
+  public long unsavedChanges() {
+    long saved = savedChanges; // first, so that the difference is never negative
+    return changes.getAsLong() - saved;
   }
 
   /**
@@ -119,6 +147,7 @@ public final class Checkpoints {
 
   /** Counts saves and failures from zero again, as CONFIG RESETSTAT does. */
   public synchronized void resetCounts() {
+    rewrites = new LogRewrites(rewrites.inProgress(), 0, 0);
     status =
         new Status(
             status.inProgress(),
@@ -169,13 +198,16 @@ public final class Checkpoints {
    * @return false if a rewrite is already running
    */
   public boolean startLogRewrite() {
-    if (!rewritingLog.compareAndSet(false, true)) {
-      return false;
+    synchronized (this) {
+      if (rewrites.inProgress()) {
+        return false;
+      }
+      rewrites = new LogRewrites(true, rewrites.count() + 1, rewrites.failuresInARow());
     }
     try {
       executor.execute(this::rewriteLog);
     } catch (RuntimeException e) {
-      rewritingLog.set(false);
+      rewriteFinished(false);
       throw e;
     }
     return true;
@@ -183,6 +215,7 @@ public final class Checkpoints {
 
   private void rewriteLog() {
     Path scratch = directory.resolve(LOG_REWRITE);
+    boolean succeeded = false;
     try {
       Files.createDirectories(directory);
       if (Files.exists(scratch)) {
@@ -190,18 +223,26 @@ public final class Checkpoints {
       }
       copier.accept(scratch);
       Directories.delete(scratch);
+      succeeded = true;
       LOG.info("the commit log was truncated");
     } catch (IOException | RuntimeException e) {
       LOG.error("the commit log could not be truncated", e);
     } finally {
-      rewritingLog.set(false);
+      rewriteFinished(succeeded);
     }
+  }
+
+  private synchronized void rewriteFinished(boolean succeeded) {
+    rewrites =
+        new LogRewrites(false, rewrites.count(), succeeded ? 0 : rewrites.failuresInARow() + 1);
   }
 
   private void run(Consumer<@Nullable RuntimeException> done) {
     @Nullable RuntimeException failure = null;
     try {
+      long changesBefore = changes.getAsLong();
       Path written = write();
+      savedChanges = changesBefore;
       LOG.info("checkpoint {} is complete", written);
     } catch (IOException e) {
       failure = StoreException.cannot("write a checkpoint to " + directory, e);

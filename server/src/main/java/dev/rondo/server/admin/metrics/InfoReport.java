@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 
 /**
  * INFO's text: Redis 7.2's sections with its fields in its order, so that exporters and dashboards
- * read them. Fields of features that Rondo does not have get a neutral value, mostly 0. Pure.
+ * read them. COMPATIBILITY.md lists the fields that are constant. Pure.
  */
 public final class InfoReport {
   private record Section(

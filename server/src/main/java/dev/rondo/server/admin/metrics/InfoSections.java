@@ -117,7 +117,7 @@ final class InfoSections {
   static InfoSection memory(NodeStats stats) {
     InfoSection section = new InfoSection("Memory");
     addUse(section, stats);
-    addScripts(section);
+    addScripts(section, stats.scripts());
     addRatios(section, stats);
     addCompression(section, stats.store().compression());
     return section
@@ -180,19 +180,19 @@ final class InfoSections {
         .addMemory("total_system_memory", stats.process().machineBytes());
   }
 
-  private static void addScripts(InfoSection section) {
+  private static void addScripts(InfoSection section, NodeStats.Scripts scripts) {
     section
         .add("used_memory_lua", 0)
         .add("used_memory_vm_eval", 0)
         .addText("used_memory_lua_human", "0B")
-        .add("used_memory_scripts_eval", 0)
-        .add("number_of_cached_scripts", 0)
-        .add("number_of_functions", 0)
-        .add("number_of_libraries", 0)
+        .add("used_memory_scripts_eval", scripts.cachedBytes())
+        .add("number_of_cached_scripts", scripts.cached())
+        .add("number_of_functions", scripts.functions())
+        .add("number_of_libraries", scripts.libraries())
         .add("used_memory_vm_functions", 0)
         .addMemory("used_memory_vm_total", 0)
-        .add("used_memory_functions", 0)
-        .addMemory("used_memory_scripts", 0);
+        .add("used_memory_functions", scripts.libraryBytes())
+        .addMemory("used_memory_scripts", scripts.cachedBytes() + scripts.libraryBytes());
   }
 
   private static void addRatios(InfoSection section, NodeStats stats) {

@@ -9,17 +9,23 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a sample of a database's keys has shown: their sizes, and how many have fields that expire.
- * One thread adds the entries; afterwards any thread may read it.
+ * What a sample of a database's keys has shown: their sizes and TTLs, and how many have fields that
+ * expire. One thread adds the entries; afterwards any thread may read it.
  */
 public final class KeySample {
   private final Map<DataType, SortedMap<Long, Long>> sizes = new EnumMap<>(DataType.class);
   private long keys;
   private long withExpiringFields;
+  private long withTtl;
+  private double ttlSumMillis;
 
   /** Counts a live entry. A string that is not loaded counts with its approximate size. */
-  public void add(Entry entry) {
+  public void add(Entry entry, long nowMillis) {
     keys++;
+    if (entry.expireAtMillis() != Entry.NO_EXPIRY) {
+      withTtl++;
+      ttlSumMillis += (double) (entry.expireAtMillis() - nowMillis);
+    }
     long size;
     if (!entry.isLoaded()) {
       size = entry.elements().weightBytes();
@@ -35,6 +41,11 @@ public final class KeySample {
     sizes
         .computeIfAbsent(entry.type(), type -> new TreeMap<>())
         .merge(Long.highestOneBit(size), 1L, Long::sum);
+  }
+
+  /** The mean time that the keys with a TTL had left; 0 if there were none. */
+  public long averageTtlMillis() {
+    return withTtl == 0 ? 0 : Math.round(ttlSumMillis / withTtl);
   }
 
   /** How many of all keys are hashes with a field that expires. */

@@ -64,7 +64,7 @@ public final class KeySampler {
         database,
         entry -> {
           if (entry.isLive(startedMillis)) {
-            sample.add(entry);
+            sample.add(entry, startedMillis);
           }
         },
         Completions.of(

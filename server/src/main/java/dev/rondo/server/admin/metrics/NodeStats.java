@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param server totals and rates
  * @param store the store's statistics
  * @param saves the copies of the data that SAVE and BGSAVE wrote
+ * @param scripts the cached scripts and the libraries of functions
  * @param commands by command
  * @param errors by the first word of the error
  * @param refusals ACL denials, by kind
@@ -39,6 +40,7 @@ public record NodeStats(
     ServerStats server,
     StoreStatistics store,
     Saves saves,
+    Scripts scripts,
     SortedMap<String, CommandStats> commands,
     SortedMap<String, Long> errors,
     Map<AccessLog.Reason, Long> refusals,
@@ -137,7 +139,7 @@ public record NodeStats(
       long exceededNowMillis) {}
 
   /**
-   * What SAVE and BGSAVE did.
+   * What SAVE, BGSAVE and BGREWRITEAOF did.
    *
    * @param inProgress whether a copy is being written
    * @param lastSavedMillis when the last one was complete, milliseconds since 1970; when the node
@@ -147,6 +149,10 @@ public record NodeStats(
    * @param startedMillis when the one in progress was begun, -1 for none
    * @param count how many were completed since the node started
    * @param failuresInARow how many attempts have failed since the last success
+   * @param unsavedChanges rows that were written since the last copy was begun
+   * @param isRewritingLog whether BGREWRITEAOF is running
+   * @param logRewrites how often it was started
+   * @param logRewriteFailuresInARow how often it has failed since its last success
    */
   public record Saves(
       boolean inProgress,
@@ -155,7 +161,15 @@ public record NodeStats(
       long lastTookMillis,
       long startedMillis,
       long count,
-      long failuresInARow) {}
+      long failuresInARow,
+      long unsavedChanges,
+      boolean isRewritingLog,
+      long logRewrites,
+      long logRewriteFailuresInARow) {}
+
+  /** The cached scripts, and the libraries of functions. The sizes are those of their texts. */
+  public record Scripts(
+      long cached, long cachedBytes, long libraries, long functions, long libraryBytes) {}
 
   /**
    * One logical database.

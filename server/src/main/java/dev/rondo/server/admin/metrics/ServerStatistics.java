@@ -53,6 +53,7 @@ public final class ServerStatistics {
   private final Counter misses = new Counter();
   private final Counter evicted = new Counter();
   private final Counter evictedScripts = new Counter();
+  private final Counter evictedClients = new Counter();
   private final Counter overQueryLimit = new Counter();
   private final Counter overOutputLimit = new Counter();
   private final Counter expiredFields = new Counter();
@@ -136,6 +137,11 @@ public final class ServerStatistics {
     evictedScripts.increment();
   }
 
+  /** A client was disconnected because too much waited for all clients. */
+  public void clientEvicted() {
+    evictedClients.increment();
+  }
+
   /** A client was disconnected for a request that was too long. */
   public void queryLimitExceeded() {
     overQueryLimit.increment();
@@ -185,7 +191,8 @@ public final class ServerStatistics {
         overOutputLimit.sinceReset(),
         peak.millis(),
         expiredFields.sinceReset(),
-        expiredKeysBeforeReset);
+        expiredKeysBeforeReset,
+        evictedClients.sinceReset());
   }
 
   /**
@@ -209,6 +216,7 @@ public final class ServerStatistics {
           misses,
           evicted,
           evictedScripts,
+          evictedClients,
           overQueryLimit,
           overOutputLimit
         }) {

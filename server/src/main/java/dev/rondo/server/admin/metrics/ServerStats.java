@@ -24,6 +24,7 @@ package dev.rondo.server.admin.metrics;
  * @param peakMemoryMillis when the peak was found, in milliseconds since 1970
  * @param expiredFields fields of hashes that were removed because they had expired
  * @param expiredKeysBeforeReset what the store had counted at the last reset
+ * @param evictedClients clients that were disconnected because too much waited for all clients
  */
 public record ServerStats(
     long connectionsReceived,
@@ -46,4 +47,5 @@ public record ServerStats(
     long outputLimitDisconnections,
     long peakMemoryMillis,
     long expiredFields,
-    long expiredKeysBeforeReset) {}
+    long expiredKeysBeforeReset,
+    long evictedClients) {}

@@ -24,7 +24,7 @@ final class ClientEviction {
   private ClientEviction() {}
 
   /** Disconnects clients until a quarter of the memory is free. */
-  static void makeRoom(Sessions sessions, WaitingMemory memory) {
+  static void makeRoom(Sessions sessions, WaitingMemory memory, Runnable whenEvicted) {
     // one thread at a time: the next one sees what the first has freed
     synchronized (memory) {
       long excessBytes = memory.heldBytes() - memory.maxBytes() / 4 * 3;
@@ -38,6 +38,7 @@ final class ClientEviction {
             holder.connection.remoteAddress(),
             holder.bytes / MB,
             memory.maxBytes() / MB);
+        whenEvicted.run();
         holder.connection.closeNow();
         excessBytes -= holder.bytes;
         if (excessBytes <= 0) {

@@ -59,7 +59,7 @@ public record NetworkContext(
 
   /** To be called when too much waits for clients. */
   void disconnectLargest() {
-    ClientEviction.makeRoom(sessions, waitingMemory);
+    ClientEviction.makeRoom(sessions, waitingMemory, traffic::evicted);
   }
 
   void closed(Session session) {

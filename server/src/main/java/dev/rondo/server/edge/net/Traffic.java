@@ -16,4 +16,7 @@ public interface Traffic {
 
   /** A client is disconnected because of {@code client-output-buffer-limit}. */
   void outputLimitExceeded();
+
+  /** A client is disconnected because too much waits for all clients together. */
+  void evicted();
 }

@@ -69,7 +69,8 @@ final class AdminClient implements AutoCloseable {
   AdminClient(Path directory, String... flags) {
     this.config = ConfigSources.ofFlags(flags).resolve();
     this.checkpoints =
-        new Checkpoints(directory.resolve("checkpoints"), this::copyData, clock, this::execute);
+        new Checkpoints(
+            directory.resolve("checkpoints"), this::copyData, () -> 0, clock, this::execute);
     List<CommandSpec> all = new ArrayList<>(rows());
     all.addAll(new StringCommands(() -> 512L << 20).rows());
     all.addAll(new TransactionCommands().rows());
@@ -164,7 +165,7 @@ final class AdminClient implements AutoCloseable {
         new NodeStats.Limits(10_000, 10, "7.2.5"),
         new NodeStats.StoredData(0, 0, "noeviction", true, 0, 0),
         new ProcessStats(100, 200, 1000, 10, 20, 300, 10_000, 1, 2),
-        new ServerStats(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 14, 11, 12, 13, 400, 0, 0, 0, 0, 0, 0),
+        new ServerStats(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 14, 11, 12, 13, 400, 0, 0, 0, 0, 0, 0, 0),
         new StoreStatistics(
             60,
             40,
@@ -184,7 +185,8 @@ final class AdminClient implements AutoCloseable {
             11,
             true,
             Compression.Stats.NONE),
-        new NodeStats.Saves(false, 0, true, -1, -1, 0, 0),
+        new NodeStats.Saves(false, 0, true, -1, -1, 0, 0, 0, false, 0, 0),
+        new NodeStats.Scripts(0, 0, 0, 0, 0),
         new TreeMap<>(),
         new TreeMap<>(),
         Map.of(),

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 final class CheckpointsTest {
   private final SettableClock clock = new SettableClock();
   private final Queue<Runnable> work = new ArrayDeque<>();
+  private final AtomicLong changes = new AtomicLong();
   private final List<String> outcomes = new ArrayList<>();
   @TempDir private Path directory;
 
@@ -141,6 +143,7 @@ final class CheckpointsTest {
         new Checkpoints(
             directory,
             CheckpointsTest::copy,
+            () -> 0,
             clock,
             task -> {
               throw new RejectedExecutionException("closed");
@@ -151,8 +154,39 @@ final class CheckpointsTest {
     assertThat(checkpoints.status().lastSucceeded()).isFalse();
   }
 
+  @Test
+  void changesAreUnsavedUntilACheckpointThatBeganLaterIsComplete() {
+    Checkpoints checkpoints =
+        checkpoints(
+            target -> {
+              if (changes.addAndGet(2) < 8) {
+                throw new IllegalStateException("the disk is full");
+              }
+              copy(target);
+            });
+    changes.set(5);
+    for (long unsaved : List.of(7L, 2L)) {
+      checkpoints.start(failure -> {});
+      work.remove().run();
+      assertThat(checkpoints.unsavedChanges()).isEqualTo(unsaved);
+    }
+  }
+
+  @Test
+  void aRewriteOfTheLogShowsItsProgressAndItsFailure() {
+    Checkpoints checkpoints =
+        checkpoints(
+            target -> {
+              throw new IllegalStateException("the disk is full");
+            });
+    checkpoints.startLogRewrite();
+    assertThat(checkpoints.logRewrites()).isEqualTo(new Checkpoints.LogRewrites(true, 1, 0));
+    work.remove().run();
+    assertThat(checkpoints.logRewrites()).isEqualTo(new Checkpoints.LogRewrites(false, 1, 1));
+  }
+
   private Checkpoints checkpoints(Consumer<Path> copier) {
-    return new Checkpoints(directory, copier, clock, work::add);
+    return new Checkpoints(directory, copier, changes::get, clock, work::add);
   }
 
   private void save(Checkpoints checkpoints) {

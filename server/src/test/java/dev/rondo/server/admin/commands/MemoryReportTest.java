@@ -66,6 +66,7 @@ final class MemoryReportTest {
                 true,
                 Compression.Stats.NONE),
             any.saves(),
+            any.scripts(),
             any.commands(),
             any.errors(),
             any.refusals(),

@@ -85,7 +85,8 @@ final class PersistenceCommandsTest {
     Path data = directory.resolve("data");
     try (DiskStore store = open(data, clock)) {
       Checkpoints checkpoints =
-          new Checkpoints(data.resolve("checkpoints"), store::checkpoint, clock, Runnable::run);
+          new Checkpoints(
+              data.resolve("checkpoints"), store::checkpoint, () -> 0, clock, Runnable::run);
       var rows = new ArrayList<>(new PersistenceCommands(checkpoints).rows());
       rows.addAll(new StringCommands(() -> 512L << 20).rows());
       try (CommandHarness node = CommandHarness.over(store, clock, rows)) {
@@ -119,7 +120,7 @@ final class PersistenceCommandsTest {
     try (DiskStore store = open(directory.resolve("data"), clock)) {
       PersistenceCommands commands =
           new PersistenceCommands(
-              new Checkpoints(checkpoints, store::checkpoint, clock, Runnable::run));
+              new Checkpoints(checkpoints, store::checkpoint, () -> 0, clock, Runnable::run));
       var rows = new ArrayList<>(commands.rows());
       rows.addAll(new StringCommands(() -> 512L << 20).rows());
       try (CommandHarness node = CommandHarness.over(store, clock, rows)) {

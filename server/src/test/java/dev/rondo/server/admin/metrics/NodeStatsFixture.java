@@ -73,9 +73,12 @@ final class NodeStatsFixture {
             306,
             1_700_000_080_000L,
             307,
-            0),
+            0,
+            308),
         store(),
-        new NodeStats.Saves(true, 1_700_000_089_000L, false, 3_456, 1_700_000_088_000L, 7, 1),
+        new NodeStats.Saves(
+            true, 1_700_000_089_000L, false, 3_456, 1_700_000_088_000L, 7, 1, 501, true, 502, 503),
+        new NodeStats.Scripts(601, 2048, 602, 603, 1024),
         commands.stats(),
         errors.stats(),
         Map.of(Reason.AUTH, 401L, Reason.COMMAND, 402L, Reason.KEY, 403L, Reason.CHANNEL, 404L),
@@ -92,11 +95,11 @@ final class NodeStatsFixture {
     KeySample sample = new KeySample();
     Dot dot = new Dot(1, 1, 1);
     for (int length : List.of(0, 5, 7, 3000)) {
-      sample.add(entry(DataType.STRING, SingleElement.of(dot, new byte[length])));
+      sample.add(entry(DataType.STRING, SingleElement.of(dot, new byte[length])), 0);
     }
     ElementEdits fields = new ElementEdits();
     fields.put(new byte[1], HashFields.encode(new byte[1], 1_800_000_000_000L));
-    sample.add(entry(DataType.HASH, MapElements.of(fields, dot)));
+    sample.add(entry(DataType.HASH, MapElements.of(fields, dot)), 0);
     return sample;
   }
 

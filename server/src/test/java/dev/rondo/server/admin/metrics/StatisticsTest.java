@@ -106,6 +106,7 @@ class StatisticsTest {
     statistics.commandProcessed();
     statistics.errorReplied();
     statistics.evicted();
+    statistics.clientEvicted();
     statistics.fieldsExpired(3);
     statistics.lookedUp(true);
     statistics.lookedUp(false);
@@ -119,8 +120,8 @@ class StatisticsTest {
     assertThat(statistics.stats())
         .isEqualTo(
             new ServerStats(
-                1, 1, 1, 1, 160, 1_600, 2, 1, 1, 2, 1, 10.0 / 16, 100, 1_000, 77, 0, 0, 0, 5, 3,
-                0));
+                1, 1, 1, 1, 160, 1_600, 2, 1, 1, 2, 1, 10.0 / 16, 100, 1_000, 77, 0, 0, 0, 5, 3, 0,
+                1));
     assertThat(List.of(statistics.reads(1), statistics.writes(0))).containsExactly(1L, 0L);
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.storage.Effort;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -247,7 +248,9 @@ final class FlowControlTest {
     NetFixture.Client modest = net.connect();
     greedy.send("BIG 4000000");
     modest.send("BIG 200000");
-    ClientEviction.makeRoom(net.sessions, net.waitingMemory);
+    AtomicInteger evicted = new AtomicInteger();
+    ClientEviction.makeRoom(net.sessions, net.waitingMemory, evicted::incrementAndGet);
+    assertThat(evicted).hasValue(1);
     assertThat(greedy.isOpen()).isFalse();
     assertThat(modest.isOpen()).isTrue();
     net.endIteration();

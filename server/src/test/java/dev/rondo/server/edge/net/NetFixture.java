@@ -544,5 +544,8 @@ final class NetFixture implements AutoCloseable {
 
     @Override
     public void outputLimitExceeded() {}
+
+    @Override
+    public void evicted() {}
   }
 }

@@ -101,6 +101,16 @@ public final class ScriptCache {
     }
   }
 
+  /** How many scripts are known. */
+  public synchronized int size() {
+    return evaluated.size() + loaded.size();
+  }
+
+  /** The size of their texts. */
+  public synchronized long bytes() {
+    return evaluatedBytes + loadedBytes;
+  }
+
   /** Removes all scripts. */
   public synchronized void clear() {
     evaluated.clear();
