@@ -13,6 +13,15 @@ public enum Feature {
   WRITE_OUTCOMES(12),
   /** Rows of regions have a history, which makes their merges independent of the order. */
   CAUSAL_HISTORIES(12),
+
+  /**
+   * The lag between regions covers the writes of all scopes, and a region closes its gaps as a
+   * whole.
+   */
+  REGION_WATERMARKS(12),
+
+  /** A row crosses the WAN without the values that its receiver has. */
+  KNOWN_VALUES(12),
   ;
 
   private final int version;

@@ -2,12 +2,14 @@ package dev.rondo.cluster.antientropy;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replication.KnownValues;
 import dev.rondo.cluster.replication.RemoteCopy;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
@@ -20,7 +22,6 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanChunk;
 import java.nio.ByteBuffer;
@@ -46,13 +47,16 @@ final class RepairClient {
   private final Bandwidth bandwidth;
   private final long timeoutMillis;
   private final Purpose purpose;
+  private final RequestWindow window;
 
   /** Why the requests are sent. Only those of anti-entropy wait for a node that is not live. */
   enum Purpose {
     ANTI_ENTROPY,
     PLAN,
     /** Nodes that recover answer these, too. */
-    RECOVERY
+    RECOVERY,
+    /** The other node is across the WAN. */
+    OTHER_REGION
   }
 
   RepairClient(
@@ -64,6 +68,7 @@ final class RepairClient {
       long timeoutMillis,
       Purpose purpose) {
     this.purpose = purpose;
+    this.window = new RequestWindow(timers);
     this.state = state;
     this.local = local;
     this.requests = requests;
@@ -110,11 +115,19 @@ final class RepairClient {
   }
 
   /** Requests an entry with its contents, or the offer of a large one; null when there is none. */
-  @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
   void entry(NodeId peer, Key key, Completion<@Nullable Entry> done) {
+    if (purpose == Purpose.OTHER_REGION && state.has(Feature.KNOWN_VALUES)) {
+      KnownValues.read(local, key, known -> entry(peer, key, known, done));
+    } else {
+      entry(peer, key, KnownValues.NONE, done);
+    }
+  }
+
+  @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
+  private void entry(NodeId peer, Key key, KnownValues known, Completion<@Nullable Entry> done) {
     ask(
         peer,
-        id -> new ReadMessages.Read(id, state.epoch(), key, Message.ReadKind.FULL_OR_OFFER),
+        id -> known.request(id, state.epoch(), key),
         ReadMessages.ReadReply.class,
         read -> {
           if (read.status() == Message.Status.UNREADABLE && purpose != Purpose.ANTI_ENTROPY) {
@@ -122,7 +135,7 @@ final class RepairClient {
           }
           ReplyCallback.requireOk(read.status());
           byte[] row = read.row();
-          return row == null ? null : OfferCodec.decodeRowOrOffer(row);
+          return row == null ? null : known.decode(row);
         },
         done);
   }
@@ -193,21 +206,29 @@ final class RepairClient {
               bandwidth.spend(bytesOf(reply));
               return decoder.apply(reply);
             });
-    BooleanSupplier isWorthWaiting = () -> purpose == Purpose.ANTI_ENTROPY || state.isLive(peer);
+    Runnable send =
+        purpose == Purpose.OTHER_REGION
+            ? () ->
+                window.whenFree(
+                    ended -> send(peer, message, type, Completions.after(ended, decoding)))
+            : () -> send(peer, message, type, decoding);
+    bandwidth.whenFree(send);
+  }
 
-    bandwidth.whenFree(
-        () ->
-            requests.send(
-                peer,
-                isWorthWaiting.getAsBoolean() ? state.addressOf(peer) : null,
-                ConnectionClass.BULK,
-                timers.deadlineIn(timeoutMillis),
-                id ->
-                    counted(
-                        purpose == Purpose.RECOVERY
-                            ? new RecoveryMessages.Recover(message.apply(id))
-                            : message.apply(id)),
-                new ReplyCallback<>(type, decoding, isWorthWaiting, () -> {})));
+  private <R extends Message.Reply> void send(
+      NodeId peer, LongFunction<Message.Request> message, Class<R> type, Completion<R> done) {
+    BooleanSupplier isWorthWaiting = () -> purpose == Purpose.ANTI_ENTROPY || state.isLive(peer);
+    requests.send(
+        peer,
+        isWorthWaiting.getAsBoolean() ? state.addressOf(peer) : null,
+        ConnectionClass.BULK,
+        timers.deadlineIn(timeoutMillis),
+        id ->
+            counted(
+                purpose == Purpose.RECOVERY
+                    ? new RecoveryMessages.Recover(message.apply(id))
+                    : message.apply(id)),
+        new ReplyCallback<>(type, done, isWorthWaiting, () -> {}));
   }
 
   private Message.Request counted(Message.Request message) {

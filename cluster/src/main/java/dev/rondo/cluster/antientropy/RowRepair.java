@@ -82,6 +82,10 @@ final class RowRepair {
   }
 
   private void push(Key key, long settledUpTo, Completion<Done> done) {
+    if (parts.sync() instanceof SyncRule.Share share) {
+      share.send().accept(key, done);
+      return;
+    }
     Consumer<Entry> send = entry -> parts.client().repairRow(peer, key, entry, settledUpTo, done);
     parts.local().stored(key, true, ifPresent(done, send));
   }

@@ -14,8 +14,10 @@ import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.RegionMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
+import dev.rondo.storage.key.Key;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,12 +76,34 @@ public final class SlotSync {
   }
 
   /**
-   * As {@link #forPlan}, with a node of another region. It answers as soon as it counts in its own.
+   * As {@link #forPlan}, in a cluster with regions. The other node answers as soon as it counts in
+   * its own.
    */
   public void forRegion(NodeId peer, BitSet slots, Bandwidth bandwidth, Consumer<Result> done) {
-    new SlotSync(
-            state, local, requests.in(RegionMessages.InRegion::new), timers, scheduler, settings)
-        .forPlan(peer, slots, bandwidth, done);
+    Purpose purpose = state.isNear(peer) ? Purpose.PLAN : Purpose.OTHER_REGION;
+    inRegion().new Run(peer, purpose, SyncRule.MERGE, bandwidth, PLAN_SLOTS_AT_ONCE)
+        .start(slots, done);
+  }
+
+  /**
+   * Finds the rows that another replica of this region lacks.
+   *
+   * @param send brings this node's row of a key to the replicas
+   * @param done receives the slots of which every such row was sent
+   */
+  public void share(
+      NodeId peer,
+      BitSet slots,
+      Bandwidth bandwidth,
+      BiConsumer<Key, Completion<Done>> send,
+      Consumer<Result> done) {
+    inRegion().new Run(peer, Purpose.PLAN, new SyncRule.Share(send), bandwidth, PLAN_SLOTS_AT_ONCE)
+        .start(slots, done);
+  }
+
+  private SlotSync inRegion() {
+    return new SlotSync(
+        state, local, requests.in(RegionMessages.InRegion::new), timers, scheduler, settings);
   }
 
   /** Syncs for a recovery, without a limit on its bandwidth. */

@@ -68,7 +68,7 @@ public final class TakeoverSync {
   /** Begins to sync the pending slots, unless syncs are in flight; one thread calls it. */
   public void tick() {
     synchronized (this) {
-      if (syncsInFlight > 0) {
+      if (syncsInFlight > 0 || state.hasLaggingRegions()) {
         return;
       }
     }

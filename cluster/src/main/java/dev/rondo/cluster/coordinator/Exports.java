@@ -1,9 +1,12 @@
 package dev.rondo.cluster.coordinator;
 
+import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.replication.WriteRecord;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Takes the records of a scope's writes to the leaseholders of regions. */
 public interface Exports {
@@ -28,7 +31,26 @@ public interface Exports {
     BEFORE_REPLY
   }
 
+  /**
+   * Writes on their way to the replicas of all regions. The lag of each region includes them until
+   * each of its replicas has them, or its leaseholder has imported them.
+   */
+  interface Watch {
+    /** Begins a further watch of the same age, while this one is open. */
+    Watch another();
+
+    /** Exports a record to the regions of the replicas that have not confirmed it. */
+    void missed(WriteRecord record, List<NodeId> replicas, Runnable done);
+
+    void end();
+  }
+
   Need needOf(Level level);
+
+  /** Begins a watch; null unless this is the scope of a whole cluster with regions. */
+  default @Nullable Watch watch() {
+    return null;
+  }
 
   /** Sends a record that this node has committed. Its rows have one slot. */
   void send(WriteRecord record, long deadlineNanos, Completion<Done> done);

@@ -231,7 +231,14 @@ public final class Replication {
       Placement placement = state.placement(first.slot());
       Requirement requirement = availability.requirement(first.level(), placement);
       WriteGroup group =
-          new WriteGroup(Replication.this, placement, state.epoch(), requirement, delivery, first);
+          new WriteGroup(
+              Replication.this,
+              placement,
+              state.epoch(),
+              requirement,
+              delivery,
+              exports.watch(),
+              first);
       groups.add(group);
       latest.put(placement, group);
     }

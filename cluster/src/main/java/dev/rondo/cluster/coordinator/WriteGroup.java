@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the records of some writes to their replicas, and answers the writes, as its {@link
@@ -35,6 +36,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
   private final Placement placement;
   private final Requirement requirement;
   private final PendingWrites.PendingWrite delivery;
+  private final Exports.@Nullable Watch watch;
 
   /** The only write wherever something went wrong. */
   private final AppliedWrite<?> first;
@@ -60,11 +62,13 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
       long epoch,
       Requirement requirement,
       PendingWrites.PendingWrite delivery,
+      Exports.@Nullable Watch watch,
       AppliedWrite<?> first) {
     this.node = node;
     this.placement = placement;
     this.requirement = requirement;
     this.delivery = delivery;
+    this.watch = watch;
     this.first = first;
     this.records = new RecordRun(epoch, first.request().deadlineNanos(), first.item(node.state));
     this.progress = new WriteProgress(node.state, placement, requirement, this);
@@ -138,7 +142,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
 
   /** Ends instead of starting, because this node could not commit the versions. */
   void giveUp() {
-    delivery.end();
+    endDelivery();
     writes.forEach(AppliedWrite::giveUp);
   }
 
@@ -149,7 +153,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
     }
     if (successors.isEmpty()) {
       successors = IntStream.range(0, writes.size()).mapToObj(this::successor).toList();
-      delivery.end();
+      endDelivery();
     }
     return successors;
   }
@@ -158,7 +162,13 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
   private WriteGroup successor(int write) {
     WriteGroup single =
         new WriteGroup(
-            node, placement, records.epoch(), requirement, delivery.another(), writes.get(write));
+            node,
+            placement,
+            records.epoch(),
+            requirement,
+            delivery.another(),
+            watch == null ? null : watch.another(),
+            writes.get(write));
     single.on(each -> each.continueFrom(progress, write));
     return single;
   }
@@ -291,7 +301,10 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
 
   @Override
   public void keepHint(NodeId target) {
-    boolean isKept = keepHints(target);
+    // the leaseholder of another region imports the write, and keeps the hints for its replicas
+    boolean isExported =
+        watch != null && !node.state.isNear(target) && placement.replicas().contains(target);
+    boolean isKept = isExported || keepHints(target);
     on(each -> each.hinted(target, isKept));
   }
 
@@ -348,6 +361,30 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
 
   @Override
   public void delivered() {
+    List<NodeId> missed = watch == null ? List.of() : handedOffReplicas();
+    if (watch == null || missed.isEmpty()) {
+      endDelivery();
+    } else {
+      watch.missed(first.part().record(), missed, delivery::end);
+      watch.end();
+    }
+  }
+
+  private synchronized List<NodeId> handedOffReplicas() {
+    List<NodeId> replicas = new ArrayList<>(0);
+    for (NodeId target : progress.targets()) {
+      if (progress.copyOf(target) == WriteProgress.Copy.HANDED_OFF
+          && placement.replicas().contains(target)) {
+        replicas.add(target);
+      }
+    }
+    return replicas;
+  }
+
+  private void endDelivery() {
     delivery.end();
+    if (watch != null) {
+      watch.end();
+    }
   }
 }

@@ -11,7 +11,6 @@ import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.PeerCopies;
 import dev.rondo.cluster.transport.ConnectionClass;
-import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.RegionMessages;
@@ -23,7 +22,6 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Hint;
 import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.version.LeaseActors;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -53,12 +51,6 @@ public final class HintDelivery {
   /** A chunk occupies an event loop of its target, which a congested one notices. */
   private static final int SMALL_CHUNK_HINTS = 64;
 
-  /** Chunks for a region grow up to this, because each takes a round trip across the WAN. */
-  private static final int MAX_REGION_CHUNK_HINTS = 4096;
-
-  /** After a slower chunk, the next one for a region is smaller. */
-  private static final long QUICK_CHUNK_MILLIS = 500;
-
   private static final int CHUNK_BYTES = 1 << 20;
   private static final long FIRST_WAIT_MILLIS = 250;
   private static final long MAX_WAIT_MILLIS = 8000;
@@ -66,16 +58,7 @@ public final class HintDelivery {
   /** All hints of a target, for when even their log cannot be read. */
   private static final long ALL = Long.MAX_VALUE;
 
-  /** The regions for which hints are kept as a whole. */
-  public interface RegionTargets {
-    /** The nodes of a target; none unless it is a region of the ring. */
-    List<NodeId> nodesOf(NodeId target);
-
-    void deliver(NodeId target, KeyedRow row, Consumer<Outcome> ended);
-  }
-
   private final ClusterState state;
-  private final RegionTargets regions;
   private final Replica local;
   private final HintStore hints;
   private final Requests requests;
@@ -98,9 +81,7 @@ public final class HintDelivery {
       HintStore hints,
       Requests requests,
       Timers timers,
-      RegionTargets regions,
       long timeoutMillis) {
-    this.regions = regions;
     this.state = state;
     this.local = local;
     this.hints = hints;
@@ -115,21 +96,13 @@ public final class HintDelivery {
     return hints.count(node.actor()) > 0;
   }
 
-  /** Whether there are hints for a region that has one of some nodes. */
-  public boolean keepsAnyForRegionOf(Collection<NodeId> nodes) {
-    return hints.targets().stream()
-        .anyMatch(target -> !Collections.disjoint(regions.nodesOf(new NodeId(target)), nodes));
-  }
-
-  /** Whether a target of hints is a region, and not a node. */
+  /** Whether a target of hints is a region, whose stream delivers them. */
   public static boolean isRegion(NodeId target) {
     return LeaseActors.isLease(target.actor());
   }
 
   private boolean isReachable(NodeId target) {
-    return isRegion(target)
-        ? !state.live(regions.nodesOf(target)).isEmpty()
-        : state.isLive(target) && state.addressOf(target) != null;
+    return state.isLive(target) && state.addressOf(target) != null;
   }
 
   /** Starts deliveries that are possible and not in progress; called regularly. */
@@ -139,10 +112,8 @@ public final class HintDelivery {
       NodeId target = new NodeId(actor);
       Refusals refused = refusals.get(target);
       boolean waits = refused != null && now - refused.untilNanos() < 0;
-      if (isRegion(target) && regions.nodesOf(target).isEmpty()) {
-        hints.removeAll(actor); // it has left the ring
-      } else if (!waits && isReachable(target) && inProgress.add(target)) {
-        chunk(target, SMALL_CHUNK_HINTS);
+      if (!isRegion(target) && !waits && isReachable(target) && inProgress.add(target)) {
+        chunk(target);
       }
     }
   }
@@ -151,15 +122,11 @@ public final class HintDelivery {
     return new Pacing(state, timers, target);
   }
 
-  /**
-   * @param regionHints the size of the chunk if the target is a region
-   */
-  private void chunk(NodeId target, int regionHints) {
-    int nodeHints = pacing(target).yields() ? SMALL_CHUNK_HINTS : CHUNK_HINTS;
+  private void chunk(NodeId target) {
     hints.next(
         target.actor(),
         0,
-        isRegion(target) ? regionHints : nodeHints,
+        pacing(target).yields() ? SMALL_CHUNK_HINTS : CHUNK_HINTS,
         CHUNK_BYTES,
         Completions.of(
             chunk -> {
@@ -206,21 +173,16 @@ public final class HintDelivery {
                   ended.success(Done.DONE);
                 }),
         Completions.always(
-            () ->
-                pacing(target)
-                    .next(beganMillis, () -> delivered(target, chunk, failures, beganMillis))));
+            () -> pacing(target).next(beganMillis, () -> delivered(target, chunk, failures))));
   }
 
   /**
    * @param failures by the sequence numbers of their hints
    */
-  private void delivered(
-      NodeId target, List<Hint> chunk, Map<Long, Outcome> failures, long beganMillis) {
+  private void delivered(NodeId target, List<Hint> chunk, Map<Long, Outcome> failures) {
     if (failures.isEmpty()) {
       hints.remove(target.actor(), chunk.get(chunk.size() - 1).sequence());
-      boolean isQuick = timers.monotonicMillis() - beganMillis < QUICK_CHUNK_MILLIS;
-      int size = isQuick ? 4 * chunk.size() : chunk.size() / 2;
-      chunk(target, Math.max(SMALL_CHUNK_HINTS, Math.min(size, MAX_REGION_CHUNK_HINTS)));
+      chunk(target);
       return;
     }
     long firstFailed = Collections.min(failures.keySet());
@@ -244,7 +206,7 @@ public final class HintDelivery {
             });
     if (hint.row() != null) {
       done.success(Optional.of(hint.row()));
-    } else if (!isRegion(target) && local.recent().has(key) && !refusals.containsKey(target)) {
+    } else if (local.recent().has(key) && !refusals.containsKey(target)) {
       long deadlineNanos = timers.deadlineIn(timeoutMillis);
       copies.missing(
           target,
@@ -264,7 +226,7 @@ public final class HintDelivery {
   }
 
   /** What became of a hint. */
-  public enum Outcome {
+  private enum Outcome {
     ARRIVED,
     /** The target refused it, and may always do so. */
     REFUSED,
@@ -275,10 +237,6 @@ public final class HintDelivery {
   }
 
   private void send(NodeId target, Key key, byte[] row, Consumer<Outcome> ended) {
-    if (isRegion(target)) {
-      regions.deliver(target, new KeyedRow(key, row), ended);
-      return;
-    }
     requests.send(
         target,
         state.addressOf(target),

@@ -9,6 +9,7 @@ import dev.rondo.cluster.hintedhandoff.HintDelivery;
 import dev.rondo.cluster.lease.Leases;
 import dev.rondo.cluster.movement.SlotReceiver;
 import dev.rondo.cluster.recovery.Recovery;
+import dev.rondo.cluster.region.RegionStreams;
 import dev.rondo.cluster.region.Regions;
 import dev.rondo.cluster.region.ScopedKeyspace;
 import dev.rondo.cluster.ring.RingNode;
@@ -55,6 +56,7 @@ public final class RingMember {
       Leases regionLeases,
       ScopedKeyspace keyspace,
       HintDelivery hintDelivery,
+      RegionStreams streams,
       Recovery recovery,
       Store store,
       HintStore hints,
@@ -107,9 +109,12 @@ public final class RingMember {
     updateState();
     node.removal().tick();
     // a node that was unreachable first learns whether it is still in the ring, and its hints valid
-    if (!rings.isDeclaredLost()
-        && !node.recovery().isChecking()
-        && ageNanos >= node.catchUpMillis() * NANOS_PER_MILLI) {
+    boolean areHintsValid =
+        !rings.isDeclaredLost()
+            && !node.recovery().isChecking()
+            && ageNanos >= node.catchUpMillis() * NANOS_PER_MILLI;
+    node.streams().mayDeliverHints(areHintsValid);
+    if (areHintsValid) {
       node.hintDelivery().tick();
     }
     dropLeftovers();
@@ -166,7 +171,7 @@ public final class RingMember {
         && node.hints().targets().stream()
             .map(NodeId::new)
             .noneMatch(target -> awaitsHints(topology, target))
-        && !node.hintDelivery().keepsAnyForRegionOf(rings.survivors())
+        && !node.streams().keepsHintsForRegionOf(rings.survivors())
         && !node.merge().isInProgress()) {
       node.receiver().hintsAreDelivered(topology);
     }

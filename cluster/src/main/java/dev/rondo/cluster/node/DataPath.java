@@ -43,13 +43,13 @@ final class DataPath {
   final Scope region;
   final ScopedKeyspace keyspace;
   final RegionStreams streams;
+  final WriteService imports;
   final HintDelivery hintDelivery;
   final FlushMember flushes;
   final ClusterUndo undo;
   private final NodeState state;
 
   private final Fences fences;
-  private final WriteService imports;
   private final RangeService ranges;
 
   /**
@@ -97,7 +97,7 @@ final class DataPath {
         .applyWhile(() -> state.regions().exist(), () -> state.has(Feature.CAUSAL_HISTORIES));
     local.others(new PeerCopies(state, local, requests, timers, timeoutMillis));
     this.hintDelivery =
-        new HintDelivery(state, local, world.hints(), requests, timers, streams, timeoutMillis);
+        new HintDelivery(state, local, world.hints(), requests, timers, timeoutMillis);
     this.flushes =
         new FlushMember(
             state,

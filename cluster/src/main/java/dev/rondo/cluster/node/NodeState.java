@@ -43,6 +43,7 @@ final class NodeState extends LeasedState {
   private final RegionState region = new RegionState(this, this::regions, this::isUp);
   private volatile Regions regions = Regions.NONE;
   private volatile Predicate<NodeId> recoversGlobally = node -> false;
+  private volatile BooleanSupplier hasLaggingRegions = () -> false;
   private volatile BooleanSupplier ready = () -> true;
 
   NodeState(
@@ -89,6 +90,15 @@ final class NodeState extends LeasedState {
   /** Sets the test for members that are up, but whose copies count only in their regions. */
   void recoversGlobally(Predicate<NodeId> condition) {
     recoversGlobally = condition;
+  }
+
+  void hasLaggingRegions(BooleanSupplier condition) {
+    hasLaggingRegions = condition;
+  }
+
+  @Override
+  public boolean hasLaggingRegions() {
+    return hasLaggingRegions.getAsBoolean();
   }
 
   NewSlots newSlots() {

@@ -7,6 +7,7 @@ import dev.rondo.cluster.antientropy.TakeoverSync;
 import dev.rondo.cluster.antientropy.WriteSources;
 import dev.rondo.cluster.recovery.Recovery;
 import dev.rondo.cluster.region.RegionProgress;
+import dev.rondo.cluster.region.RegionSync;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
@@ -63,13 +64,23 @@ final class RepairPart {
                 state.ofRegion(),
                 node.requests,
                 node.timers,
+                node.rings::members,
                 data.streams,
-                node.sync,
-                bandwidth,
+                new RegionProgress.Confirmations(
+                    data.cluster.writes, data.region.writes, data.imports),
+                new RegionSync(
+                    state.ofRegion(),
+                    node.local,
+                    node.timers,
+                    node.sync,
+                    bandwidth,
+                    data.region.keyspace::importRecord,
+                    slot -> data.region.leases.held(slot) != null),
                 recovery::isMerging,
                 incarnation));
     state.ofRegion().isServing(progress::isServing);
     state.recoversGlobally(progress::recoversGlobally);
+    state.hasLaggingRegions(progress::hasLaggingRegions);
 
     this.antiEntropy =
         new AntiEntropy(

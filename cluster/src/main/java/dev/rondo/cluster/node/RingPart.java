@@ -82,7 +82,8 @@ final class RingPart {
             ringSender,
             node.timers,
             plans,
-            new Readiness(node.state, data.keyspace, data.hintDelivery, receiver)::isReady,
+            new Readiness(node.state, data.keyspace, data.hintDelivery, data.streams, receiver)
+                ::isReady,
             settings.joinTimeoutMillis() * NANOS_PER_MILLI);
     Bootstrap bootstrap =
         new Bootstrap(
@@ -119,6 +120,7 @@ final class RingPart {
                 data.region.leases,
                 data.keyspace,
                 data.hintDelivery,
+                data.streams,
                 recovery,
                 world.store(),
                 world.hints(),

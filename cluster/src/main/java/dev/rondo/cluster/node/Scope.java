@@ -6,6 +6,7 @@ import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.lease.CleanSlots;
 import dev.rondo.cluster.lease.CopyComparison;
 import dev.rondo.cluster.lease.Leases;
+import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.LeasedState;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.quorum.RequestSettings;
@@ -32,6 +33,7 @@ final class Scope {
   final ReplicatedKeyspace keyspace;
   final WriteService writes;
 
+  private final ClusterState state;
   private final UnconfirmedKeys unconfirmed;
   private final CopyComparison copies;
   private final CleanSlots clean;
@@ -67,6 +69,7 @@ final class Scope {
                     .anyMatch(
                         target ->
                             state.region() == 0 || members.get().contains(new NodeId(target)));
+    this.state = state;
     this.ranges = shared.ranges();
     this.leases =
         new Leases(
@@ -137,8 +140,10 @@ final class Scope {
   /** Renews leases, and compares copies; called every 10 to 50 ms while the scope exists. */
   void renew() {
     leases.tick();
-    copies.tick();
-    clean.tick();
+    if (!state.hasLaggingRegions()) {
+      copies.tick();
+      clean.tick();
+    }
   }
 
   /** Renews locks, and ends waits; called as often, in any case. */

@@ -78,6 +78,14 @@ public interface ClusterState {
     return level.spansRegions() && hasRegions();
   }
 
+  /**
+   * Whether some regions of this scope are catching up with each other. A comparison of their
+   * copies would only find the backlog, and take bandwidth from it.
+   */
+  default boolean hasLaggingRegions() {
+    return false;
+  }
+
   /** The level of a majority of this scope. */
   default Level majority() {
     return region() == 0 ? Level.Named.QUORUM : Level.Named.LOCAL_QUORUM;

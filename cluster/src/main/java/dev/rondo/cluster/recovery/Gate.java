@@ -34,6 +34,8 @@ public final class Gate {
         || request instanceof RelayMessages.Relay // its message meets the gate of its last node
         || request instanceof ClockMessages.Clock
         || request instanceof RegionMessages.AskProgress
+        || request instanceof RegionMessages.AskReport
+        || request instanceof RegionMessages.CompareSlots // only a node that counts is asked
         || request instanceof FlushMessages.DrainForFlush
         || request instanceof FlushMessages.HoldForFlush
         || request instanceof FlushMessages.ApplyFlush

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The nodes of a ring that have one {@code data-centre}. Immutable. */
 public final class Region {
@@ -18,6 +19,7 @@ public final class Region {
   private final int number;
   private final List<NodeId> nodes;
   private final List<List<NodeId>> bySlot = new ArrayList<>(Slots.COUNT);
+  private final Set<List<NodeId>> placements;
 
   Region(String name, Ring ring) {
     this.name = name;
@@ -35,6 +37,7 @@ public final class Region {
           shared.computeIfAbsent(
               ring.preferenceList(slot), all -> all.stream().filter(nodes::contains).toList()));
     }
+    this.placements = Set.copyOf(shared.values());
   }
 
   public String name() {
@@ -53,6 +56,11 @@ public final class Region {
 
   public List<NodeId> nodes() {
     return nodes;
+  }
+
+  /** The different sets of replicas that its slots have. */
+  Set<List<NodeId>> placements() {
+    return placements;
   }
 
   /** Its replicas of a slot, in the order of the ring. */

@@ -1,45 +1,53 @@
 package dev.rondo.cluster.region;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.rondo.cluster.Feature;
+import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
-import dev.rondo.cluster.antientropy.Bandwidth;
-import dev.rondo.cluster.antientropy.SlotSync;
 import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.replication.WriteService;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.RegionMessages.AskProgress;
+import dev.rondo.cluster.transport.RegionMessages.AskReport;
+import dev.rondo.cluster.transport.RegionMessages.CompareSlots;
+import dev.rondo.cluster.transport.RegionMessages.ComparedSlots;
+import dev.rondo.cluster.transport.RegionMessages.Doubt;
+import dev.rondo.cluster.transport.RegionMessages.Evidence;
 import dev.rondo.cluster.transport.RegionMessages.Lag;
 import dev.rondo.cluster.transport.RegionMessages.Progress;
+import dev.rondo.cluster.transport.RegionMessages.Report;
+import dev.rondo.cluster.transport.RegionMessages.StreamState;
 import dev.rondo.storage.bytes.SplitMix;
-import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Knows up to which time this region has the writes of the others, and whether it may serve. It
- * asks all members twice a second, and closes the gaps that a {@link RegionWatermark} finds.
- * Thread-safe.
+ * asks all members for their reports twice a second, and answers their questions. Thread-safe.
  */
 public final class RegionProgress {
   private static final Logger LOG = LoggerFactory.getLogger(RegionProgress.class);
+
   private static final long ASK_MILLIS = 500;
   private static final long TIMEOUT_MILLIS = 2000;
+
+  /** Another node reports its lag up to a second late. */
+  private static final long HEALTHY_LAG_MILLIS = 3000;
 
   /** After a start, a region that gossip has not named within this time counts as unreachable. */
   private static final long CONTACT_MILLIS = 3000;
@@ -53,7 +61,7 @@ public final class RegionProgress {
   /**
    * What it uses.
    *
-   * @param bandwidth limits the comparisons
+   * @param members the nodes that may coordinate writes
    * @param isRecovering whether this node's copy does not count in the whole cluster
    * @param run differs for each start of this node
    */
@@ -61,29 +69,31 @@ public final class RegionProgress {
       RegionState state,
       Requests requests,
       Timers timers,
+      Supplier<List<NodeId>> members,
       RegionStreams streams,
-      SlotSync sync,
-      Bandwidth bandwidth,
+      Confirmations confirmations,
+      RegionSync sync,
       BooleanSupplier isRecovering,
       long run) {}
 
-  private record Report(Progress progress, long askedMillis) {}
+  /** The services that confirm the writes of other nodes. */
+  public record Confirmations(
+      WriteService ofCluster, WriteService ofRegion, WriteService imports) {}
 
   private final Dependencies uses;
   private final RegionState state;
   private final Map<NodeId, Long> recoveringSinceMillis = new ConcurrentHashMap<>();
   private volatile boolean isServing;
+  private volatile boolean hasLaggingRegions;
 
   @GuardedBy("this")
-  private final Map<Integer, RegionWatermark> watermarks = new HashMap<>();
+  private final MemberReports reports;
 
-  /** The regions with which a comparison is in progress. */
   @GuardedBy("this")
-  private final Set<Integer> comparing = new HashSet<>();
+  private final Watermarks watermarks;
 
-  /** The last answers of the other nodes. */
   @GuardedBy("this")
-  private final Map<NodeId, Report> peers = new HashMap<>();
+  private final GapRepair gaps;
 
   // Written by the thread that ticks.
   private volatile long beganMillis;
@@ -93,6 +103,9 @@ public final class RegionProgress {
   public RegionProgress(Dependencies uses) {
     this.uses = uses;
     this.state = uses.state();
+    this.reports = new MemberReports(state);
+    this.watermarks = new Watermarks(state);
+    this.gaps = new GapRepair(uses, reports, watermarks);
     this.beganMillis = uses.timers().monotonicMillis();
     // a node without regions on its disk is filled by a plan, or has been serving all along
     this.isServing = state.regions().own() == null;
@@ -108,6 +121,11 @@ public final class RegionProgress {
     return !recoveringSinceMillis.isEmpty() && recoveringSinceMillis.containsKey(node);
   }
 
+  /** Whether any region is catching up with another that has live nodes. */
+  public boolean hasLaggingRegions() {
+    return hasLaggingRegions;
+  }
+
   /** One for each other region; none in a cluster without regions. */
   public List<RegionLag> lags() {
     return state.regions().others().stream().map(this::lagOf).toList();
@@ -115,51 +133,36 @@ public final class RegionProgress {
 
   /** The longest lag that a live node of any region has reported, as it may be by now. */
   public synchronized long longestReportedLagMillis() {
-    long longest = 0;
-    for (NodeId node : state.live(List.copyOf(peers.keySet()))) {
-      Report report = Objects.requireNonNull(peers.get(node));
-      for (Lag lag : report.progress().lags()) {
-        longest = Math.max(longest, now() - report.askedMillis() + lag.millis());
+    return reports.longestLagMillis(number -> true, now());
+  }
+
+  private synchronized RegionLag lagOf(Region region) {
+    long upTo = watermarks.upToMillis(region);
+    if (!hasWatermarks()) {
+      upTo =
+          LongStream.concat(LongStream.of(upTo), watermarksOfPeers(region))
+              .filter(each -> each != RegionWatermark.UNKNOWN)
+              .min()
+              .orElse(RegionWatermark.UNKNOWN);
+    }
+    boolean isKnown = upTo != RegionWatermark.UNKNOWN;
+    return new RegionLag(
+        region, now() - (isKnown ? upTo : beganMillis), isKnown, reports.isReachable(region));
+  }
+
+  /** In a cluster of version 11, each node has a watermark only for its own copies. */
+  private boolean hasWatermarks() {
+    return state.has(Feature.REGION_WATERMARKS);
+  }
+
+  private synchronized LongStream watermarksOfPeers(Region region) {
+    LongStream.Builder all = LongStream.builder();
+    for (NodeId node : state.live(state.regions().nodes())) {
+      if (!node.equals(state.self()) && state.isCaughtUp(node)) {
+        all.add(reports.upToMillis(node, region));
       }
     }
-    return longest;
-  }
-
-  /**
-   * A node that has just started does not count, because its region's other replicas serve its
-   * slots.
-   */
-  private synchronized RegionLag lagOf(Region region) {
-    OptionalLong upTo =
-        state.live(state.regions().nodes()).stream()
-            .mapToLong(node -> upToMillis(node, region))
-            .filter(each -> each != RegionWatermark.UNKNOWN)
-            .min();
-    return new RegionLag(
-        region,
-        now() - upTo.orElse(beganMillis),
-        upTo.isPresent(),
-        watermarkOf(region).isReachable(now()));
-  }
-
-  /** The watermark of a node of this region. */
-  private synchronized long upToMillis(NodeId node, Region region) {
-    if (node.equals(state.self())) {
-      return watermarkOf(region).upToMillis();
-    }
-    Report report = peers.get(node);
-    return report == null
-        ? RegionWatermark.UNKNOWN
-        : report.progress().lags().stream()
-            .filter(lag -> lag.region() == region.number())
-            .map(lag -> report.askedMillis() - lag.millis())
-            .findAny()
-            .orElse(RegionWatermark.UNKNOWN);
-  }
-
-  @GuardedBy("this")
-  private RegionWatermark watermarkOf(Region region) {
-    return watermarks.computeIfAbsent(region.number(), first -> new RegionWatermark());
+    return all.build();
   }
 
   private long now() {
@@ -168,21 +171,30 @@ public final class RegionProgress {
 
   /** Called several times a second, by one thread. */
   public void tick() {
-    Regions regions = state.regions();
     if (!hasBegun) {
       beganMillis = now();
       askedMillis = beganMillis - ASK_MILLIS;
     }
-    hasBegun = regions.exist();
-    noteRecovering(state.self(), hasBegun && uses.isRecovering().getAsBoolean());
+    hasBegun = state.regions().exist();
     recoveringSinceMillis.keySet().removeIf(node -> !hasBegun || !state.isLive(node));
-    if (!isServing || now() - askedMillis >= ASK_MILLIS) {
-      askedMillis = now();
-      regions
-          .all()
-          .forEach(region -> state.live(region.nodes()).forEach(node -> ask(region, node)));
+    noteRecovering(state.self(), hasBegun && uses.isRecovering().getAsBoolean());
+    List<NodeId> members = hasBegun ? uses.members().get() : List.of();
+    RegionComparison comparison = decide(members);
+    if (comparison != null) {
+      comparison.tick();
     }
-    decide(regions).forEach(Runnable::run);
+    boolean isDue = !isServing || now() - askedMillis >= ASK_MILLIS;
+    askedMillis = isDue ? now() : askedMillis;
+    List<Doubt> doubts = doubts();
+    for (NodeId node : state.live(members)) {
+      if (isDue || (!doubts.isEmpty() && state.isNear(node))) {
+        ask(node, doubts);
+      }
+    }
+  }
+
+  private synchronized List<Doubt> doubts() {
+    return watermarks.doubts(now());
   }
 
   private void noteRecovering(NodeId node, boolean isRecovering) {
@@ -193,113 +205,160 @@ public final class RegionProgress {
     }
   }
 
-  private void ask(Region region, NodeId node) {
+  private void ask(NodeId node, List<Doubt> doubts) {
     long millis = now();
-    if (!node.equals(state.self())) {
-      uses.requests()
-          .send(
-              node,
-              state.addressOf(node),
-              ConnectionClass.GOSSIP,
-              uses.timers().deadlineIn(TIMEOUT_MILLIS),
-              AskProgress::new,
-              new ReplyCallback<>(
-                  Progress.class, reply -> answered(region, node, reply, millis), () -> {}));
+    Consumer<Report> answered = report -> answered(node, doubts, report, millis);
+    if (node.equals(state.self())) {
+      answered.accept(reportFor(node, new AskReport(0, doubts)));
+    } else if (hasWatermarks()) {
+      send(node, id -> new AskReport(id, doubts), Report.class, answered);
+    } else {
+      send(
+          node,
+          AskProgress::new,
+          Progress.class,
+          progress -> answered.accept(reportOf(node, progress, doubts)));
     }
   }
 
-  private synchronized void answered(Region region, NodeId node, Progress reply, long millis) {
-    noteRecovering(node, reply.isRecovering());
-    peers.put(node, new Report(reply, millis));
-    if (state.isNear(node)) {
-      isServing |= reply.isServing();
-    } else if (canCompareWith(node)) {
-      watermarkOf(region).reported(node, reply.stream(), reply.backlogMillis(), millis);
-    }
+  private <R extends Message.Reply> void send(
+      NodeId node, LongFunction<Message.Request> request, Class<R> type, Consumer<R> answered) {
+    uses.requests()
+        .send(
+            node,
+            state.addressOf(node),
+            ConnectionClass.GOSSIP,
+            uses.timers().deadlineIn(TIMEOUT_MILLIS),
+            request,
+            new ReplyCallback<>(type, answered, () -> {}));
   }
 
-  /** Returns what to do outside the lock. */
-  private synchronized List<Runnable> decide(Regions regions) {
-    peers.keySet().removeIf(node -> regions.find(each -> each.nodes().contains(node)) == null);
-    watermarks.keySet().retainAll(regions.others().stream().map(Region::number).toList());
-    List<Runnable> steps = new ArrayList<>();
-
-    for (Region region : regions.others()) {
-      RegionWatermark watermark = watermarkOf(region);
-      watermark.follow(region.nodes());
-      // its own region's hints come first, so that they need not cross the WAN
-      RegionWatermark.Comparison due = state.isCaughtUp(state.self()) ? watermark.due(now()) : null;
-      if (due != null && comparing.add(region.number())) {
-        steps.add(
-            () ->
-                new RegionSync(uses, region, due.streams().keySet())
-                    .run(isComplete -> compared(region, due, isComplete)));
-      }
+  /** A node of version 11 is no witness, so a silent sender is taken to have failed. */
+  private synchronized Report reportOf(NodeId node, Progress progress, List<Doubt> doubts) {
+    List<Evidence> evidence = new ArrayList<>();
+    for (Doubt doubt : doubts) {
+      long heard = Math.max(beganMillis, watermarks.of(doubt).heardMillis(doubt.sender()));
+      evidence.add(new Evidence(Math.max(0, now() - heard - CONTACT_MILLIS), -1, 0));
     }
-    if (!isServing && regions.others().stream().allMatch(this::hasCaughtUpWith)) {
+    StreamState stream = new StreamState(progress.stream(), true, progress.backlogMillis());
+    return new Report(
+        progress.id(),
+        stream,
+        stream,
+        progress.isRecovering(),
+        !progress.isRecovering() || state.isCaughtUp(node),
+        progress.isServing(),
+        progress.lags(),
+        evidence);
+  }
+
+  private synchronized void answered(NodeId node, List<Doubt> doubts, Report report, long millis) {
+    noteRecovering(node, report.isRecovering());
+    reports.add(node, report, millis);
+    watermarks.reported(node, doubts, report, millis, now());
+    isServing |= state.isNear(node) && report.isServing();
+  }
+
+  /** Returns the comparison that this node leads; null for none. */
+  private synchronized @Nullable RegionComparison decide(List<NodeId> members) {
+    reports.update(members, now());
+    gaps.endComparison();
+    watermarks.update(members, now());
+    if (!isServing && state.regions().others().stream().allMatch(this::hasCaughtUpWith)) {
       LOG.info("this region has the writes of the reachable regions, and serves");
       isServing = true;
     }
-    return steps;
+    hasLaggingRegions = state.regions().all().stream().anyMatch(this::isAheadOfAnother);
+    return gaps.comparison();
   }
 
-  /**
-   * A node that is not up, as with a full disk, holds the region back only if a majority needs it.
-   */
+  private synchronized boolean isAheadOfAnother(Region region) {
+    return !state.live(region.nodes()).isEmpty()
+        && ((region.number() != state.region() && lagOf(region).exceeds(HEALTHY_LAG_MILLIS))
+            || reports.longestLagMillis(number -> number == region.number(), now())
+                > HEALTHY_LAG_MILLIS);
+  }
+
+  /** Without enough replicas of the other region, or of this one, the lag stays unknown. */
   private synchronized boolean hasCaughtUpWith(Region region) {
-    if (region.nodes().stream().noneMatch(this::canCompareWith)) {
+    List<NodeId> awaited = Lists.filter(region.nodes(), this::isAwaited);
+    if (awaited.isEmpty()) {
       return now() - beganMillis >= CONTACT_MILLIS;
     }
-    List<NodeId> behind =
-        state.live(state.regions().nodes()).stream()
-            .filter(node -> upToMillis(node, region) == RegionWatermark.UNKNOWN)
-            .toList();
-    return behind.stream().noneMatch(state::isCaughtUp)
-        && IntStream.range(0, Slots.COUNT)
-            .mapToObj(state::replicas)
-            .filter(replicas -> !Collections.disjoint(replicas, behind))
-            .allMatch(
-                replicas ->
-                    state.live(replicas).stream().filter(node -> !behind.contains(node)).count()
-                        > replicas.size() / 2);
-  }
-
-  private boolean canCompareWith(NodeId node) {
-    return state.isLive(node)
-        && (state.isCaughtUp(node)
-            || now() - recoveringSinceMillis.getOrDefault(node, now()) < RECOVERY_MILLIS);
-  }
-
-  private synchronized void compared(
-      Region region, RegionWatermark.Comparison comparison, boolean isComplete) {
-    comparing.remove(region.number());
-    if (isComplete) {
-      watermarkOf(region).compared(comparison);
+    if (watermarks.upToMillis(region) == RegionWatermark.UNKNOWN) {
+      return gaps.hasMergedAll(awaited);
     }
+    return hasWatermarks()
+        || watermarksOfPeers(region).allMatch(upTo -> upTo != RegionWatermark.UNKNOWN);
   }
 
-  private synchronized Progress progressFor(NodeId from, long id) {
+  private synchronized boolean isAwaited(NodeId node) {
+    return reports.counts(node)
+        || (state.isLive(node)
+            && now() - recoveringSinceMillis.getOrDefault(node, now()) < RECOVERY_MILLIS);
+  }
+
+  private synchronized Report reportFor(NodeId from, AskReport asked) {
     Regions regions = state.regions();
     List<Lag> lags = new ArrayList<>();
     for (Region region : regions.others()) {
-      long upTo = watermarkOf(region).upToMillis();
+      long upTo = watermarks.upToMillis(region);
       if (upTo != RegionWatermark.UNKNOWN) {
-        lags.add(new Lag(region.number(), now() - upTo));
+        lags.add(new Lag(region.number(), Math.max(0, now() - upTo)));
       }
     }
+    List<Evidence> evidence = new ArrayList<>();
+    for (Doubt doubt : asked.doubts()) {
+      evidence.add(watermarks.of(doubt).evidence(doubt.sender(), quietMillis(doubt), now()));
+    }
     Region theirs = regions.find(region -> region.name().equals(state.dataCentreOf(from)));
+    long run = 1 + (SplitMix.mix(uses.run()) >>> 2);
+    return new Report(
+        asked.id(),
+        uses.streams().stateOf(theirs, false, run),
+        uses.streams().stateOf(theirs, true, run),
+        uses.isRecovering().getAsBoolean(),
+        !state.isRecovering(),
+        isServing,
+        lags,
+        evidence);
+  }
+
+  private long quietMillis(Doubt doubt) {
+    Confirmations services = uses.confirmations();
+    if (doubt.sender().equals(state.self())) {
+      return 0; // its own writes need no confirmation
+    } else if (doubt.scope() == Watermarks.CLUSTER) {
+      return services.ofCluster().quietMillis(doubt.sender());
+    }
+    return Math.min(
+        services.ofRegion().quietMillis(doubt.sender()),
+        services.imports().quietMillis(doubt.sender()));
+  }
+
+  private Progress progressFor(NodeId from, long id) {
+    Report report = reportFor(from, new AskReport(id, List.of()));
+    StreamState stream = report.ofRegion();
     return new Progress(
         id,
-        (SplitMix.mix(uses.run()) >>> 2) + (theirs == null ? 0 : uses.streams().dropped(theirs)),
-        theirs == null ? 0 : uses.streams().backlogMillis(theirs),
-        uses.isRecovering().getAsBoolean(),
-        isServing,
-        lags);
+        stream.number(),
+        stream.backlogMillis(),
+        report.isRecovering(),
+        report.isServing(),
+        report.lags());
   }
 
   /** Registers the messages that this class handles. */
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
-    table.on(
-        AskProgress.class, (from, asked, replyTo) -> replyTo.send(progressFor(from, asked.id())));
+    table
+        .on(AskReport.class, (from, asked, replyTo) -> replyTo.send(reportFor(from, asked)))
+        .on(
+            AskProgress.class,
+            (from, asked, replyTo) -> replyTo.send(progressFor(from, asked.id())))
+        .on(
+            CompareSlots.class,
+            (from, asked, replyTo) ->
+                replyTo.send(
+                    new ComparedSlots(asked.id(), uses.sync().work(from, asked).toByteArray())));
   }
 }

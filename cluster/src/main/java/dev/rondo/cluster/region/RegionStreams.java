@@ -4,76 +4,64 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Feature;
+import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.coordinator.Exports;
 import dev.rondo.cluster.hintedhandoff.HintDelivery;
-import dev.rondo.cluster.hintedhandoff.HintDelivery.Outcome;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.ContestedKeys;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.BatchCodec;
-import dev.rondo.cluster.replication.Outgoing;
-import dev.rondo.cluster.replication.RecordRun;
-import dev.rondo.cluster.replication.ReplicaClient;
-import dev.rondo.cluster.replication.ReplicaQueues;
-import dev.rondo.cluster.replication.ReplicaQueues.Shipment;
 import dev.rondo.cluster.replication.WriteRecord;
 import dev.rondo.cluster.replication.WriteService;
 import dev.rondo.cluster.replication.Written;
 import dev.rondo.cluster.transport.Iterations;
-import dev.rondo.cluster.transport.KeyedRow;
-import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.transport.ReadMessages;
-import dev.rondo.cluster.transport.RegionMessages;
+import dev.rondo.cluster.transport.RegionMessages.StreamState;
 import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.HintStore;
-import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends records to the leaseholders of regions, which pass them on to their replicas. So a write
- * crosses the WAN once for each region. Batches do not wait for each other's replies. What does not
- * arrive becomes a hint for the whole region, and takes the same way later. Thread-safe.
+ * Decides which writes go to the leaseholders of which regions, and has a {@link RegionStream} for
+ * each region. A leaseholder passes a write on to its replicas, so it crosses the WAN once for each
+ * region. Thread-safe.
  */
-public final class RegionStreams implements HintDelivery.RegionTargets {
-  /** No client waits, and a record that is given up has to cross the WAN again. */
-  private static final long TIMEOUT_MILLIS = 10_000;
-
+public final class RegionStreams {
   private static final long RETRY_MILLIS = 20;
+
+  /** A contested key that is written all the time crosses the WAN this often. */
+  private static final long CONTESTED_MILLIS = 250;
 
   private final RegionState state;
   private final HintStore hints;
   private final ContestedKeys contested;
   private final Timers timers;
-  private final Iterations iterations;
-  private final WriteService.Importer here;
-  private final ReplicaQueues queues;
-  private final Map<Integer, Backlog> backlogs = new ConcurrentHashMap<>();
+  private final RegionLink link;
+  private final RegionStream.Dependencies ofStreams;
 
-  /** Those that leave with the next task of an event loop. */
+  /** By the numbers of their regions. */
+  private final Map<Integer, RegionStream> streams = new ConcurrentHashMap<>();
+
+  private volatile boolean mayDeliverHints;
+  private volatile long contestedMillis;
+
+  /** The oldest first. */
   @GuardedBy("this")
-  private List<Shipment> waiting = new ArrayList<>();
-
-  private record Export(RecordRun records, Consumer<Written> result) implements Outgoing {
-    @Override
-    public void answered(NodeId node, Written written) {
-      result.accept(written);
-    }
-
-    @Override
-    public List<Export> split() {
-      return List.of(this);
-    }
-  }
+  private final Set<OpenWatch> watches = new LinkedHashSet<>();
 
   /**
    * @param here imports into this node's own region
@@ -90,24 +78,9 @@ public final class RegionStreams implements HintDelivery.RegionTargets {
     this.hints = hints;
     this.contested = local.merges().contested();
     this.timers = timers;
-    this.iterations = iterations;
-    this.here = here;
-    Requests imports = requests.in(RegionStreams::enveloped);
-    this.queues =
-        new ReplicaQueues(
-            state,
-            imports,
-            timers,
-            iterations,
-            new ReplicaClient(state, local, imports, timers),
-            Integer.MAX_VALUE);
-  }
-
-  /** A delta that does not fit leads to a read of the receiver's version. */
-  private static Message.Request enveloped(Message.Request request) {
-    return request instanceof ReadMessages.Read
-        ? new RegionMessages.InRegion(request)
-        : new RegionMessages.Import(request);
+    this.link = new RegionLink(state, local, requests, timers, iterations, here);
+    this.ofStreams = new RegionStream.Dependencies(state, local, timers, link);
+    this.contestedMillis = timers.monotonicMillis();
   }
 
   /** Takes the writes of this region to the others. */
@@ -120,28 +93,14 @@ public final class RegionStreams implements HintDelivery.RegionTargets {
 
       @Override
       public void send(WriteRecord record, long deadlineNanos, Completion<Done> done) {
-        AllOf.each(
-            state.regions().others(),
-            (region, ended) ->
-                stream(
-                    region,
-                    record,
-                    outcome -> {
-                      if (outcome != Outcome.ARRIVED) {
-                        record
-                            .rows()
-                            .forEach(
-                                row -> hints.add(region.hintTarget().actor(), row.key(), null));
-                      }
-                      ended.success(Done.DONE);
-                    }),
-            done);
+        stream(state.regions().others(), record, false, timers.monotonicMillis(), done);
       }
     };
   }
 
   /**
-   * Takes writes at EACH_QUORUM to all regions, whose leaseholders may be outside their quorums.
+   * Takes writes of the whole cluster to the regions, whose leaseholders may be outside their
+   * quorums: those at EACH_QUORUM before the reply, and the others if a replica has missed them.
    */
   public Exports ofCluster() {
     return new Exports() {
@@ -159,7 +118,75 @@ public final class RegionStreams implements HintDelivery.RegionTargets {
             (region, ended) -> insist(region, record, deadlineNanos, ended),
             done);
       }
+
+      @Override
+      public @Nullable OpenWatch watch() {
+        return watchesCluster() ? beginWatch() : null;
+      }
     };
+  }
+
+  private boolean watchesCluster() {
+    return state.regions().exist() && state.has(Feature.REGION_WATERMARKS);
+  }
+
+  private synchronized OpenWatch beginWatch() {
+    OpenWatch watch = new OpenWatch(timers.monotonicMillis());
+    watches.add(watch);
+    return watch;
+  }
+
+  private final class OpenWatch implements Exports.Watch {
+    private final long beganMillis;
+    private final AtomicInteger open = new AtomicInteger(1);
+
+    OpenWatch(long beganMillis) {
+      this.beganMillis = beganMillis;
+    }
+
+    @Override
+    public OpenWatch another() {
+      open.incrementAndGet();
+      return this;
+    }
+
+    @Override
+    public void missed(WriteRecord record, List<NodeId> replicas, Runnable done) {
+      List<Region> regions =
+          Lists.filter(
+              state.regions().all(), region -> !Collections.disjoint(region.nodes(), replicas));
+      stream(regions, record, true, beganMillis, Completions.always(done));
+    }
+
+    @Override
+    public void end() {
+      if (open.decrementAndGet() == 0) {
+        synchronized (RegionStreams.this) {
+          watches.remove(this);
+        }
+      }
+    }
+  }
+
+  private void stream(
+      List<Region> regions,
+      WriteRecord record,
+      boolean isOfCluster,
+      long beganMillis,
+      Completion<Done> done) {
+    AllOf.each(
+        record.rows().isEmpty() ? List.of() : regions,
+        (region, ended) ->
+            streamTo(region).add(record, isOfCluster, beganMillis, () -> ended.success(Done.DONE)),
+        done);
+  }
+
+  private RegionStream streamTo(Region region) {
+    RegionStream known = streams.get(region.number());
+    return known != null
+        ? known
+        : streams.computeIfAbsent(
+            region.number(), first -> new RegionStream(ofStreams, region, hints));
   }
 
   private void insist(
@@ -179,13 +206,11 @@ public final class RegionStreams implements HintDelivery.RegionTargets {
                         "a region did not confirm the write; it may have been applied"));
               }
             });
-    NodeId holder = leaseholder(region, record);
+    NodeId holder = link.leaseholder(region, record.rows().get(0).key().slot());
     if (holder == null) {
       done.success(Done.DONE); // only fallback nodes can meet the level, and they promise no read
-    } else if (holder.equals(state.self())) {
-      here.importRecord(record, retrying);
     } else {
-      ship(
+      link.ship(
           holder,
           new BatchCodec.Item(WriteMessages.Write.WITHOUT_LEASE, record),
           deadlineNanos,
@@ -193,113 +218,74 @@ public final class RegionStreams implements HintDelivery.RegionTargets {
     }
   }
 
-  /** The node that should have a region's lease; null without a majority there. */
-  private @Nullable NodeId leaseholder(Region region, WriteRecord record) {
-    int slot = record.rows().get(0).key().slot();
-    List<NodeId> replicas = region.replicas(slot);
-    return state.hasMajority(replicas) ? state.preferred(slot, replicas) : null;
-  }
-
-  private void stream(Region region, WriteRecord record, Consumer<Outcome> ended) {
-    NodeId holder = leaseholder(region, record);
-    Backlog backlog = backlogOf(region);
-    if (holder == null && backlog.trySkip(timers.monotonicMillis())) {
-      ended.accept(Outcome.ARRIVED); // the region sees the gap, and fetches the row
-      return;
+  /**
+   * The state of the stream that takes this node's writes of a scope to a region.
+   *
+   * @param run positive, and different for each start of this node
+   */
+  StreamState stateOf(@Nullable Region region, boolean isOfCluster, long run) {
+    if (region == null || (isOfCluster && !watchesCluster())) {
+      return new StreamState(run, false, Integer.MAX_VALUE); // there is no such stream yet
     }
-    Backlog.Sent sent =
-        holder == null ? null : backlog.tryAdd(record.size(), timers.monotonicMillis());
-    if (holder == null || sent == null) {
-      ended.accept(Outcome.UNREACHED);
-      return;
-    }
-    ship(
-        holder,
-        new BatchCodec.Item(WriteMessages.Write.NO_CLIENT, record),
-        timers.deadlineIn(TIMEOUT_MILLIS),
-        written -> {
-          boolean isRefused =
-              written == Written.FAILED
-                  && state.isLive(holder)
-                  && timers.monotonicMillis() - sent.millis < TIMEOUT_MILLIS / 2;
-          ended.accept(
-              written == Written.YES
-                  ? Outcome.ARRIVED
-                  : isRefused ? Outcome.REFUSED : Outcome.LATE);
-          backlog.remove(sent);
-        });
+    long now = timers.monotonicMillis();
+    // in the order in which a write passes them
+    long oldest = isOfCluster ? oldestWatchMillis() : Long.MAX_VALUE;
+    RegionStream stream = streamTo(region);
+    oldest = Math.min(oldest, stream.oldestMillis(isOfCluster));
+    long dropped = stream.dropped(isOfCluster);
+    return new StreamState(run + 1 + dropped, dropped > 0, now - Math.min(now, oldest));
   }
 
-  private Backlog backlogOf(Region region) {
-    return backlogs.computeIfAbsent(
-        region.number(), first -> new Backlog(timers.monotonicMillis()));
+  private synchronized long oldestWatchMillis() {
+    return watches.isEmpty() ? Long.MAX_VALUE : watches.iterator().next().beganMillis;
   }
 
-  private void ship(
-      NodeId holder, BatchCodec.Item item, long deadlineNanos, Consumer<Written> result) {
-    Export export = new Export(new RecordRun(state.epoch(), deadlineNanos, item), result);
-    boolean isFirst;
-    synchronized (this) {
-      isFirst = waiting.isEmpty();
-      waiting.add(new Shipment(export, List.of(holder), 1));
-    }
-    if (isFirst) {
-      iterations.execute(() -> queues.send(takeWaiting()));
-    }
+  /** Sets whether the hints on this node's disk are known to be valid. */
+  public void mayDeliverHints(boolean may) {
+    mayDeliverHints = may;
   }
 
-  private synchronized List<Shipment> takeWaiting() {
-    List<Shipment> taken = waiting;
-    waiting = new ArrayList<>();
-    return taken;
-  }
-
-  /** The age of this node's oldest write that a region has not confirmed. */
-  long backlogMillis(Region region) {
-    return backlogOf(region)
-        .ageMillis(() -> hints.count(region.hintTarget().actor()) > 0, timers.monotonicMillis());
-  }
-
-  /** How many writes have fallen out of the stream to a region since the start. */
-  long dropped(Region region) {
-    return hints.dropped(region.hintTarget().actor()) + backlogOf(region).skipped();
+  /** Whether there are hints for a region that has one of some nodes. */
+  public boolean keepsHintsForRegionOf(Collection<NodeId> nodes) {
+    return state.regions().all().stream()
+        .filter(region -> !Collections.disjoint(region.nodes(), nodes))
+        .anyMatch(region -> hints.count(region.hintTarget().actor()) > 0);
   }
 
   /** Called every 10 to 50 ms. */
   public void tick(long nowNanos) {
-    queues.tick(nowNanos);
-    contested.take().forEach(this::exportMerged);
-    for (Region region : state.regions().others()) {
-      backlogOf(region).noteLive(state.live(region.nodes()).size(), timers.monotonicMillis());
+    link.tick(nowNanos);
+    state.regions().all().forEach(region -> streamTo(region).tick(region, mayDeliverHints));
+    if (timers.monotonicMillis() - contestedMillis >= CONTESTED_MILLIS) {
+      contestedMillis = timers.monotonicMillis();
+      contested.take().forEach(this::exportMerged);
+      forgetFormerRegions();
     }
   }
 
   /** Every replica merges the row, and only the leaseholder sends it. */
   private void exportMerged(Key key) {
     if (state.self().equals(state.preferred(key.slot(), state.replicas(key.slot())))) {
-      state.regions().others().forEach(region -> hints.add(region.hintTarget().actor(), key, null));
+      state.regions().others().forEach(region -> streamTo(region).addKey(key));
     }
   }
 
-  // Hints.
-
-  @Override
-  public List<NodeId> nodesOf(NodeId target) {
-    Region region = regionOf(target);
-    return region == null ? List.of() : region.nodes();
-  }
-
-  @Override
-  public void deliver(NodeId target, KeyedRow row, Consumer<Outcome> ended) {
-    Region region = regionOf(target);
-    if (region == null) {
-      ended.accept(Outcome.UNREACHED);
-    } else {
-      stream(region, WriteRecord.of(row), ended);
+  /** A closed stream stays, because a write may still add to it. */
+  private void forgetFormerRegions() {
+    Regions regions = state.regions();
+    streams.forEach(
+        (number, stream) -> {
+          if (regions.find(region -> region.number() == number) == null) {
+            stream.close();
+          }
+        });
+    for (long actor : hints.targets()) {
+      NodeId target = new NodeId(actor);
+      if (mayDeliverHints
+          && HintDelivery.isRegion(target)
+          && regions.find(region -> region.hintTarget().equals(target)) == null) {
+        hints.removeAll(actor);
+      }
     }
-  }
-
-  private @Nullable Region regionOf(NodeId target) {
-    return state.regions().find(region -> region.hintTarget().equals(target));
   }
 }

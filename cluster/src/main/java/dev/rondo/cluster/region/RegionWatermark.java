@@ -1,6 +1,14 @@
 package dev.rondo.cluster.region;
 
+import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.transport.RegionMessages.Evidence;
+import dev.rondo.cluster.transport.RegionMessages.StreamState;
+import dev.rondo.storage.bytes.SplitMix;
+import dev.rondo.storage.version.LeaseActors;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -8,125 +16,244 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time up to which this node's slots have the writes of one other region. Each member there
- * reports the age of its backlog. That says nothing about writes that have fallen out of its
- * stream: those of a member that has failed, and dropped hints. Such a gap stops the watermark
- * until this node has compared its copies with that region. Pure; times are monotonic.
+ * The time up to which this region has the acknowledged writes of one scope: {@code
+ * cluster/REGIONS.md}, "The watermark". Each member that may coordinate them is a <i>sender</i>,
+ * and reports the age of its backlog. A sender is <i>doubtful</i> while it is silent, or its stream
+ * has a gap. The scope's replicas then speak for it as <i>witnesses</i>, because a majority of them
+ * has confirmed each of its acknowledged writes. Pure; times are monotonic.
  */
 final class RegionWatermark {
   static final long UNKNOWN = Long.MIN_VALUE;
 
-  /** A member counts as failed when others of its region have answered for so long without it. */
-  private static final long SILENT_MILLIS = 3000;
+  /** A member is silent if it has answered no question that was sent within this time. */
+  static final long SILENT_MILLIS = 1500;
 
-  /** A comparison waits for longer backlogs, which bring the same rows for less. */
-  private static final long DRAINED_MILLIS = 2000;
+  /**
+   * The sender that stands for all former members, also those that this node has never known. Each
+   * change of the members is a gap in its stream. No node has this id.
+   */
+  static final NodeId FORMER_MEMBERS = new NodeId(LeaseActors.ofRegion(0));
 
-  /** What a comparison knew of the members' streams when it began. Failed members have none. */
-  record Comparison(long beganMillis, Map<NodeId, Long> streams) {}
+  /** When it was asked, a witness had confirmed no write of a sender since a time. */
+  private record Testimony(long confirmedMillis, long askedMillis) {}
 
   private static final class Sender {
+    /** The region has the sender's writes that were acknowledged before this time. */
     long upToMillis = UNKNOWN;
 
-    /** The stream that has had no gap since the last comparison; null for none. */
-    @Nullable Long completeStream;
+    /** It also has those that began before this time, and may be acknowledged later. */
+    long reportedMillis = UNKNOWN;
 
-    /** Whether it had failed before the last comparison, and has not returned. */
-    boolean isExcused;
-
-    long stream;
-    long backlogMillis;
     long heardMillis = UNKNOWN;
+    @Nullable StreamState stream;
+
+    /** The gap before the present stream is older than this time. */
+    long streamSinceMillis;
+
+    /** The number of the last stream whose gap is closed; 0 for none. */
+    long completeStream;
+
+    final Map<NodeId, Testimony> testimonies = new HashMap<>();
+
+    /** The region has what each of these nodes had of the sender's slots at a time. */
+    final Map<NodeId, Long> comparedMillis = new HashMap<>();
+
+    boolean isSilent(long nowMillis) {
+      return heardMillis < nowMillis - SILENT_MILLIS;
+    }
+
+    boolean isDoubtful(long nowMillis) {
+      return isSilent(nowMillis) || stream == null || stream.number() != completeStream;
+    }
+
+    long comparedWith(NodeId node) {
+      return comparedMillis.getOrDefault(node, UNKNOWN);
+    }
   }
 
   private final Map<NodeId, Sender> senders = new TreeMap<>();
-  private long comparedMillis = UNKNOWN;
-  private long heardMillis = UNKNOWN;
+  private Collection<List<NodeId>> placements = List.of();
+  private StreamState ofFormerMembers = new StreamState(1, false, 0);
 
-  /** Since when the region has answered without a pause. */
-  private long reachedMillis;
+  /** A replica may have got earlier writes from a plan, without confirming them. */
+  private long placedMillis;
 
-  /** A member that has left the ring counts until a comparison has covered its last writes. */
-  void follow(List<NodeId> members) {
-    members.forEach(this::senderOf);
-    senders
-        .entrySet()
-        .removeIf(each -> each.getValue().isExcused && !members.contains(each.getKey()));
-  }
-
-  private Sender senderOf(NodeId member) {
-    Sender sender = senders.get(member);
-    if (sender == null) {
-      sender = new Sender();
-      sender.upToMillis = upToMillis();
-      senders.put(member, sender);
+  /**
+   * Follows a new ring.
+   *
+   * @param replicas the different sets of replicas that the scope's slots have
+   */
+  void follow(List<NodeId> members, Collection<List<NodeId>> replicas, long nowMillis) {
+    placements = replicas;
+    placedMillis = nowMillis;
+    long present = upToMillis();
+    Sender former = senders.computeIfAbsent(FORMER_MEMBERS, first -> new Sender());
+    long digest = 0;
+    for (NodeId member : members) {
+      digest += SplitMix.mix(member.actor());
+      if (!senders.containsKey(member)) {
+        Sender joined = new Sender();
+        joined.upToMillis = present;
+        senders.put(member, joined);
+      }
     }
-    return sender;
-  }
-
-  /** A member has answered a question that was sent at a time. */
-  void reported(NodeId member, long stream, long backlogMillis, long askedMillis) {
-    reachedMillis = isReachable(askedMillis) ? reachedMillis : askedMillis;
-    heardMillis = Math.max(heardMillis, askedMillis);
-    Sender sender = senderOf(member);
-    sender.stream = stream;
-    sender.backlogMillis = backlogMillis;
-    sender.heardMillis = askedMillis;
-    if (sender.isExcused) {
-      sender.upToMillis = upToMillis();
-      sender.isExcused = false;
-      sender.completeStream = stream;
-    }
-    if (Objects.equals(sender.completeStream, stream)) {
-      sender.upToMillis = Math.max(sender.upToMillis, askedMillis - backlogMillis);
+    StreamState stream = new StreamState(1 + (digest >>> 2), false, 0);
+    if (!stream.equals(ofFormerMembers)) {
+      ofFormerMembers = stream;
+      former.completeStream = 0;
+      former.upToMillis = present;
+      senders.keySet().removeIf(node -> !node.equals(FORMER_MEMBERS) && !members.contains(node));
+      reported(FORMER_MEMBERS, stream, nowMillis, nowMillis);
     }
   }
 
-  boolean isReachable(long nowMillis) {
-    return heardMillis > nowMillis - SILENT_MILLIS;
-  }
-
-  /** {@link #UNKNOWN} before the first comparison. */
+  /** {@link #UNKNOWN} until the region has caught up once. */
   long upToMillis() {
-    return senders.values().stream()
-        .filter(sender -> !sender.isExcused)
-        .mapToLong(sender -> sender.upToMillis)
-        .min()
-        .orElse(comparedMillis);
+    return senders.values().stream().mapToLong(sender -> sender.upToMillis).min().orElse(UNKNOWN);
   }
 
-  /** The comparison that should begin; null for none. */
-  @Nullable Comparison due(long nowMillis) {
-    if (!isReachable(nowMillis)) {
-      return null;
+  /** A member has answered a question. */
+  void reported(NodeId member, StreamState stream, long askedMillis, long nowMillis) {
+    Sender sender = senders.get(member);
+    if (sender == null || askedMillis < sender.heardMillis) {
+      return;
     }
-    Map<NodeId, Long> streams = new TreeMap<>();
-    boolean hasGap = false;
-    for (Map.Entry<NodeId, Sender> each : senders.entrySet()) {
-      Sender sender = each.getValue();
-      boolean isSilent = sender.heardMillis <= heardMillis - SILENT_MILLIS;
-      if (isSilent
-          ? heardMillis - reachedMillis < SILENT_MILLIS
-          : sender.backlogMillis > DRAINED_MILLIS) {
-        return null;
-      }
-      hasGap |=
-          isSilent ? !sender.isExcused : !Objects.equals(sender.completeStream, sender.stream);
-      if (!isSilent) {
-        streams.put(each.getKey(), sender.stream);
-      }
+    if (sender.stream == null || sender.stream.number() != stream.number()) {
+      sender.streamSinceMillis = nowMillis;
     }
-    return hasGap ? new Comparison(nowMillis, streams) : null;
+    sender.stream = stream;
+    sender.heardMillis = askedMillis;
+    takeReport(sender);
   }
 
-  /** This node has everything that the members with a stream had when a comparison began. */
-  void compared(Comparison comparison) {
-    comparedMillis = comparison.beganMillis();
-    senders.forEach(
-        (member, sender) -> {
-          sender.upToMillis = Math.max(sender.upToMillis, comparedMillis);
-          sender.completeStream = comparison.streams().get(member);
-          sender.isExcused = sender.completeStream == null;
-        });
+  private static void takeReport(Sender sender) {
+    StreamState stream = sender.stream;
+    if (stream != null && stream.number() == sender.completeStream) {
+      sender.reportedMillis =
+          Math.max(sender.reportedMillis, sender.heardMillis - stream.backlogMillis());
+      sender.upToMillis = Math.max(sender.upToMillis, sender.reportedMillis);
+    }
+  }
+
+  List<NodeId> doubtful(long nowMillis) {
+    return Lists.filter(
+        List.copyOf(senders.keySet()), node -> senderOf(node).isDoubtful(nowMillis));
+  }
+
+  private Sender senderOf(NodeId node) {
+    return Objects.requireNonNull(senders.get(node));
+  }
+
+  /** When a sender was last heard; {@link #UNKNOWN} for never. */
+  long heardMillis(NodeId node) {
+    return senders.containsKey(node) ? senderOf(node).heardMillis : UNKNOWN;
+  }
+
+  /** A node whose copy counts has said when it last confirmed a write of a sender. */
+  void testified(NodeId witness, NodeId node, long confirmedMillis, long askedMillis) {
+    if (senders.containsKey(node)) {
+      senderOf(node).testimonies.put(witness, new Testimony(confirmedMillis, askedMillis));
+    }
+  }
+
+  /** What this node knows of a sender, for another node of its region. */
+  Evidence evidence(NodeId node, long quietMillis, long nowMillis) {
+    Sender sender = senders.getOrDefault(node, new Sender());
+    long lagMillis = sender.upToMillis == UNKNOWN ? -1 : Math.max(0, nowMillis - sender.upToMillis);
+    return new Evidence(quietMillis, lagMillis, sender.completeStream);
+  }
+
+  /** What the region has does not depend on the node that has found it out. */
+  void adopt(NodeId node, Evidence evidence, long askedMillis) {
+    Sender sender = senders.get(node);
+    if (sender == null
+        || evidence.lagMillis() < 0
+        || (node.equals(FORMER_MEMBERS) && evidence.completeStream() != ofFormerMembers.number())) {
+      return;
+    }
+    sender.upToMillis = Math.max(sender.upToMillis, askedMillis - evidence.lagMillis());
+    if (sender.stream != null && sender.stream.number() == evidence.completeStream()) {
+      sender.completeStream = evidence.completeStream();
+      takeReport(sender);
+    }
+  }
+
+  /** The region has everything that some nodes had of a sender's slots at a time. */
+  void compared(NodeId node, List<NodeId> sources, long beganMillis) {
+    if (senders.containsKey(node)) {
+      sources.forEach(source -> senderOf(node).comparedMillis.put(source, beganMillis));
+    }
+  }
+
+  /** Draws the conclusions from the testimonies and the comparisons. */
+  void weigh(long nowMillis) {
+    reported(FORMER_MEMBERS, ofFormerMembers, nowMillis, nowMillis);
+    for (NodeId node : doubtful(nowMillis)) {
+      Sender sender = senderOf(node);
+      long attested = attestedMillis(sender);
+      sender.upToMillis = Math.max(sender.upToMillis, attested);
+      StreamState stream = sender.stream;
+      // a dropped write may be acknowledged later, and be only on its sender until then
+      if (stream != null
+          && attested >= sender.streamSinceMillis
+          && (!stream.hasDropped() || sender.comparedWith(node) >= sender.streamSinceMillis)) {
+        sender.completeStream = stream.number();
+        takeReport(sender);
+      }
+    }
+  }
+
+  /** The time up to which every majority of every slot has a witness that hides nothing. */
+  private long attestedMillis(Sender sender) {
+    long attested = placements.isEmpty() ? UNKNOWN : Long.MAX_VALUE;
+    for (List<NodeId> replicas : placements) {
+      long[] times = new long[replicas.size()];
+      Arrays.setAll(times, i -> clearedMillis(sender, replicas.get(i)));
+      Arrays.sort(times);
+      attested = Math.min(attested, times[replicas.size() / 2]);
+    }
+    return attested;
+  }
+
+  /** The region has every write of a sender that a witness has confirmed before this time. */
+  private long clearedMillis(Sender sender, NodeId witness) {
+    Testimony testimony = sender.testimonies.get(witness);
+    long compared = sender.comparedWith(witness);
+    return testimony == null || hasMore(sender, witness)
+        ? compared
+        : Math.max(compared, testimony.askedMillis());
+  }
+
+  /** Whether a witness may have a write of a sender that this region lacks. */
+  private boolean hasMore(Sender sender, NodeId witness) {
+    Testimony testimony = sender.testimonies.get(witness);
+    return testimony != null
+        && Math.max(testimony.confirmedMillis(), placedMillis)
+            >= Math.max(sender.reportedMillis, sender.comparedWith(witness));
+  }
+
+  /**
+   * The senders whose writes a comparison with some nodes should fetch. These nodes may also be of
+   * third regions, which have imported writes of a lost one.
+   */
+  List<NodeId> missing(List<NodeId> sources, long nowMillis) {
+    return Lists.filter(
+        doubtful(nowMillis),
+        node ->
+            senderOf(node).upToMillis < nowMillis - SILENT_MILLIS
+                && sources.stream().anyMatch(source -> helps(source, node, nowMillis)));
+  }
+
+  private boolean helps(NodeId source, NodeId node, long nowMillis) {
+    Sender sender = senderOf(node);
+    return hasMore(sender, source)
+        && (sender.isSilent(nowMillis) || sender.comparedWith(source) < sender.streamSinceMillis);
+  }
+
+  /** Whether a sender's missing writes can only be in the slots that it has in the present ring. */
+  boolean keepsItsSlots(NodeId node) {
+    return !node.equals(FORMER_MEMBERS)
+        && senders.containsKey(node)
+        && senderOf(node).reportedMillis > placedMillis;
   }
 }

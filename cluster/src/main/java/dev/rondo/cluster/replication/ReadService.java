@@ -134,6 +134,20 @@ public final class ReadService {
     missed.since(read.key(), seen, done);
   }
 
+  private void readRest(ReadMessages.ReadRest read, ReplyTo replyTo) {
+    if (isNotMine(read.epoch(), read.key())) {
+      replyTo.send(new ReadMessages.ReadReply(read.id(), Status.NOT_MINE, null));
+      return;
+    }
+    KnownValues.readWithout(
+        local,
+        read.key(),
+        read.digests(),
+        Completions.of(
+            row -> replyTo.send(new ReadMessages.ReadReply(read.id(), Status.OK, row.orElse(null))),
+            cause -> replyTo.send(new ReadMessages.ReadReply(read.id(), statusOf(cause), null))));
+  }
+
   private boolean isNotMine(long senderEpoch, Key key) {
     return state.missedEpochJump(senderEpoch) || state.isNoReplica(senderEpoch, key.slot());
   }
@@ -163,6 +177,7 @@ public final class ReadService {
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
     table
         .on(ReadMessages.Read.class, this::read)
+        .on(ReadMessages.ReadRest.class, (from, read, replyTo) -> readRest(read, replyTo))
         .on(ReadMessages.ReadChanges.class, (from, read, replyTo) -> readChanges(read, replyTo));
   }
 }

@@ -7,6 +7,7 @@ import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.replica.Merges;
 import dev.rondo.cluster.replica.RangeSource;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.ConnectionClass;
@@ -70,6 +71,29 @@ public final class RemoteCopy implements RangeSource {
     } else {
       local.merges().mergeRanges(key, this, sent.version(), settledUpTo, done);
     }
+  }
+
+  /** Fetches this copy without the values that this node has, and merges it into this node's. */
+  void mergeRestInto(Replica local, KnownValues known, Completion<Boolean> done) {
+    Completion<Entry> merging =
+        Completions.then(done, sent -> mergeInto(local, sent, Merges.NOT_COMPARED, done));
+    requests.send(
+        node,
+        state.addressOf(node),
+        ConnectionClass.BULK,
+        timers.deadlineIn(TIMEOUT_MILLIS),
+        id -> known.request(id, state.epoch(), key),
+        new ReplyCallback<>(
+            ReadMessages.ReadReply.class,
+            Completions.attempt(
+                merging,
+                reply -> {
+                  byte[] row = reply.row();
+                  if (row == null) {
+                    throw ClusterException.unavailable("another node sent no row");
+                  }
+                  return known.decode(row);
+                })));
   }
 
   /** Reads a copy that the node offers under a number, instead of its row. */

@@ -2,6 +2,7 @@ package dev.rondo.cluster.replication;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
@@ -26,6 +27,7 @@ import dev.rondo.storage.store.Store;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,6 +68,10 @@ public final class WriteService {
 
   private final EarlyRecords early;
   private final @Nullable Importer importer;
+  private final long startedMillis;
+
+  /** By sender. Few nodes ever send writes. */
+  private final Map<NodeId, Long> confirmedMillis = new ConcurrentHashMap<>();
 
   public WriteService(
       ClusterState state,
@@ -97,6 +103,7 @@ public final class WriteService {
     this.leases = leases;
 
     this.early = new EarlyRecords(local);
+    this.startedMillis = timers.monotonicMillis();
   }
 
   /** A service that confirms a record only after an importer has passed it on. */
@@ -137,7 +144,7 @@ public final class WriteService {
       replyTo.send(new WriteMessages.WriteReply(batch.id(), Status.FAILED));
       return;
     }
-    Confirmation confirmation = new Confirmation(batch, replyTo);
+    Confirmation confirmation = new Confirmation(batch, noting(from, replyTo));
     for (int i = 0; i < records.size(); i++) {
       if (i % Store.PREFETCHED_KEYS == 0 && i + 1 < records.size()) {
         prefetch(records.subList(i, Math.min(records.size(), i + Store.PREFETCHED_KEYS)));
@@ -154,6 +161,22 @@ public final class WriteService {
     if (importer == null) {
       confirmation.started(timers, state.isCongested(state.self()));
     }
+  }
+
+  private ReplyTo noting(NodeId sender, ReplyTo replyTo) {
+    return reply -> {
+      confirmedMillis.merge(sender, timers.monotonicMillis(), Math::max);
+      replyTo.send(reply);
+    };
+  }
+
+  /**
+   * For how long this service has confirmed no client's write of a node. The writes before that are
+   * in this node's copies.
+   */
+  public long quietMillis(NodeId sender) {
+    long lastMillis = confirmedMillis.getOrDefault(sender, startedMillis);
+    return timers.monotonicMillis() - lastMillis;
   }
 
   private void prefetch(List<IncomingRecord> records) {
@@ -173,8 +196,10 @@ public final class WriteService {
 
   /** Merges one row, or keeps it as a hint for another node. */
   public void write(NodeId from, WriteMessages.Write write, ReplyTo replyTo) {
+    boolean isHint = importer == null && write.lease() == WriteMessages.Write.NO_CLIENT;
+    ReplyTo replies = isHint ? replyTo : noting(from, replyTo);
     Consumer<Status> answer =
-        status -> replyTo.send(new WriteMessages.WriteReply(write.id(), status));
+        status -> replies.send(new WriteMessages.WriteReply(write.id(), status));
     local.runBySize(
         write.row().length,
         () -> writeRow(from, write, answer),
@@ -221,6 +246,7 @@ public final class WriteService {
     private final IncomingRecord record;
     private final Consumer<Status> answer;
     private long pauseMillis;
+    private boolean hasFetched;
 
     /**
      * @param epoch of the sender's ring
@@ -292,6 +318,16 @@ public final class WriteService {
 
     @Override
     public void success(Boolean merged) {
+      IncomingRow row = record.onlyRow();
+      if (!merged
+          && importer != null
+          && row != null
+          && !hasFetched
+          && state.has(Feature.KNOWN_VALUES)) {
+        hasFetched = true;
+        KnownValues.read(local, row.key(), known -> fetchRest(row, known));
+        return;
+      }
       Status status = merged ? statusOfLeases() : Status.NEEDS_ENTRY;
       if (merged && pauseMillis > 0) {
         // Slows down the sender for the store. Only the reply waits, so deltas keep their order.
@@ -299,6 +335,24 @@ public final class WriteService {
       } else {
         answer.accept(status);
       }
+    }
+
+    /** Fetches what a delta from another region needs, if that is less than the whole row. */
+    private void fetchRest(IncomingRow row, KnownValues known) {
+      EntryDelta delta = row.delta();
+      if (known.isEmpty() || delta == null) {
+        success(false);
+        return;
+      }
+      new RemoteCopy(state, requests, timers, sender, row.key(), RemoteCopy.Pace.UNLIMITED)
+          .mergeRestInto(
+              local,
+              known,
+              Completions.always(
+                  () -> {
+                    early.merged(row.key());
+                    local.merges().merge(row.key(), delta, this);
+                  }));
     }
 
     @Override

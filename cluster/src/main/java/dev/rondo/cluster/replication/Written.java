@@ -45,7 +45,7 @@ public enum Written {
   }
 
   /** Reports the outcome of a task as that of a write. */
-  static Completion<Done> from(Consumer<Written> result) {
+  public static Completion<Done> from(Consumer<Written> result) {
     return Completions.of(done -> result.accept(YES), cause -> result.accept(FAILED));
   }
 

@@ -4,6 +4,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.hintedhandoff.HintDelivery;
 import dev.rondo.cluster.movement.SlotReceiver;
 import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.region.RegionStreams;
 import dev.rondo.cluster.region.ScopedKeyspace;
 import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.RingNode;
@@ -18,14 +19,20 @@ public final class Readiness {
   private final ClusterState state;
   private final ScopedKeyspace coordinator;
   private final HintDelivery replay;
+  private final RegionStreams streams;
   private final SlotReceiver receiver;
 
   public Readiness(
-      ClusterState state, ScopedKeyspace coordinator, HintDelivery replay, SlotReceiver receiver) {
+      ClusterState state,
+      ScopedKeyspace coordinator,
+      HintDelivery replay,
+      RegionStreams streams,
+      SlotReceiver receiver) {
 
     this.state = state;
     this.coordinator = coordinator;
     this.replay = replay;
+    this.streams = streams;
     this.receiver = receiver;
   }
 
@@ -52,7 +59,7 @@ public final class Readiness {
   private boolean isDelivered(Topology topology) {
     return coordinator.isDeliveredBefore(topology.epoch())
         && topology.participants().stream().noneMatch(replay::keepsAnyFor)
-        && !replay.keepsAnyForRegionOf(topology.participants());
+        && !streams.keepsHintsForRegionOf(topology.participants());
   }
 
   /** Whether all nodes that will be read are up. */

@@ -191,14 +191,29 @@ final class Commit {
               done.success(Done.DONE);
             },
             cause -> {
-              resolver.finish(intent, entry);
+              Runnable fail =
+                  () ->
+                      done.failure(
+                          ClusterException.unknownOutcome(
+                              "the transaction has too few copies", cause));
               if (needsMoreThanAMajority()) {
-                done.failure(
-                    ClusterException.unknownOutcome("the transaction has too few copies", cause));
+                resolver.finish(intent, entry);
+                fail.run();
+              } else if (isExported(state)) {
+                resolver.finish(intent, entry, Completions.orElse(done, fail));
               } else {
+                resolver.finish(intent, entry);
                 done.success(Done.DONE);
               }
             }));
+  }
+
+  /**
+   * Whether other regions need the effects. They do not wait at write intents, and their lag covers
+   * only what was applied before its acknowledgement.
+   */
+  static boolean isExported(ClusterState state) {
+    return state.region() != 0 || state.hasRegions();
   }
 
   private void endIntents(LockOwner by, List<UsedKey> keys, Completion<Done> done) {

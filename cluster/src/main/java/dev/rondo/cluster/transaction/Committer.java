@@ -191,6 +191,7 @@ final class Committer {
    */
   private boolean mayReplyAtCommit(Result result, List<UsedKey> used) {
     return !result.spec().isScript()
+        && !Commit.isExported(state)
         && !KeyGroups.haveOneCoordinator(state, result.spec().keys())
         && result.attempt().client.origin() == 0
         && used.size() <= MAX_PENDING_KEYS

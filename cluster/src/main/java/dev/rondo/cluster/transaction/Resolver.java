@@ -161,16 +161,25 @@ final class Resolver {
   /** Applies a committed transaction to all its keys. After a failure, a sweep tries again. */
   void finish(WriteIntent intent, TransactionRecord entry) {
     if (finishing.add(intent)) {
-      this.<Done>insist(
-          intent,
-          done -> endIntents(intent, entry, done),
-          deadlines.of(entry.keys().size(), 0),
-          Completions.after(
-              () -> finishing.remove(intent),
-              Completions.of(
-                  all -> forget(intent),
-                  cause -> LOG.debug("a committed transaction stays open", cause))));
+      finish(intent, entry, Completions.always(() -> finishing.remove(intent)));
     }
+  }
+
+  /** Applies a committed transaction for a caller that waits for the effects. */
+  void finish(WriteIntent intent, TransactionRecord entry, Completion<Done> done) {
+    this.<Done>insist(
+        intent,
+        ended -> endIntents(intent, entry, ended),
+        deadlines.of(entry.keys().size(), 0),
+        Completions.of(
+            all -> {
+              forget(intent);
+              done.success(Done.DONE);
+            },
+            cause -> {
+              LOG.debug("a committed transaction stays open", cause);
+              done.failure(cause);
+            }));
   }
 
   /**

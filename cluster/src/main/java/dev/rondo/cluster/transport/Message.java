@@ -18,6 +18,7 @@ public sealed interface Message
           ReadMessages.Read,
           ReadMessages.ReadConfirmed,
           ReadMessages.ReadChanges,
+          ReadMessages.ReadRest,
           ReadMessages.ReadRanges,
           WriteMessages.Write,
           WriteMessages.Batch,
@@ -44,7 +45,9 @@ public sealed interface Message
           RecoveryMessages.RollbackCounter,
           RecoveryMessages.Recover,
           RegionMessages.Envelope,
-          RegionMessages.AskProgress {
+          RegionMessages.AskProgress,
+          RegionMessages.AskReport,
+          RegionMessages.CompareSlots {
     long id();
 
     /** How many commands or records it carries; at least one. */
@@ -89,7 +92,9 @@ public sealed interface Message
           RepairMessages.HashesReply,
           RepairMessages.VersionsReply,
           RecoveryMessages.RollbackCounterReply,
-          RegionMessages.Progress {
+          RegionMessages.Progress,
+          RegionMessages.Report,
+          RegionMessages.ComparedSlots {
     /** The {@link #parts} of a reply that ends its request. */
     int ALL_PARTS = Integer.MAX_VALUE;
 

@@ -63,7 +63,22 @@ public interface ReadMessages {
   }
 
   /**
-   * The reply to a {@link Read}, a {@link ReadConfirmed} or a {@link ReadChanges}.
+   * Requests a replica's row or offer, without the values that the sender has.
+   *
+   * @param digests of those values
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record ReadRest(long id, long epoch, Key key, byte[] digests) implements Request {
+    static final Kind<ReadRest, MessageReader> KIND =
+        new Kind<>(
+            98,
+            (m, out) -> out.varint(m.id).varint(m.epoch).lastKey(m.key).tail(m.digests),
+            in -> new ReadRest(in.varint(), in.varint(), in.key(), in.tail()));
+  }
+
+  /**
+   * The reply to a {@link Read}, a {@link ReadRest}, a {@link ReadConfirmed} or a {@link
+   * ReadChanges}.
    *
    * @param status the outcome; unless it is OK there is no entry
    * @param row the row as {@link dev.rondo.storage.entry.EntryCodec} writes it, or its version if

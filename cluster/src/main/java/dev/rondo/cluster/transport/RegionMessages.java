@@ -1,5 +1,6 @@
 package dev.rondo.cluster.transport;
 
+import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.Message.Reply;
 import dev.rondo.cluster.transport.Message.Request;
 import java.util.List;
@@ -34,6 +35,7 @@ public interface RegionMessages {
             ReadMessages.Read.KIND,
             ReadMessages.ReadConfirmed.KIND,
             ReadMessages.ReadChanges.KIND,
+            ReadMessages.ReadRest.KIND,
             ReadMessages.ReadRanges.KIND,
             WriteMessages.Write.KIND,
             WriteMessages.Write.OF_CLIENT,
@@ -60,7 +62,7 @@ public interface RegionMessages {
                             WriteMessages.Batch.KIND))));
   }
 
-  /** Asks a member for its {@link Progress}. */
+  /** Asks a member for its {@link Progress}, in a cluster of version 11. */
   record AskProgress(long id) implements Request {
     static final Kind<AskProgress, MessageReader> KIND =
         new Kind<>(92, (m, out) -> out.varint(m.id), in -> new AskProgress(in.varint()));
@@ -108,4 +110,137 @@ public interface RegionMessages {
 
   /** A node has all writes of a region that are older than this. */
   record Lag(int region, long millis) {}
+
+  /** Asks a member for its {@link Report}. */
+  record AskReport(long id, List<Doubt> doubts) implements Request {
+    private static final int MAX_DOUBTS = 4096;
+
+    static final Kind<AskReport, MessageReader> KIND =
+        new Kind<>(
+            94,
+            (m, out) ->
+                out.varint(m.id)
+                    .list(m.doubts, doubt -> out.varint(doubt.scope).varint(doubt.sender.actor())),
+            in ->
+                new AskReport(
+                    in.varint(), in.list(2, MAX_DOUBTS, () -> new Doubt(in.integer(), in.node()))));
+  }
+
+  /**
+   * A member that is silent, or whose stream has a gap.
+   *
+   * @param scope of its writes: the number of its region, or 0 for the whole cluster
+   */
+  record Doubt(int scope, NodeId sender) {}
+
+  /**
+   * How far a member has sent its writes to the asking node's region, and received those of others.
+   *
+   * @param isRecovering whether its copy does not count at the levels of the whole cluster
+   * @param countsInRegion whether its copy counts at the LOCAL levels
+   * @param isServing whether its region has caught up since it started
+   * @param lags of the other regions, as far as it knows them
+   * @param evidence one for each doubt of the request
+   */
+  record Report(
+      long id,
+      StreamState ofRegion,
+      StreamState ofCluster,
+      boolean isRecovering,
+      boolean countsInRegion,
+      boolean isServing,
+      List<Lag> lags,
+      List<Evidence> evidence)
+      implements Reply {
+    static final Kind<Report, MessageReader> KIND =
+        new Kind<>(
+            95,
+            (m, out) ->
+                m.ofCluster
+                    .write(m.ofRegion.write(out.varint(m.id)))
+                    .flag(m.isRecovering)
+                    .flag(m.countsInRegion)
+                    .flag(m.isServing)
+                    .list(m.lags, lag -> out.varint(lag.region).varint(lag.millis))
+                    .list(m.evidence, each -> each.write(out)),
+            in ->
+                new Report(
+                    in.varint(),
+                    StreamState.read(in),
+                    StreamState.read(in),
+                    in.flag(),
+                    in.flag(),
+                    in.flag(),
+                    in.list(2, Progress.MAX_REGIONS, () -> new Lag(in.integer(), in.counter())),
+                    in.list(3, AskReport.MAX_DOUBTS, () -> Evidence.read(in))));
+  }
+
+  /**
+   * The state of the stream in which a member sends the writes of one scope to a region.
+   *
+   * @param number changes when writes may be missing from the stream: at the member's start, and
+   *     when it drops one. Never 0
+   * @param hasDropped whether it has dropped one since its start
+   * @param backlogMillis the age of its oldest write that the region has not confirmed
+   */
+  record StreamState(long number, boolean hasDropped, long backlogMillis) {
+    FieldWriter write(FieldWriter out) {
+      return out.varint(number).flag(hasDropped).varint(backlogMillis);
+    }
+
+    static StreamState read(MessageReader in) {
+      return new StreamState(in.varint(), in.flag(), in.counter());
+    }
+  }
+
+  /**
+   * What a member knows of the sender of a {@link Doubt}.
+   *
+   * @param quietMillis for so long the member has confirmed no write of the sender in that scope
+   * @param lagMillis the member's region has the sender's older writes; negative if unknown
+   * @param completeStream the number of a stream whose gap the region has closed; 0 for none
+   */
+  record Evidence(long quietMillis, long lagMillis, long completeStream) {
+    void write(FieldWriter out) {
+      out.varint(quietMillis).varint(Math.max(0, lagMillis + 1)).varint(completeStream);
+    }
+
+    static Evidence read(MessageReader in) {
+      return new Evidence(in.counter(), in.counter() - 1, in.varint());
+    }
+  }
+
+  /**
+   * Asks a node of the same region to merge into the region what some members have. It is repeated
+   * until the slots are done.
+   *
+   * @param comparison differs for each comparison that the sender leads
+   * @param slots a bit for each slot, the lowest first in each byte
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record CompareSlots(long id, long comparison, long epoch, List<NodeId> sources, byte[] slots)
+      implements Request {
+    static final Kind<CompareSlots, MessageReader> KIND =
+        new Kind<>(
+            96,
+            (m, out) ->
+                out.varint(m.id)
+                    .varint(m.comparison)
+                    .varint(m.epoch)
+                    .list(m.sources, node -> out.varint(node.actor()))
+                    .tail(m.slots),
+            in ->
+                new CompareSlots(
+                    in.varint(), in.varint(), in.varint(), in.list(in::node), in.tail()));
+  }
+
+  /** The slots that a node has done for a comparison, as in {@link CompareSlots}. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record ComparedSlots(long id, byte[] slots) implements Reply {
+    static final Kind<ComparedSlots, MessageReader> KIND =
+        new Kind<>(
+            97,
+            (m, out) -> out.varint(m.id).tail(m.slots),
+            in -> new ComparedSlots(in.varint(), in.tail()));
+  }
 }

@@ -8,7 +8,6 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.TestPeers;
 import dev.rondo.cluster.coordinator.TestPeers.Sent;
 import dev.rondo.cluster.peer.InFlightLimits;
-import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.cluster.transport.WriteMessages;
@@ -22,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,9 +39,7 @@ class HintDeliveryTest {
   void open() {
     peers = new TestPeers(InFlightLimits.DEFAULT);
     hints = peers.store.hints();
-    replay =
-        new HintDelivery(
-            peers, peers.replica, hints, peers.requests, peers.timers, new NoRegions(), 2000);
+    replay = new HintDelivery(peers, peers.replica, hints, peers.requests, peers.timers, 2000);
   }
 
   @AfterEach
@@ -143,18 +139,6 @@ class HintDeliveryTest {
     peers.pass(1);
     round(1, Status.OK);
     assertThat(arrived).hasSize(65);
-  }
-
-  private static final class NoRegions implements HintDelivery.RegionTargets {
-    @Override
-    public List<NodeId> nodesOf(NodeId target) {
-      return List.of();
-    }
-
-    @Override
-    public void deliver(NodeId target, KeyedRow row, Consumer<HintDelivery.Outcome> ended) {
-      throw new AssertionError("a hint for a node went to a region");
-    }
   }
 
   @Test

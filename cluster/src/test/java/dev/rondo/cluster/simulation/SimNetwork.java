@@ -39,6 +39,7 @@ public final class SimNetwork {
     boolean isCut;
     boolean isOpen;
     @Nullable LinkQuality quality;
+    @Nullable Bottleneck bottleneck;
 
     /** Makes the other direction, too, unless it is given. */
     Link(SimNode from, SimNode to, @Nullable Link back) {
@@ -155,6 +156,11 @@ public final class SimNetwork {
   /** Sets the quality of one direction. */
   public void setQuality(SimNode from, SimNode to, LinkQuality newQuality) {
     link(from, to).quality = newQuality;
+  }
+
+  /** Leads one direction through a line that others may share. */
+  public void route(SimNode from, SimNode to, Bottleneck through) {
+    link(from, to).bottleneck = through;
   }
 
   /** Nothing that one node sends reaches the other any more. */
@@ -288,7 +294,10 @@ public final class SimNetwork {
   private void deliver(Stream stream, Message message) {
     Message arriving = onClockOfReceiver(stream.link, codec.apply(message));
     long now = simulation.nowNanos();
-    stream.lastArrivalNanos = Math.max(stream.lastArrivalNanos + 1, now + delayNanos(stream.link));
+    Bottleneck bottleneck = stream.link.bottleneck;
+    long leftNanos = bottleneck == null ? now : bottleneck.pass(message, now);
+    stream.lastArrivalNanos =
+        Math.max(stream.lastArrivalNanos + 1, leftNanos + delayNanos(stream.link));
     String label = stream.label(message);
     int life = stream.link.to.life();
     // a reply takes the connection of its request, which ends with the process that sent it

@@ -79,6 +79,7 @@ final class MessageCodecTest {
         new Golden(new ReadMessages.RangesReply(1, Status.OK, 9, ascii("r")), "011d010009/72"),
         new Golden(new Read(1, 9, key, ReadKind.FULL_OR_OFFER), "0102010902026b31/"),
         new Golden(new ReadMessages.ReadChanges(1, 9, key, ascii("v")), "010f0109026b31/76"),
+        new Golden(new ReadMessages.ReadRest(1, 9, key, ascii("d")), "01620109026b31/64"),
         new Golden(
             new Write(1, 9, key, ascii("r"), null, Write.WITHOUT_LEASE), "010b01090000026b31/72"),
         new Golden(new Write(1, 9, key, ascii("r"), null, 300), "010b010900ac02026b31/72"),
@@ -129,6 +130,24 @@ final class MessageCodecTest {
             new RegionMessages.Progress(
                 1, 2, 3, false, true, List.of(new RegionMessages.Lag(4, 5))),
             "015d0102030001010405/"),
+        new Golden(
+            new RegionMessages.AskReport(1, List.of(new RegionMessages.Doubt(2, new NodeId(3)))),
+            "015e01010203/"),
+        new Golden(
+            new RegionMessages.Report(
+                1,
+                new RegionMessages.StreamState(2, true, 3),
+                new RegionMessages.StreamState(4, false, 5),
+                false,
+                true,
+                true,
+                List.of(new RegionMessages.Lag(6, 7)),
+                List.of(new RegionMessages.Evidence(8, -1, 9))),
+            "015f01" + "020103" + "040005" + "000101" + "010607" + "01080009/"),
+        new Golden(
+            new RegionMessages.CompareSlots(1, 2, 3, List.of(new NodeId(4)), new byte[] {5}),
+            "01600102030104/05"),
+        new Golden(new RegionMessages.ComparedSlots(1, new byte[] {5}), "016101/05"),
         new Golden(
             new RelayMessages.Relay(
                 1,

@@ -13,6 +13,7 @@ import java.util.List;
  * random stream, so a new one changes no other.
  *
  * @param wanDelay one way
+ * @param wanBytesPerSecond from each region to all others; 0 for no limit
  * @param level of the clients; each of these is linearizable
  */
 record Deployment(
@@ -21,6 +22,7 @@ record Deployment(
     int seeds,
     List<String> racks,
     Duration wanDelay,
+    long wanBytesPerSecond,
     Level level,
     int slowPercent,
     ShareSettings shares,
@@ -72,6 +74,7 @@ record Deployment(
         choose(
             simulation, "racks", List.of(List.of(""), List.of("a", "b"), List.of("a", "b", "c"))),
         Duration.ofMillis(simulation.randomFor("WAN").nextInt(5, 60)),
+        (regions - 1) * choose(simulation, "bandwidth", List.of(0, 500_000, 2_000_000)),
         level,
         simulation.randomFor("stores").nextInt(20),
         oneIn(4, simulation, "shares") ? new ShareSettings(0, 0) : ShareSettings.DEFAULT,
@@ -92,9 +95,15 @@ record Deployment(
     return simulation.randomFor(name).nextInt(count) == 0;
   }
 
+  /**
+   * At the other levels, fallback nodes would take writes that are merged, and not linearizable.
+   */
+  boolean isSloppy() {
+    return level == Level.Named.SERIAL;
+  }
+
   /** A cluster whose nodes are yet to be started. */
   SimCluster build(Simulation simulation) {
-    // at the other levels, fallback nodes would take writes that are merged, and not linearizable
     SimCluster cluster =
         SimCluster.of(simulation, nodes)
             .seeds(seeds)
@@ -102,10 +111,11 @@ record Deployment(
             .racks(racks)
             .pipelineOrder(pipelineOrder)
             .wanDelay(wanDelay)
-            .sloppy(level == Level.Named.SERIAL)
+            .sloppy(isSloppy())
             .slowPercent(slowPercent)
             .repair(regions.size() > 1 ? ONLY_WHEN_ASKED : RepairSettings.DEFAULT)
             .build();
+    cluster.limitWan(wanBytesPerSecond);
     cluster.level = level;
     cluster.shares = shares;
     cluster.needsSeedMajority = needsSeedMajority;

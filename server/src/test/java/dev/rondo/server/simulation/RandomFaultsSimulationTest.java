@@ -69,6 +69,11 @@ final class RandomFaultsSimulationTest {
     Visitors visitors = new Visitors(cluster);
     SharedKeys sharedKeys = new SharedKeys(cluster);
     MixedLevels mixedLevels = new MixedLevels(cluster, visitors::mayHaveLostKeys);
+    // the guarantee of the lag does not cover writes at fallback nodes
+    Diarists diarists =
+        deployment.regions().size() == 1 || deployment.isSloppy()
+            ? null
+            : new Diarists(cluster, new ReportedLags(cluster), visitors::mayHaveLostKeys);
     RandomFaults faults = new RandomFaults(cluster, visitors, outsiders);
     simulation.runFor(Duration.ofSeconds(1));
     int rounds = Effort.of(3, 4) - deployment.regions().size(); // regions need more CPU time
@@ -81,6 +86,9 @@ final class RandomFaultsSimulationTest {
       visitors.checkAllAreServed();
       mixedLevels.check();
       sharedKeys.checkRegionsAgree();
+      if (diarists != null) {
+        diarists.stop();
+      }
       cluster.repair(); // brings back what only one replica has kept
       faults.failOver();
       visitors.checkAllAreServed();

@@ -9,11 +9,13 @@ import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.storage.Effort;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -29,7 +31,13 @@ final class RegionSimulationTest {
     STORM,
     PARTITION,
     LOSS,
-    NEW_NODE
+    NEW_NODE,
+    /** The majority of a region is cut off from its minority, and from the other regions. */
+    SPLIT,
+    /** The majority of a region is down for long, and returns behind a slow WAN. */
+    MAJORITY_RETURNS,
+    /** A WAN of three times the needed bandwidth is cut. */
+    NARROW_WAN
   }
 
   private static final class World {
@@ -42,6 +50,9 @@ final class RegionSimulationTest {
     final Map<CommandMix, Traffic> onlookers = new LinkedHashMap<>();
     final SimClient client;
     final RoamingUsers users;
+    final Diarists diarists;
+    final long wanBytesPerSecond;
+    final long idleBytesPerSecond;
     final SharedKeys sharedKeys;
     final MixedLevels mixedLevels;
 
@@ -56,15 +67,30 @@ final class RegionSimulationTest {
       oneWay = deployment.wanDelay();
       cluster = FormedRings.formed(deployment.build(simulation));
       client = new SimClient(cluster, node -> true);
+      wanBytesPerSecond = deployment.wanBytesPerSecond();
+      simulation.runFor(Duration.ofSeconds(3));
+      idleBytesPerSecond = measureWan();
       for (CommandMix kind : CommandMix.ALL) {
         CommandMix mix = kind.named(random);
         String home = anyOf(regions);
         traffics.put(mix, new Traffic(cluster, LOCAL, node -> node.dataCentre().equals(home)));
         onlookers.put(mix, new Traffic(cluster, LOCAL, node -> !node.dataCentre().equals(home)));
       }
-      users = new RoamingUsers(cluster, regions, 40);
+      ReportedLags lags = new ReportedLags(cluster);
+      users = new RoamingUsers(cluster, lags, regions, 40);
+      diarists = new Diarists(cluster, lags, () -> false);
       sharedKeys = new SharedKeys(cluster);
       mixedLevels = new MixedLevels(cluster, () -> false);
+    }
+
+    /** The bytes per second on the busiest line between the regions. */
+    long measureWan() {
+      List<Long> before = regions.stream().map(region -> cluster.wanFrom(region).bytes()).toList();
+      simulation.runFor(Duration.ofSeconds(2));
+      return IntStream.range(0, regions.size())
+          .mapToLong(i -> (cluster.wanFrom(regions.get(i)).bytes() - before.get(i)) / 2)
+          .max()
+          .orElseThrow();
     }
 
     <T> T anyOf(List<T> some) {
@@ -122,7 +148,20 @@ final class RegionSimulationTest {
           SimMember fresh = cluster.addIn(away);
           fresh.start();
         }
+        case SPLIT -> {
+          cluster.network.isolate(majorityOf(away).stream().map(node -> node.machine).toList());
+          simulation.runFor(ROUND.multipliedBy(2));
+        }
+        case MAJORITY_RETURNS -> {
+          majorityOf(away).forEach(SimMember::crash);
+          simulation.runFor(ROUND.multipliedBy(2));
+          cluster.limitWan(2 * idleBytesPerSecond + 50_000);
+          cluster.endFaults();
+          simulation.runFor(ROUND);
+        }
+        case NARROW_WAN -> cutNarrowWan(survivor, away);
       }
+      cluster.limitWan(wanBytesPerSecond);
       if (disaster == Disaster.NEW_NODE) {
         cluster.healAndFinishPlans();
       } else {
@@ -134,6 +173,31 @@ final class RegionSimulationTest {
           Duration.ofMillis(100),
           () -> cluster.present().stream().allMatch(SharedKeys::hasCaughtUp));
       regions.forEach(users::readAll);
+    }
+
+    /** All nodes of a region but one. */
+    List<SimMember> majorityOf(String region) {
+      List<SimMember> nodes = new ArrayList<>(cluster.presentIn(region));
+      nodes.remove(anyOf(nodes));
+      return nodes;
+    }
+
+    /** Catching up costs no more than keeping up, although the sessions are large. */
+    void cutNarrowWan(String home, String away) {
+      cluster.limitWan(0);
+      RenewedSessions sessions = new RenewedSessions(cluster, home);
+      simulation.runFor(ROUND);
+      sessions.startRenewals();
+      cluster.limitWan(idleBytesPerSecond + 3 * (measureWan() - idleBytesPerSecond));
+      cutOff(away);
+      simulation.runFor(Duration.ofSeconds(10));
+      cluster.network.heal();
+      simulation.runUntil(
+          "the lag is below 5 s",
+          Duration.ofSeconds(20),
+          Duration.ofMillis(100),
+          () -> cluster.present().stream().allMatch(node -> SharedKeys.lagsLessThan(node, 5000)));
+      sessions.stop();
     }
 
     /** A LOCAL_QUORUM read sees each acknowledged EACH_QUORUM write. */
@@ -214,6 +278,7 @@ final class RegionSimulationTest {
     void check() {
       users.stop();
       mixedLevels.check();
+      diarists.stop();
       cluster.runOut(ROUND);
       sharedKeys.checkRegionsAgree();
       simulation.runFor(Duration.ofSeconds(2));
@@ -234,13 +299,13 @@ final class RegionSimulationTest {
 
   @Test
   void regionsKeepTheirPromisesThroughDisasters() {
-    Seeds.run(Seeds.count(4, 12), RegionSimulationTest::play);
+    Seeds.run(Seeds.count(7, 21), RegionSimulationTest::play);
   }
 
   private static void play(Simulation simulation) {
     World world = new World(simulation);
     List<Disaster> all = List.of(Disaster.values());
-    simulation.runFor(Duration.ofSeconds(3));
+    simulation.runFor(Duration.ofSeconds(2));
     world.play(simulation.schedule().variant("disaster", all));
     if (Effort.IS_FULL) {
       world.play(world.anyOf(all));

@@ -30,6 +30,7 @@ final class RoamingUsers {
   private static final long NEVER = Long.MAX_VALUE;
 
   private final SimCluster cluster;
+  private final ReportedLags lags;
   private final Simulation simulation;
   private final RandomGenerator random;
   private final List<String> regions;
@@ -72,8 +73,9 @@ final class RoamingUsers {
     }
   }
 
-  RoamingUsers(SimCluster cluster, List<String> regions, int users) {
+  RoamingUsers(SimCluster cluster, ReportedLags lags, List<String> regions, int users) {
     this.cluster = cluster;
+    this.lags = lags;
     this.simulation = cluster.simulation;
     this.random = simulation.newRandom();
     this.regions = regions;
@@ -184,13 +186,11 @@ final class RoamingUsers {
   }
 
   private long hasWritesUpTo(SimMember at, String writer) {
-    long nowNanos = simulation.nowNanos();
     return at.dataCentre().equals(writer)
-        ? nowNanos
-        : at.node().regionProgress().lags().stream()
-            .filter(lag -> lag.isKnown() && lag.region().name().equals(writer))
-            .mapToLong(lag -> nowNanos - Duration.ofMillis(lag.millis()).toNanos() - SLACK_NANOS)
-            .reduce(restartedNanos.getOrDefault(at.dataCentre(), 0L), Math::max);
+        ? simulation.nowNanos()
+        : Math.max(
+            lags.upToNanos(at.dataCentre(), writer),
+            restartedNanos.getOrDefault(at.dataCentre(), 0L));
   }
 
   private SimMember nodeOf(String region) {

@@ -108,8 +108,10 @@ final class SharedKeys {
 
   /** Whether a node has recovered, and has what the other regions wrote until a moment ago. */
   static boolean hasCaughtUp(SimMember member) {
-    return !member.node().state().isRecovering()
-        && member.node().regionProgress().lags().stream()
-            .allMatch(lag -> lag.isKnown() && lag.millis() < 1500);
+    return !member.node().state().isRecovering() && lagsLessThan(member, 1500);
+  }
+
+  static boolean lagsLessThan(SimMember member, long millis) {
+    return member.node().regionProgress().lags().stream().noneMatch(lag -> lag.exceeds(millis));
   }
 }

@@ -14,6 +14,7 @@ import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ringchange.ForgetResult;
 import dev.rondo.cluster.ringchange.PlanRefusedException;
 import dev.rondo.cluster.share.ShareSettings;
+import dev.rondo.cluster.simulation.Bottleneck;
 import dev.rondo.cluster.simulation.Frames;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.SimNetwork;
@@ -29,6 +30,7 @@ import dev.rondo.storage.key.Slots;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -79,6 +81,7 @@ final class SimCluster {
 
   private final Witnesses witnesses = new Witnesses();
   private final Builder options;
+  private final Map<String, Bottleneck> wans = new HashMap<>();
 
   /** The level of the clients that choose none. */
   Level level = Level.Named.QUORUM;
@@ -270,9 +273,23 @@ final class SimCluster {
         network.setQuality(member.machine, other.machine, wan);
         network.setQuality(other.machine, member.machine, wan);
       }
+      if (!other.dataCentre().equals(centre)) {
+        network.route(member.machine, other.machine, wanFrom(centre));
+        network.route(other.machine, member.machine, wanFrom(other.dataCentre()));
+      }
     }
     members.add(member);
     return member;
+  }
+
+  /** The line that all messages from a data centre to the others share. */
+  Bottleneck wanFrom(String centre) {
+    return wans.computeIfAbsent(centre, first -> new Bottleneck());
+  }
+
+  /** Sets the bandwidth of each data centre's line; 0 for no limit. */
+  void limitWan(long bytesPerSecond) {
+    wans.values().forEach(wan -> wan.limit(bytesPerSecond));
   }
 
   private static NodeAddress address(int number) {

@@ -16,6 +16,7 @@
  *     |-- SimClient      sends commands, and records each as an Exchange, for these workloads:
  *     |     |-- Workload        commands on one key; the History checks replies and versions
  *     |     |-- Traffic         a CommandMix on several keys, checked against the Model
+ *     |     |-- Diarists        writes in one region and reads in others, for the ReportedLags
  *     |     |-- Pipelines       commands on shared connections, for the OrderCheck
  *     |     '-- ScenarioRunner  enumerated ClientScripts, for a Transcript or MergedValue
  *     '-- CommitScene    stops a transaction between two of its steps

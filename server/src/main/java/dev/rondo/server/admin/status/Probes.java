@@ -4,6 +4,8 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.region.RegionLag;
 import dev.rondo.server.admin.doctor.Layout;
 import dev.rondo.server.admin.metrics.AdminServer.Health;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +26,7 @@ import java.util.regex.Pattern;
  */
 public final class Probes {
   private static final long LOOP_SECONDS = 2;
+  private static final Pattern FROM = Pattern.compile("(?:^|&)from=([^&]*)");
   private static final Pattern MAX_LAG = Pattern.compile("(?:^|&)max-lag=([^&]*)");
 
   private final Supplier<Service> service;
@@ -90,7 +93,7 @@ public final class Probes {
 
   /**
    * As {@link #ready()}; with {@code max-lag=SECONDS}, the region must also have the others' older
-   * writes.
+   * writes. Each {@code from=REGION} names a region that counts; without one, all do.
    */
   Health ready(String query) {
     Matcher limit = MAX_LAG.matcher(query);
@@ -100,7 +103,23 @@ public final class Probes {
       return new Health(false, "max-lag must be a number of seconds");
     }
     long maxMillis = Math.round(1000 * Double.parseDouble(limit.group(1)));
-    return lags.get().stream()
+    List<RegionLag> all = lags.get();
+    List<String> names = all.stream().map(lag -> lag.region().name()).toList();
+    List<String> from;
+    try {
+      from =
+          FROM.matcher(query)
+              .results()
+              .map(match -> URLDecoder.decode(match.group(1), StandardCharsets.UTF_8))
+              .toList();
+    } catch (IllegalArgumentException malformed) {
+      return new Health(false, "from has a malformed escape");
+    }
+    if (!names.containsAll(from)) {
+      return new Health(false, "from must name another region: " + String.join(", ", names));
+    }
+    return all.stream()
+        .filter(lag -> from.isEmpty() || from.contains(lag.region().name()))
         .filter(lag -> lag.exceeds(maxMillis))
         .findFirst()
         .map(

@@ -2,8 +2,15 @@ package dev.rondo.server.admin.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.region.RegionLag;
+import dev.rondo.cluster.region.Regions;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.RingNode;
+import dev.rondo.cluster.ring.TokenAllocator;
 import dev.rondo.server.admin.doctor.Layout;
 import dev.rondo.server.admin.doctor.Layouts;
+import dev.rondo.server.admin.metrics.AdminServer.Health;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
@@ -21,6 +28,7 @@ final class ProbesTest {
   private boolean isAtMaxClients;
 
   private boolean isCold;
+  private List<RegionLag> lags = List.of();
   private Layout layout = Layouts.of(1, "0c 1u 2u");
   private final Probes probes =
       new Probes(
@@ -30,7 +38,7 @@ final class ProbesTest {
           () -> layout,
           List.of(loop),
           () -> isCold,
-          List::of);
+          () -> lags);
 
   @AfterEach
   void stop() {
@@ -93,6 +101,32 @@ final class ProbesTest {
     layout = Layouts.of(1, "0u 1u 2u");
     isAtMaxClients = true;
     assertThat(passing()).containsExactly("/live");
+  }
+
+  @Test
+  void aLoadBalancerCanAskForTheLagBehindOneRegion() {
+    lags = List.of(lag("east", 900), lag("far north", 60_000));
+
+    assertThat(probes.ready("max-lag=5").healthy()).isFalse();
+    assertThat(probes.ready("max-lag=5&from=east").healthy()).isTrue();
+    assertThat(probes.ready("from=east&max-lag=0.5").healthy()).isFalse();
+    assertThat(probes.ready("max-lag=5&from=east&from=far%20north").healthy()).isFalse();
+    assertThat(probes.ready("max-lag=61&from=far+north").healthy()).isTrue();
+    assertThat(probes.ready("max-lag=5&from=west"))
+        .isEqualTo(new Health(false, "from must name another region: east, far north"));
+    assertThat(probes.ready("max-lag=5&from=%").healthy()).isFalse();
+  }
+
+  private static RegionLag lag(String region, long millis) {
+    NodeId self = new NodeId(1);
+    Ring ring =
+        new TokenAllocator(self)
+            .create(
+                List.of(
+                    new RingNode(self, 100, "", "here"),
+                    new RingNode(new NodeId(2), 100, "", region)),
+                1);
+    return new RegionLag(Regions.of(ring, "here").others().get(0), millis, true, true);
   }
 
   @Test

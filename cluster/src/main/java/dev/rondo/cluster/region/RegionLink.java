@@ -1,0 +1,114 @@
+package dev.rondo.cluster.region;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replication.BatchCodec;
+import dev.rondo.cluster.replication.Outgoing;
+import dev.rondo.cluster.replication.RecordRun;
+import dev.rondo.cluster.replication.ReplicaClient;
+import dev.rondo.cluster.replication.ReplicaQueues;
+import dev.rondo.cluster.replication.ReplicaQueues.Shipment;
+import dev.rondo.cluster.replication.WriteService;
+import dev.rondo.cluster.replication.Written;
+import dev.rondo.cluster.transport.Iterations;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.ReadMessages;
+import dev.rondo.cluster.transport.RegionMessages;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes records to the leaseholders of regions, which import them. The records of an event loop's
+ * iteration leave together, and batches do not wait for each other's replies. Thread-safe.
+ */
+final class RegionLink {
+  private final RegionState state;
+  private final Iterations iterations;
+  private final WriteService.Importer here;
+  private final ReplicaQueues queues;
+
+  /** Those that leave with the next task of an event loop. */
+  @GuardedBy("this")
+  private List<Shipment> waiting = new ArrayList<>();
+
+  private record Export(RecordRun records, Consumer<Written> result) implements Outgoing {
+    @Override
+    public void answered(NodeId node, Written written) {
+      result.accept(written);
+    }
+
+    @Override
+    public List<Export> split() {
+      return List.of(this);
+    }
+  }
+
+  /**
+   * @param here imports into this node's own region
+   */
+  RegionLink(
+      RegionState state,
+      Replica local,
+      Requests requests,
+      Timers timers,
+      Iterations iterations,
+      WriteService.Importer here) {
+    this.state = state;
+    this.iterations = iterations;
+    this.here = here;
+    Requests imports = requests.in(RegionLink::enveloped);
+    this.queues =
+        new ReplicaQueues(
+            state,
+            imports,
+            timers,
+            iterations,
+            new ReplicaClient(state, local, imports, timers),
+            Integer.MAX_VALUE);
+  }
+
+  /** A delta that does not fit leads to a read of the receiver's version. */
+  private static Message.Request enveloped(Message.Request request) {
+    return request instanceof ReadMessages.Read
+        ? new RegionMessages.InRegion(request)
+        : new RegionMessages.Import(request);
+  }
+
+  /** The node that should have a region's lease; null without a majority there. */
+  @Nullable NodeId leaseholder(Region region, int slot) {
+    List<NodeId> replicas = region.replicas(slot);
+    return state.hasMajority(replicas) ? state.preferred(slot, replicas) : null;
+  }
+
+  /** Sends a record that this node has committed. */
+  void ship(NodeId holder, BatchCodec.Item item, long deadlineNanos, Consumer<Written> result) {
+    if (holder.equals(state.self())) {
+      here.importRecord(item.record(), Written.from(result));
+      return;
+    }
+    Export export = new Export(new RecordRun(state.epoch(), deadlineNanos, item), result);
+    boolean isFirst;
+    synchronized (this) {
+      isFirst = waiting.isEmpty();
+      waiting.add(new Shipment(export, List.of(holder), 1));
+    }
+    if (isFirst) {
+      iterations.execute(() -> queues.send(takeWaiting()));
+    }
+  }
+
+  private synchronized List<Shipment> takeWaiting() {
+    List<Shipment> taken = waiting;
+    waiting = new ArrayList<>();
+    return taken;
+  }
+
+  void tick(long nowNanos) {
+    queues.tick(nowNanos);
+  }
+}

@@ -1,0 +1,136 @@
+package dev.rondo.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.region.RegionLag;
+import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.cluster.simulation.SimNode;
+import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.cluster.transport.MessageCodec;
+import dev.rondo.cluster.transport.ReadMessages;
+import dev.rondo.cluster.transport.RelayMessages;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+/** How soon, and for how many bytes, a region gets the writes that no stream brings. */
+final class RegionCatchUpSimulationTest {
+  private static final Level LOCAL = Level.Named.LOCAL_QUORUM;
+  private static final long BODIES_BYTES =
+      (long) RenewedSessions.COUNT * RenewedSessions.BODY_BYTES;
+
+  private static SimCluster regions(Simulation simulation, String... names) {
+    SimCluster cluster =
+        SimCluster.of(simulation, 3 * names.length)
+            .seeds(3 * names.length)
+            .centres(List.of(names))
+            .wanDelay(Duration.ofMillis(35))
+            .repair(FaultInjector.REPAIR)
+            .sloppy(false)
+            .fixedShares()
+            .formed();
+    awaitLag(cluster, cluster.present(), 60);
+    return cluster;
+  }
+
+  private static void awaitLag(SimCluster cluster, List<SimMember> nodes, int seconds) {
+    cluster.simulation.runUntil(
+        "the lag is about a second",
+        Duration.ofSeconds(seconds),
+        Duration.ofMillis(100),
+        () -> nodes.stream().allMatch(node -> SharedKeys.lagsLessThan(node, 1500)));
+  }
+
+  private static void isolate(SimCluster cluster, String region) {
+    cluster.network.isolate(cluster.in(region).stream().map(node -> node.machine).toList());
+  }
+
+  private static String ask(SimCluster cluster, String region, String line) {
+    return cluster.ask(cluster.in(region).get(0), LOCAL, List.of(line)).text();
+  }
+
+  @Test
+  void lagReturnsSoonAfterOneNodeHasFailedOrRestarted() {
+    Seeds.run(
+        Seeds.count(1, 6),
+        simulation -> {
+          SimCluster cluster = regions(simulation, "east", "west");
+          new RenewedSessions(cluster, "east").startRenewals();
+          SimMember victim = cluster.member(simulation.schedule().sweep(6));
+
+          victim.vanish();
+          simulation.runFor(Duration.ofSeconds(2));
+          awaitLag(cluster, cluster.running(), 15);
+
+          victim.start();
+          simulation.runFor(Duration.ofSeconds(2));
+          awaitLag(cluster, cluster.running(), 15);
+        });
+  }
+
+  @Test
+  void beyondTheBoundOfTheBacklogEachMissingBodyCrossesOnceUnderLoad() {
+    Seeds.run(
+        Seeds.count(1, 3),
+        simulation -> {
+          SimCluster cluster = regions(simulation, "east", "west");
+          new RenewedSessions(cluster, "east").startRenewals();
+          isolate(cluster, "west");
+          simulation.runFor(Duration.ofSeconds(3));
+          RenewedSessions missing = new RenewedSessions(cluster, "east");
+          simulation.runFor(Duration.ofSeconds(12));
+          for (SimMember node : cluster.in("east")) {
+            node.hints.targets().forEach(target -> node.hints.giveUp(target, Long.MAX_VALUE));
+          }
+          cluster.limitWan(400_000);
+          cluster.network.heal();
+
+          List<SimNode> east = cluster.in("east").stream().map(node -> node.machine).toList();
+          AtomicLong rowBytes = new AtomicLong();
+          cluster.network.addTap(
+              (from, to, connection, message) -> {
+                if (message instanceof ReadMessages.ReadReply && east.contains(from)) {
+                  rowBytes.addAndGet(MessageCodec.frame(message).tailBytes());
+                }
+              });
+
+          awaitLag(cluster, cluster.present(), 30);
+
+          assertThat(rowBytes.get()).isBetween(BODIES_BYTES / 2, BODIES_BYTES * 5 / 4);
+          for (int i = 0; i < RenewedSessions.COUNT; i += 10) {
+            assertThat(ask(cluster, "west", "HLEN " + missing.key(i))).isEqualTo("2");
+          }
+        });
+  }
+
+  @Test
+  void survivorsExchangeTheLastWritesOfALostRegion() {
+    Seeds.run(
+        Seeds.count(1, 3),
+        simulation -> {
+          SimCluster cluster = regions(simulation, "east", "west", "north");
+          assertThat(ask(cluster, "east", "SET session ada")).isEqualTo("OK");
+          simulation.runFor(Duration.ofSeconds(1));
+          for (SimMember from : cluster.in("east")) {
+            cluster.in("west").forEach(to -> cluster.network.cut(from.machine, to.machine));
+          }
+          cluster.network.drop((from, to, message) -> message instanceof RelayMessages.Relay);
+          assertThat(ask(cluster, "east", "DEL session")).isEqualTo("1");
+          simulation.runFor(Duration.ofMillis(200));
+          cluster.in("east").forEach(SimMember::vanish);
+          assertThat(ask(cluster, "north", "EXISTS session")).isEqualTo("0");
+          assertThat(ask(cluster, "west", "EXISTS session")).isEqualTo("1");
+
+          simulation.runFor(Duration.ofSeconds(20));
+
+          assertThat(ask(cluster, "west", "EXISTS session")).isEqualTo("0");
+          for (RegionLag lag : cluster.in("west").get(0).node().regionProgress().lags()) {
+            assertThat(lag.exceeds(1500))
+                .as("%s", lag)
+                .isEqualTo(lag.region().name().equals("east"));
+          }
+        });
+  }
+}
