@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Resolves host names on a thread of its own, because the operating system may need seconds, and
  * event loops must not wait.
  */
-final class NameResolver implements AutoCloseable {
+public final class NameResolver implements AutoCloseable {
   private static final int MAX_WAITING = 1024;
 
   private final ThreadPoolExecutor thread =
@@ -34,7 +34,7 @@ final class NameResolver implements AutoCloseable {
           10,
           TimeUnit.SECONDS,
           new LinkedBlockingQueue<>(MAX_WAITING),
-          new DefaultThreadFactory("rondo-bus-names", true));
+          new DefaultThreadFactory("rondo-names", true));
 
   /** The system's name service. */
   interface Names {
@@ -48,6 +48,10 @@ final class NameResolver implements AutoCloseable {
 
   private final Set<NodeAddress> refreshing = ConcurrentHashMap.newKeySet();
 
+  public NameResolver() {
+    this(InetAddress::getAllByName);
+  }
+
   NameResolver(Names names) {
     this.names = names;
     thread.allowCoreThreadTimeOut(true);
@@ -59,7 +63,7 @@ final class NameResolver implements AutoCloseable {
    * @param done receives the address, null when there is none; at once on this thread when the host
    *     is numeric, otherwise on the resolver's thread
    */
-  void resolve(NodeAddress address, Consumer<@Nullable InetSocketAddress> done) {
+  public void resolve(NodeAddress address, Consumer<@Nullable InetSocketAddress> done) {
     byte[] numeric = NetUtil.createByteArrayFromIpAddressString(address.host());
     if (numeric != null) {
       done.accept(lookUp(address));

@@ -11,7 +11,6 @@ import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.Transport;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +41,7 @@ public final class NettyTransport implements Transport, AutoCloseable {
   private final List<EventLoop> loops = new ArrayList<>();
   private final EventLoop gossipLoop;
   private final Sockets sockets;
-  private final NameResolver names = new NameResolver(InetAddress::getAllByName);
+  private final NameResolver names = new NameResolver();
   private final Map<NodeAddress, Peer> peers = new ConcurrentHashMap<>();
   private volatile Link.@Nullable Shared shared;
   private volatile boolean closed;

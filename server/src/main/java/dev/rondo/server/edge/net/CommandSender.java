@@ -1,5 +1,7 @@
 package dev.rondo.server.edge.net;
 
+import dev.rondo.cluster.netty.NameResolver;
+import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.resp.RequestEncoder;
 import dev.rondo.server.command.dump.OtherServers;
 import dev.rondo.storage.Completion;
@@ -20,7 +22,10 @@ import io.netty.handler.codec.LineBasedFrameDecoder;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -36,6 +41,9 @@ public final class CommandSender implements OtherServers {
 
   private final EventLoops loops;
 
+  /** Not that of the cluster bus, whose connections must not wait for a client's slow name. */
+  private final NameResolver names = new NameResolver();
+
   public CommandSender(EventLoops loops) {
     this.loops = loops;
   }
@@ -49,6 +57,22 @@ public final class CommandSender implements OtherServers {
       List<List<byte[]>> commands,
       Completion<List<String>> done) {
     Conversation conversation = new Conversation(login, commands, done);
+    if (host.isEmpty() || port == 0) {
+      conversation.fail(host.isEmpty() ? CONNECTING : WRITING, new ConnectException());
+      return;
+    }
+    names.resolve(
+        new NodeAddress(host, port),
+        found -> {
+          if (found == null) {
+            conversation.fail(CONNECTING, new UnknownHostException(host));
+          } else {
+            connect(found, silenceMillis, conversation);
+          }
+        });
+  }
+
+  private void connect(InetSocketAddress address, int silenceMillis, Conversation conversation) {
     new Bootstrap()
         .group(loops.group())
         .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
@@ -65,7 +89,7 @@ public final class CommandSender implements OtherServers {
                         conversation);
               }
             })
-        .connect(host, port)
+        .connect(address)
         .addListener(
             connected -> {
               if (!connected.isSuccess()) {
