@@ -24,6 +24,8 @@ import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -76,7 +78,7 @@ record NodeBase(
         clientLimit,
         clock,
         data,
-        auditLog(config, clock),
+        auditLog(config, clock, resources),
         TlsSettings.isUsed(config) ? resources.add(Tls.open(config, clock), Tls::close) : null,
         resources.add(
             Executors.newSingleThreadExecutor(task -> new Thread(task, "rondo-background")),
@@ -97,15 +99,27 @@ record NodeBase(
         resources);
   }
 
-  private static AuditLog auditLog(Config config, InstantSource clock) {
+  private static AuditLog auditLog(Config config, InstantSource clock, Resources resources) {
     Path directory = ProcessSettings.file(config, MonitoringSettings.AUDIT_LOG_DIR);
-    return directory == null
-        ? AuditLog.NONE
-        : new AuditFiles(
-            directory,
-            config.get(MonitoringSettings.AUDIT_LOG_MAX_SIZE),
-            config.get(MonitoringSettings.AUDIT_LOG_KEEP),
-            clock);
+    if (directory == null) {
+      return AuditLog.NONE;
+    }
+    ScheduledThreadPoolExecutor thread =
+        new ScheduledThreadPoolExecutor(
+            1, task -> new Thread(task, "rondo-audit"), new ThreadPoolExecutor.DiscardPolicy());
+    AuditFiles files =
+        resources.add(
+            new AuditFiles(
+                directory,
+                config.get(MonitoringSettings.AUDIT_LOG_MAX_SIZE),
+                config.get(MonitoringSettings.AUDIT_LOG_KEEP),
+                clock,
+                (task, millis) -> {
+                  var unused = thread.schedule(task, millis, TimeUnit.MILLISECONDS);
+                }),
+            AuditFiles::close);
+    resources.add(thread, Threads::await);
+    return files;
   }
 
   DiskStore store() {

@@ -6,15 +6,73 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Queue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class AuditFilesTest {
   @TempDir private Path directory;
 
+  private final Queue<Runnable> tasks = new ArrayDeque<>();
+  private final List<Long> delays = new ArrayList<>();
+
+  private AuditFiles log(long maxFileBytes) {
+    return new AuditFiles(
+        directory,
+        maxFileBytes,
+        2,
+        () -> Instant.ofEpochMilli(1),
+        (task, millis) -> {
+          tasks.add(task);
+          delays.add(millis);
+        });
+  }
+
+  /** A log whose writer keeps up. */
   private AuditLog log() {
-    return new AuditFiles(directory, 4096, 2, () -> Instant.ofEpochMilli(1));
+    AuditFiles files = log(4096);
+    return (kind, event) -> {
+      files.add(kind, event);
+      tasks.remove().run();
+    };
+  }
+
+  @Test
+  void refusalsBeyondTheRateAreOnlyCounted() throws IOException {
+    AuditLog log = log(1 << 20);
+    for (int i = 0; i < AuditFiles.MAX_REFUSALS + 7; i++) {
+      log.loginRefused("ann", "h:2", "AUTH");
+    }
+    assertThat(directory).isEmptyDirectory();
+    assertThat(delays).containsExactly(100L);
+
+    tasks.remove().run();
+    log.loginRefused("bob", "h:2", "AUTH");
+    tasks.remove().run();
+    List<String> lines = Files.readAllLines(directory.resolve("refused-logins.log"));
+    assertThat(lines.subList(AuditFiles.MAX_REFUSALS, lines.size()))
+        .satisfiesExactly(
+            line -> assertThat(line).contains("\"action\":\"OMITTED\",\"arguments\":[\"7\"]"),
+            line -> assertThat(line).contains("bob"));
+  }
+
+  @Test
+  void actionsWaitForASlowDiskWithinABound() {
+    List<String> arguments = Collections.nCopies(256, "x".repeat(256));
+    try (AuditFiles log = log(1 << 30)) {
+      for (int i = 0; i < 70; i++) {
+        log.succeeded("admin", "h:1", "CONFIG SET", arguments);
+      }
+      assertThat(delays).containsExactly(0L);
+    }
+    assertThat(directory.resolve("actions.log"))
+        .content()
+        .hasLineCount(65)
+        .contains("\"OMITTED\",\"arguments\":[\"6\"]");
   }
 
   @Test

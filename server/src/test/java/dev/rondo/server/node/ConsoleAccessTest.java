@@ -95,6 +95,7 @@ class ConsoleAccessTest {
     }
     assertThat(tryLogIn("default", "wrong").status()).isEqualTo(401);
     assertThat(node.send("AUTH pw", "ACL LOG")).contains("name=console").doesNotContain("wrong");
+    node.stop(); // which completes the audit log
     assertThat(node.audited("actions"))
         .contains("CONSOLE LOGIN", "CONSOLE KEY")
         .doesNotContain(token);

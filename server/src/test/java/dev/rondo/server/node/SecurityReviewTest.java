@@ -95,10 +95,11 @@ final class SecurityReviewTest {
                   one.rondo("export", directory.resolve("dump.rdb").toString())))
           .allMatch(ran -> ran.status() == 0);
       one.send("FLUSHALL", "UNDOFLUSH STEP 1 1 1 0 0");
+      LocalNode.await().until(() -> one.audited("actions").contains("UNDOFLUSH STEP"));
+      LocalNode.await().until(() -> two.audited("actions").contains("BACKUP COMMIT"));
       assertThat(events(one, "actions"))
           .containsOnlyOnce(
-              "default BACKUP PUT [REPLACE] OK", "default DUMP [] OK", "default FLUSHALL [] OK")
-          .anyMatch(line -> line.contains("UNDOFLUSH STEP"));
+              "default BACKUP PUT [REPLACE] OK", "default DUMP [] OK", "default FLUSHALL [] OK");
       assertThat(events(two, "actions"))
           .isNotEmpty()
           .allMatch(line -> line.matches("default BACKUP (PREPARE|COMMIT) .*"));
