@@ -53,8 +53,10 @@ public final class EventLoops implements AutoCloseable {
           return new CoalescedIo(io.newHandler(loop), coalescing, nanoClock);
         };
     this.group =
-        new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory("rondo-loop"), coalesced);
-    this.gossip = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("rondo-gossip"), io);
+        new MultiThreadIoEventLoopGroup(
+            count, new DefaultThreadFactory(EventLoopNames.FOR_REQUESTS), coalesced);
+    this.gossip =
+        new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(EventLoopNames.FOR_GOSSIP), io);
     this.gates = new CommitGates(group, gossip.next(), store::commit);
   }
 

@@ -1,6 +1,5 @@
 package dev.rondo.server.tools.cli;
 
-import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
@@ -8,7 +7,6 @@ import ch.qos.logback.core.OutputStreamAppender;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ProcessSettings;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -19,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * The setting {@code logfile}. The file is opened for each record, as Redis does: so it may be
  * moved away at any time, and logrotate needs no signal.
  */
-final class LogFileAppender extends OutputStream {
+final class LogFileAppender {
   private static final String STDERR = "stderr";
 
   private final Path path;
@@ -44,7 +42,7 @@ final class LogFileAppender extends OutputStream {
       if (directory != null) {
         Files.createDirectories(directory);
       }
-      file.append(new byte[0], 0, 0);
+      file.append(new byte[0]);
     } catch (IOException e) {
       throw new IOException("cannot write log file " + path + ": " + e, e);
     }
@@ -57,45 +55,31 @@ final class LogFileAppender extends OutputStream {
   /** Takes the place of the appender of {@link LogFormat}, with its pattern. */
   private void replaceStandardError(ch.qos.logback.classic.Logger root) {
     Appender<ILoggingEvent> before = root.getAppender(STDERR);
-    if (!(before instanceof OutputStreamAppender<ILoggingEvent> console)
-        || !(console.getEncoder() instanceof PatternLayoutEncoder original)) {
+    String pattern;
+    if (before instanceof LogAppender own) {
+      pattern = own.pattern();
+    } else if (before instanceof OutputStreamAppender<ILoggingEvent> configured
+        && configured.getEncoder() instanceof PatternLayoutEncoder encoder) {
+      pattern = encoder.getPattern();
+    } else {
       return;
     }
-    LoggerContext context = root.getLoggerContext();
-    PatternLayoutEncoder encoder = new PatternLayoutEncoder();
-    encoder.setContext(context);
-    encoder.setPattern(original.getPattern());
-    encoder.start();
-    OutputStreamAppender<ILoggingEvent> appender = new OutputStreamAppender<>();
-    appender.setContext(context);
-    appender.setName(path.toString());
-    appender.setEncoder(encoder);
-    appender.setOutputStream(this);
-    appender.start();
-    root.addAppender(appender);
-    root.detachAppender(console);
-  }
-
-  @Override
-  public void write(int oneByte) {
-    write(new byte[] {(byte) oneByte}, 0, 1);
+    root.addAppender(
+        LogAppender.start(root.getLoggerContext(), path.toString(), pattern, this::write));
+    root.detachAppender(before);
   }
 
   /** A record that cannot be written to the file goes to standard error, with the reason. */
-  @Override
-  public void write(byte[] bytes, int offset, int length) {
+  private void write(byte[] bytes) {
     try {
-      append(bytes, offset, length);
+      append(bytes);
     } catch (IOException e) {
-      System.err.write(bytes, offset, length);
+      System.err.write(bytes, 0, bytes.length);
       System.err.println("cannot write log file " + path + ": " + e);
     }
   }
 
-  private void append(byte[] bytes, int offset, int length) throws IOException {
-    try (OutputStream out =
-        Files.newOutputStream(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-      out.write(bytes, offset, length);
-    }
+  private void append(byte[] bytes) throws IOException {
+    Files.write(path, bytes, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 }

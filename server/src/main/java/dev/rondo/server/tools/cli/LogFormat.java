@@ -4,10 +4,7 @@ import ch.qos.logback.classic.ClassicConstants;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.Configurator;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.spi.ContextAwareBase;
 
 /**
@@ -25,7 +22,7 @@ public final class LogFormat extends ContextAwareBase implements Configurator {
       return ExecutionStatus.INVOKE_NEXT_IF_ANY;
     }
     Logger root = loggers.getLogger(Logger.ROOT_LOGGER_NAME);
-    root.addAppender(standardError(loggers));
+    root.addAppender(LogAppender.start(loggers, "stderr", PATTERN, LogFormat::print));
     root.setLevel(Level.WARN);
     loggers.getLogger("dev.rondo").setLevel(Level.INFO); // until the setting loglevel is read
     loggers.getLogger("io.netty").setLevel(Level.WARN);
@@ -34,17 +31,8 @@ public final class LogFormat extends ContextAwareBase implements Configurator {
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
 
-  private static ConsoleAppender<ILoggingEvent> standardError(LoggerContext loggers) {
-    PatternLayoutEncoder encoder = new PatternLayoutEncoder();
-    encoder.setContext(loggers);
-    encoder.setPattern(PATTERN);
-    encoder.start();
-    ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
-    appender.setContext(loggers);
-    appender.setName("stderr");
-    appender.setTarget("System.err");
-    appender.setEncoder(encoder);
-    appender.start();
-    return appender;
+  private static void print(byte[] lines) {
+    System.err.write(lines, 0, lines.length);
+    System.err.flush();
   }
 }

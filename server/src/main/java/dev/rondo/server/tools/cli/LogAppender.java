@@ -1,0 +1,68 @@
+package dev.rondo.server.tools.cli;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import dev.rondo.server.edge.net.EventLoopNames;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+
+/** Writes the records of the server log, and lets no event loop wait for that. */
+final class LogAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
+  private final PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+  private final QueuedOutput output;
+
+  private LogAppender(LoggerContext loggers, Consumer<byte[]> target) {
+    output =
+        new QueuedOutput(
+            target,
+            Executors.newSingleThreadExecutor(LogAppender::writerThread),
+            count -> encoder.encode(loss(loggers, count)));
+  }
+
+  /**
+   * Creates an appender that is ready.
+   *
+   * @param target takes whole lines, and may wait
+   */
+  static LogAppender start(
+      LoggerContext loggers, String name, String pattern, Consumer<byte[]> target) {
+    LogAppender appender = new LogAppender(loggers, target);
+    appender.encoder.setContext(loggers);
+    appender.encoder.setPattern(pattern);
+    appender.encoder.start();
+    appender.setContext(loggers);
+    appender.setName(name);
+    appender.start();
+    return appender;
+  }
+
+  String pattern() {
+    return encoder.getPattern();
+  }
+
+  @Override
+  protected void append(ILoggingEvent event) {
+    if (EventLoopNames.includes(event.getThreadName())) {
+      output.writeLater(encoder.encode(event));
+    } else {
+      output.write(encoder.encode(event));
+    }
+  }
+
+  private static Thread writerThread(Runnable task) {
+    Thread thread = new Thread(task, "rondo-log");
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  private static ILoggingEvent loss(LoggerContext loggers, long count) {
+    String message = "event=log-lines-dropped count=" + count + " the log is written too slowly";
+    return new LoggingEvent(
+        Logger.FQCN, loggers.getLogger(LogAppender.class), Level.WARN, message, null, null);
+  }
+}
