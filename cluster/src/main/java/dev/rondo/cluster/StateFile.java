@@ -9,6 +9,6 @@ public interface StateFile {
   /** The bytes that were saved last; null when there are none. */
   byte @Nullable [] load();
 
-  /** Saves; durable when it returns. Called rarely, but on threads that must not wait long. */
+  /** Saves; durable when it returns. Must not be called on an event loop. */
   void save(byte[] bytes);
 }

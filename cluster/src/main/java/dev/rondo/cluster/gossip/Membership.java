@@ -145,11 +145,15 @@ public final class Membership {
     SharedState.Value state = shared.current();
     act(() -> gossiper.receive(from, packet, nanoClock.getAsLong(), state));
     if (packet instanceof State offered && !refuses(from)) {
-      shared.offer(offered.value());
-      SharedState.Value kept = shared.current();
-      if (offered.value().isNewerThan(kept.epoch(), kept.tieBreak())) {
-        act(() -> gossiper.declined(from, kept, nanoClock.getAsLong()));
-      }
+      shared.fileThread().execute(() -> offer(from, offered.value()));
+    }
+  }
+
+  private void offer(NodeId from, SharedState.Value offered) {
+    shared.offer(offered);
+    SharedState.Value kept = shared.current();
+    if (offered.isNewerThan(kept.epoch(), kept.tieBreak())) {
+      act(() -> gossiper.declined(from, kept, nanoClock.getAsLong()));
     }
   }
 

@@ -1,10 +1,11 @@
 package dev.rondo.cluster.gossip;
 
 import dev.rondo.cluster.ClusterVersion;
+import java.util.concurrent.Executor;
 
 /**
  * A value that all members share and that gossip spreads: the ring. All methods are called on any
- * thread, and must not block.
+ * thread. Only {@link #offer} may block.
  */
 public interface SharedState {
   /**
@@ -55,4 +56,9 @@ public interface SharedState {
 
   /** The version of another node; to be ignored unless it is valid and replaces this one. */
   void offer(Value value);
+
+  /** Where an event loop has a value offered, because that saves it. Tasks may be dropped. */
+  default Executor fileThread() {
+    return Runnable::run;
+  }
 }

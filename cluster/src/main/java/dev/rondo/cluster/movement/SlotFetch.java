@@ -207,18 +207,22 @@ final class SlotFetch {
     later(0, () -> fetched.success(Done.DONE));
   }
 
-  /** Saves a step once its rows are on the disk. */
+  /** Saves a step once its rows are on the disk. One that is not saved is repeated by a restart. */
   private void remember(UnaryOperator<FetchedSlots> step) {
-    dependencies
-        .store()
-        .whenSynced(
-            () -> {
-              synchronized (this) {
-                if (!stopped) {
-                  taken = step.apply(taken);
-                  dependencies.file().save(taken.toBytes());
-                }
-              }
-            });
+    dependencies.store().whenSynced(() -> dependencies.fileThread().execute(() -> save(step)));
+  }
+
+  private void save(UnaryOperator<FetchedSlots> step) {
+    synchronized (dependencies.file()) { // event loops take this object's lock
+      byte[] bytes;
+      synchronized (this) {
+        if (stopped) {
+          return;
+        }
+        taken = step.apply(taken);
+        bytes = taken.toBytes();
+      }
+      dependencies.file().save(bytes);
+    }
   }
 }

@@ -18,6 +18,7 @@ import dev.rondo.cluster.ring.Topology;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.Store;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +74,7 @@ public final class SlotReceiver {
    * @param scheduler runs tasks later
    * @param file stores which slots are fetched
    * @param leftoversFile stores which slots are still to be dropped
+   * @param fileThread saves the fetched slots; may drop tasks
    * @param bytesPerSecond the limit for fetching
    */
   public record Dependencies(
@@ -85,6 +87,7 @@ public final class SlotReceiver {
       Scheduler scheduler,
       StateFile file,
       StateFile leftoversFile,
+      Executor fileThread,
       long bytesPerSecond) {}
 
   public SlotReceiver(Dependencies dependencies) {
@@ -139,7 +142,9 @@ public final class SlotReceiver {
    */
   public void forgetFormerCluster() {
     leftovers.add(List.of(new SlotRun(0, Slots.COUNT - 1)));
-    dependencies.file().save(FetchedSlots.none(0).toBytes());
+    synchronized (dependencies.file()) {
+      dependencies.file().save(FetchedSlots.none(0).toBytes());
+    }
   }
 
   /**

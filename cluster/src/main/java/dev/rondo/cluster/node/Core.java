@@ -81,7 +81,7 @@ final class Core {
             world.clockFile(),
             world.store());
     this.transport = new RelayingTransport(self, world.transport(), world.nanoClock());
-    this.rings = new RingHolder(self, world.ringFile());
+    this.rings = new RingHolder(self, world.ringFile(), world.fileThread());
     rings.upgradesFormatWith(world.store()::upgradeFormat);
     Ring saved = rings.ring();
     boolean inRing = saved != null && saved.contains(self);
@@ -148,6 +148,7 @@ final class Core {
                 world.scheduler(),
                 world.takenFile(),
                 world.leftoversFile(),
+                world.fileThread(),
                 settings.moveBytesPerSecond()));
     state.beingCleared(receiver::isBeingCleared);
   }

@@ -224,7 +224,13 @@ public final class PlanDriver {
       }
     }
     if (isReady) {
-      var unused = advance(topology);
+      // if this task is dropped, the next tick advances
+      rings
+          .fileThread()
+          .execute(
+              () -> {
+                var unused = advance(topology);
+              });
     }
   }
 
@@ -262,6 +268,8 @@ public final class PlanDriver {
 
   /** Registers the messages that this class handles. */
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
-    table.on(RingMessages.TopologyUpdate.class, (from, ring, replyTo) -> replyTo.send(adopt(ring)));
+    table.on(
+        RingMessages.TopologyUpdate.class,
+        (from, ring, replyTo) -> rings.fileThread().execute(() -> replyTo.send(adopt(ring))));
   }
 }

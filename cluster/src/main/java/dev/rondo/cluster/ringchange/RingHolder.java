@@ -21,6 +21,7 @@ import dev.rondo.cluster.transport.WriteMessages;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -31,7 +32,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The newest ring that this node has received, and the {@link Donors} of its cluster. Gossip
- * spreads both. Thread-safe; {@link #ring} takes no lock.
+ * spreads both. Thread-safe; {@link #ring} takes no lock. A change waits for the disk, so event
+ * loops leave it to the {@link #fileThread}.
  *
  * <p>A node that was declared lost while it was unreachable finds a ring without it. Its rows are
  * old, and may have been deleted since, so it takes no part any more. It keeps its old ring on
@@ -43,6 +45,7 @@ public final class RingHolder implements SharedState {
 
   private final NodeId self;
   private final StateFile store;
+  private final Executor fileThread;
   private final List<BiConsumer<@Nullable Topology, Topology>> listeners =
       new CopyOnWriteArrayList<>();
   private volatile Runnable beforeSubstituting = () -> {};
@@ -61,7 +64,12 @@ public final class RingHolder implements SharedState {
   private volatile boolean dismissed;
 
   public RingHolder(NodeId self, StateFile store) {
+    this(self, store, Runnable::run);
+  }
+
+  public RingHolder(NodeId self, StateFile store, Executor fileThread) {
     this.self = self;
+    this.fileThread = fileThread;
     this.store = store;
     byte[] saved = store.load();
     if (saved != null) {
@@ -161,6 +169,11 @@ public final class RingHolder implements SharedState {
   @Override
   public Value current() {
     return value;
+  }
+
+  @Override
+  public Executor fileThread() {
+    return fileThread;
   }
 
   @Override

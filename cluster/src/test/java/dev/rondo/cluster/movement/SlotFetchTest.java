@@ -56,6 +56,7 @@ class SlotFetchTest {
             scheduler,
             new KeptInMemory(),
             new KeptInMemory(),
+            Runnable::run,
             1 << 20);
     fetch = new SlotFetch(dependencies, () -> true, 1, List.of(RUN), List.of(gone));
     fetch.start();

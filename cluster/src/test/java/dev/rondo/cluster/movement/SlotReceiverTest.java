@@ -75,6 +75,7 @@ class SlotReceiverTest {
                 scheduler,
                 new KeptInMemory(),
                 new KeptInMemory(),
+                Runnable::run,
                 1 << 20));
     service =
         new WriteService(

@@ -68,6 +68,7 @@ import dev.rondo.server.keyspace.events.MemberExpiries;
 import dev.rondo.server.metadata.Exchange;
 import dev.rondo.server.metadata.Metadata;
 import dev.rondo.server.process.ThreadScheduler;
+import dev.rondo.server.process.Threads;
 import dev.rondo.server.process.WholeFile;
 import dev.rondo.server.routing.ClusterRouting;
 import dev.rondo.server.routing.DirectRouting;
@@ -92,12 +93,16 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** This node as a member of a cluster: its bus, its timers, and the {@link Node} on them. */
 final class ClusterMember implements OtherNodes {
   private static final long TICK_MILLIS = 250;
+
+  private static final int MAX_FILE_TASKS = 1024;
 
   private final NodeBase base;
   private final Config config;
@@ -142,7 +147,9 @@ final class ClusterMember implements OtherNodes {
     this.bus = base.resources().add(openBus(self, addresses), ClusterBus::close);
     this.scheduler =
         base.resources().add(new ThreadScheduler("rondo-cluster"), ThreadScheduler::close);
-    this.node = base.resources().add(createNode(self, addresses), Node::stop);
+    ExecutorService fileThread = Threads.dropping("rondo-ring-files", MAX_FILE_TASKS);
+    this.node = base.resources().add(createNode(self, addresses, fileThread), Node::stop);
+    base.resources().add(fileThread, Threads::await);
 
     Replica replica = base.replica();
     ClusterState state = node.state();
@@ -223,7 +230,7 @@ final class ClusterMember implements OtherNodes {
     return node.members().member(id) != null || (topology != null && topology.contains(id));
   }
 
-  private Node createNode(NodeId self, NodeAddresses addresses) {
+  private Node createNode(NodeId self, NodeAddresses addresses, Executor fileThread) {
     return new Node(
         ClusterConfig.node(config, addresses),
         ClusterConfig.member(config, self, addresses, clock.millis()),
@@ -247,6 +254,7 @@ final class ClusterMember implements OtherNodes {
             WholeFile.clock(base.directory()),
             WholeFile.flush(base.directory()),
             WholeFile.flushRings(base.directory()),
+            task -> fileThread.execute(() -> Housekeeping.runSafely(task)),
             base.loops().executors()));
   }
 

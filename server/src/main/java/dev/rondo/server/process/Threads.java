@@ -1,16 +1,30 @@
 package dev.rondo.server.process;
 
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends threads before the store is closed. */
+/** Creates threads, and ends them before the store is closed. */
 public final class Threads {
 
   private static final Logger LOG = LoggerFactory.getLogger(Threads.class);
 
   private Threads() {}
+
+  /** A thread that drops further tasks while so many wait, and after its end. */
+  public static ExecutorService dropping(String name, int maxWaiting) {
+    return new ThreadPoolExecutor(
+        1,
+        1,
+        0,
+        TimeUnit.SECONDS,
+        new LinkedBlockingQueue<>(maxWaiting),
+        task -> new Thread(task, name),
+        new ThreadPoolExecutor.DiscardPolicy());
+  }
 
   /** Interrupts work that uses the store, and waits for its end. */
   public static void stop(ExecutorService thread) {

@@ -336,6 +336,7 @@ final class SimMember implements Inbox {
                       disk.clock,
                       disk.flush,
                       disk.flushRings,
+                      Runnable::run,
                       List.of()));
           frontEnd =
               new SimFrontEnd(

@@ -6,6 +6,7 @@ import static dev.rondo.server.command.table.CommandFlag.NOSCRIPT;
 import static dev.rondo.server.command.table.CommandFlag.STALE;
 import static dev.rondo.server.command.table.CommandGroup.SERVER;
 
+import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Background;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
@@ -13,6 +14,7 @@ import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.HelpReply;
+import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.Setting;
@@ -21,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -52,7 +55,7 @@ public final class ConfigCommands {
 
   /**
    * @param resetStatistics runs for CONFIG RESETSTAT, on an event loop
-   * @param background writes the config file
+   * @param background writes the config file, and applies the settings that use files
    * @param shared notified of changes by CONFIG SET
    */
   public ConfigCommands(
@@ -149,16 +152,35 @@ public final class ConfigCommands {
 
   private void set(Invocation call) {
     List<Config.Change> changes = changes(call);
+    if (!call.mayWait()) {
+      apply(changes);
+      shared.changed(changes, () -> {});
+      call.replyOk();
+    } else if (changes.stream().anyMatch(ConfigCommands::usesFiles)) {
+      background.run(
+          call,
+          () -> {
+            apply(changes);
+            return ReplyWriter::ok;
+          },
+          ok -> shared.changed(changes, () -> call.reply(ok)));
+    } else {
+      apply(changes);
+      shared.changed(changes, call::replyOk);
+    }
+  }
+
+  /** Whether a change reads certificates or saves the ring. */
+  private static boolean usesFiles(Config.Change change) {
+    return change.name().toLowerCase(Locale.ROOT).startsWith("tls-")
+        || change.isOf(ClusterSettings.KEEP_TOGETHER);
+  }
+
+  private void apply(List<Config.Change> changes) {
     try {
       config.set(changes);
     } catch (ConfigException e) {
       throw refusal(e);
-    }
-    if (call.mayWait()) {
-      shared.changed(changes, call::replyOk);
-    } else {
-      shared.changed(changes, () -> {});
-      call.replyOk();
     }
   }
 
