@@ -8,6 +8,7 @@ import dev.rondo.compat.support.RondoProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -124,13 +125,72 @@ class ConsoleTest {
     assertThat(browser.run("evaluate", colour.formatted(".may-stop strong")))
         .isEqualTo(browser.run("evaluate", colour.formatted(".badge")));
     goTo("events");
-    browser.await("#page-events:has-text('is down.')");
+    browser.await("tr:has-text('is down.') [data-title='Recorded by']:has-text('127.0.0.1:')");
     goTo("ring");
     browser.await("tr:has-text('2 none to spare'):has-text('16,384')");
 
     cluster.node(2).restart();
     browser.await("tr:has-text('3 one more may fail'):has-text('16,384')");
     awaitVerdict("Safe");
+  }
+
+  @Test
+  void aNodesPageHasItsMemoryErrorsAndPeersInEachRange() throws IOException {
+    awaitVerdict("Safe");
+    try (RawClient client = connect(1)) {
+      client.call("CLIENT", "SETNAME", "asking");
+      IntStream.range(0, 3).forEach(i -> client.call("EVAL", "return {err='MADEUP text'}", "0"));
+      goTo("");
+      browser.await("tr:has-text('MADEUP') [data-title=Replies]:has(:text-is('3'))");
+      assertThat(browser.texts(".graph.disk figcaption"))
+          .singleElement()
+          .asString()
+          .endsWith("largest node");
+      assertThat(browser.texts(".node dt"))
+          .contains("Memory", "Leases")
+          .doesNotContain("Lease share");
+
+      String address = "127.0.0.1:" + cluster.node(1).port();
+      enter(".nodes > li:nth-child(2) .node-name", "");
+      browser.await("#page-node h1:text-is('" + address + "')");
+      browser.await(".graph.memory strong:text-matches('[0-9] MB')");
+      assertThat(browser.texts("tr:has([data-title='Round trip']) .node-name"))
+          .hasSize(2)
+          .doesNotContain(address);
+      enter("#range-24h", "");
+      browser.await("h2:text-is('Errors in the last 24 hours')");
+      enter("#range-1h", "");
+      browser.await("h2:text-is('Last hour')");
+
+      enter(".heading [href^='#/clients']", "");
+      browser.await("#page-clients td:has-text('asking')");
+      assertThat(browser.texts("td .node-name")).containsOnly(address);
+    }
+  }
+
+  @Test
+  void keysAreGroupedByPrefixAndCountedOnce() throws IOException {
+    awaitVerdict("Safe");
+    try (RawClient client = connect(0)) {
+      for (int i = 0; i < 40; i++) {
+        String ttl = i % 4 == 0 ? "KEEPTTL" : "EX 1000";
+        client.call("AT ALL SET cart:9f3a77c01be24d%d v %s".formatted(i, ttl).split(" "));
+      }
+    }
+    goTo("keys");
+    browser.await(
+        "tr:has(.prefix:text-is('cart:*')):has(td:text-is('40')):has(td:text-is('25 %'))");
+  }
+
+  @Test
+  void aLongEventDoesNotBreakTheNameOfItsUser() throws IOException {
+    try (RawClient client = connect(0)) {
+      client.call("ACL", "SETUSER", "bob" + "-long".repeat(36));
+    }
+    goTo("events");
+    browser.await("tr:has-text('bob') .name:text-is('default')");
+    String lines = "[...document.querySelectorAll('td .name')].map((name) => name.offsetHeight)";
+    assertThat(browser.run("evaluate", "new Set(" + lines + ").size")).isEqualTo("1");
   }
 
   @Test
@@ -186,6 +246,9 @@ class ConsoleTest {
       goTo("");
       browser.await("canvas");
       assertPlainAndNarrow();
+      enter(".node .node-name", "");
+      browser.await("#page-node canvas");
+      assertPlainAndNarrow();
     } finally {
       browser.run("width", "1280");
     }
@@ -210,5 +273,10 @@ class ConsoleTest {
         .isEqualTo("0");
     assertThat(browser.run("evaluate", "document.body.innerHTML")).doesNotContain(VALUE);
     assertThat(browser.run("evaluate", "document.documentElement.scrollWidth")).isEqualTo("360");
+    assertThat(
+            browser.run(
+                "evaluate",
+                "[...document.querySelectorAll('nav a')].every((tab) => tab.getBoundingClientRect().right <= 360)"))
+        .isEqualTo("true");
   }
 }

@@ -8,11 +8,13 @@ import dev.rondo.server.admin.doctor.Headroom;
 import dev.rondo.server.admin.doctor.Histories;
 import dev.rondo.server.admin.doctor.Survey;
 import dev.rondo.server.admin.doctor.Verdict;
+import dev.rondo.server.admin.metrics.ProcessProbe;
 import dev.rondo.server.admin.status.ClusterView;
 import dev.rondo.server.admin.status.LoadHistory;
 import dev.rondo.server.admin.status.NodeActivity;
 import dev.rondo.server.admin.status.NodeFacts;
 import dev.rondo.server.admin.status.NodeInquiry;
+import dev.rondo.server.admin.status.PrefixSampler;
 import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
@@ -63,12 +65,16 @@ final class NodeDoctor {
     this.config = base.config();
     NodeId self = new NodeId(base.store().actor());
     ClusterView clusterView = parts.others().clusterView();
+    int databases = config.get(StorageSettings.DATABASES);
+    ProcessProbe process = new ProcessProbe(() -> 0);
     this.history =
         new LoadHistory(
             parts.metrics(),
             base.store(),
-            base.config().get(StorageSettings.DATABASES),
+            databases,
             parts.capacity(),
+            () -> process.stats().residentBytes(),
+            base.memory().nodeBytes(),
             base.clock());
     NodeFacts facts =
         new NodeFacts(
@@ -99,7 +105,8 @@ final class NodeDoctor {
             parts.bigKeys(),
             parts.clients().sessions(),
             commands);
-    this.inquiry = new NodeInquiry(self, clusterView, facts, history, activity, thread);
+    PrefixSampler prefixes = new PrefixSampler(base.store(), databases, base.clock(), thread);
+    this.inquiry = new NodeInquiry(self, clusterView, facts, history, activity, prefixes, thread);
     this.histories = new Histories(inquiry);
     this.doctor =
         new Doctor(

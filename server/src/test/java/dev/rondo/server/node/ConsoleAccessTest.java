@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The console's rules of access, over HTTP. */
 class ConsoleAccessTest {
   private static final List<String> PAGES =
-      List.of("overview", "history", "ring", "keys", "key?key=k", "slow", "clients");
+      List.of("overview", "history", "ring", "keys", "prefixes", "key?key=k", "slow", "clients");
   private static final String VALUE = "s3cret-value";
 
   @TempDir Path directory;
@@ -161,6 +161,24 @@ class ConsoleAccessTest {
     assertThat(page("keys", reader).text()).contains("needs the permission +hotspots");
     assertThat(page("slow", reader).text()).contains("needs the permission +slowlog|get");
     assertThat(page("clients", reader).text()).contains("needs the permission +client|list");
+  }
+
+  @Test
+  void showsNoIdAndNoPrefixThatTheUserMayNotRead() throws IOException {
+    node.start();
+    String id = "9f3a77c01be24d55";
+    node.send(
+        Stream.of("shop", "bank")
+            .flatMap(
+                app ->
+                    Stream.of("a", "b", "c").map(("SET " + app + ":" + id + ":%s v")::formatted)));
+    node.send("ACL SETUSER shop on >pw ~shop:* +@all", "ACL SETUSER reader on >pw ~* +@read");
+    String shop = logIn("shop", "pw");
+
+    LocalNode.await().until(() -> page("prefixes", "").text().contains("bank:"));
+    assertThat(page("prefixes", "").text()).doesNotContain(id.substring(0, 4));
+    assertThat(page("prefixes", shop).text()).contains("shop:").doesNotContain("bank:");
+    assertThat(page("prefixes", logIn("reader", "pw")).status()).isEqualTo(403);
   }
 
   @Test

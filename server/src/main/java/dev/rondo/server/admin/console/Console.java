@@ -62,6 +62,7 @@ public final class Console implements HttpHandler {
     routes.put("GET events", api::events);
     routes.put("GET ring", api::ring);
     routes.put("GET keys", api::keys);
+    routes.put("GET prefixes", api::prefixes);
     routes.put("GET key", api::key);
     routes.put("GET slow", api::slowCommands);
     routes.put("GET clients", api::clients);

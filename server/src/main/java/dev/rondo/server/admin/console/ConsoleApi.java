@@ -13,6 +13,7 @@ import dev.rondo.server.admin.doctor.History;
 import dev.rondo.server.admin.doctor.Inquiry;
 import dev.rondo.server.admin.doctor.KeyText;
 import dev.rondo.server.admin.doctor.Layout;
+import dev.rondo.server.admin.doctor.Prefixes;
 import dev.rondo.server.admin.doctor.SlotReplicas;
 import dev.rondo.server.admin.doctor.Survey;
 import dev.rondo.server.admin.doctor.Topic;
@@ -83,6 +84,13 @@ public final class ConsoleApi {
    */
   public record KeyDetails(
       long slot, List<String> replicas, String agreement, Map<String, Activity.Copy> copies) {}
+
+  /**
+   * The keys of the cluster by prefix.
+   *
+   * @param missing the ids of the nodes whose samples are not part of the estimate
+   */
+  public record KeyGroups(Prefixes estimate, List<String> missing) {}
 
   public ConsoleApi(
       Doctor doctor, Inquiry inquiry, Histories histories, EventList events, ConsoleAccess access) {
@@ -161,6 +169,29 @@ public final class ConsoleApi {
             new Activity.Keys(
                 keys.hot().stream().filter(hot -> isVisible.test(hot.key())).toList(),
                 keys.large().stream().filter(large -> isVisible.test(large.key())).toList()));
+  }
+
+  /** A user sees a group if its pattern, such as {@code shop:*}, is a key that they may read. */
+  KeyGroups prefixes(ApiRequest request) {
+    Predicate<String> isVisible = keysOf(access.mayRun(request, "HOTSPOTS"));
+    Layout layout = doctor.layout();
+    Answers<Prefixes> all =
+        ask(layout.nodes(), Topic.PREFIXES, List.of(), Prefixes.class, sample -> sample);
+    long slotCopies =
+        layout.ranges().stream()
+            .mapToLong(
+                range ->
+                    (range.last() - range.first() + 1)
+                        * range.replicas().stream()
+                            .filter(node -> all.answers().containsKey(node.toString()))
+                            .count())
+            .sum();
+    return new KeyGroups(
+        Prefixes.ofCluster(
+            all.answers().values(),
+            slotCopies == 0 ? 1 : (double) slotCopies / Slots.COUNT,
+            group -> isVisible.test(group.prefix() + "*")),
+        all.missing());
   }
 
   Answers<Activity.SlowCommands> slowCommands(ApiRequest request) {

@@ -3,22 +3,45 @@ package dev.rondo.server.admin.doctor;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A node's load in the last hour, in memory. Thread-safe. */
+/**
+ * A node's load, in memory: the samples of the last hour, and their summaries for the last day.
+ * Thread-safe.
+ */
 public final class History {
   /** The time between two samples. */
   public static final int PERIOD_MILLIS = 5000;
 
+  static final int SUMMARY_MILLIS = 300_000;
+  static final int MAX_CODES = 8;
+
   private static final int MAX_SAMPLES = 3_600_000 / PERIOD_MILLIS;
+  private static final int MAX_SUMMARIES = 86_400_000 / SUMMARY_MILLIS;
+
+  /** A script can begin an error with any word, also with a session id. */
+  private static final Pattern CODE = Pattern.compile("[A-Z_]+");
 
   @GuardedBy("this")
   private final Deque<Sample> samples = new ArrayDeque<>();
 
+  @GuardedBy("this")
+  private final Deque<Sample> summaries = new ArrayDeque<>();
+
+  /** The summary whose period has not ended. */
+  @GuardedBy("this")
+  private @Nullable Sample open;
+
   /**
-   * What happened in one period.
+   * What happened in one period. A summary has the sums of the counts, the last {@code diskBytes}
+   * and {@code keys}, and the peaks of all else.
    *
    * @param timeMillis its end, since 1970; a multiple of the period, so that all nodes have the
    *     same
@@ -28,6 +51,10 @@ public final class History {
    * @param processorPermille of the node's CPUs; null from release 0.1.0
    * @param capacityPermille of its scarcest resource; the same
    * @param keys on the node, in all databases; the same
+   * @param residentBytes of the process; null from release 0.3.0, or if it is unknown
+   * @param nodeMemoryBytes the limit of the former; null from release 0.3.0
+   * @param errorCodes the most frequent of the errors; null for none
+   * @param spanMillis how much time a summary has samples of; null in a sample
    */
   public record Sample(
       long timeMillis,
@@ -39,40 +66,119 @@ public final class History {
       long diskBytes,
       @Nullable Long processorPermille,
       @Nullable Long capacityPermille,
-      @Nullable Long keys) {}
+      @Nullable Long keys,
+      @Nullable Long residentBytes,
+      @Nullable Long nodeMemoryBytes,
+      @Nullable Map<String, Long> errorCodes,
+      @Nullable Long spanMillis) {
 
-  /** Some samples, the oldest first. */
-  public record Samples(List<Sample> samples) {}
-
-  /** Adds the latest sample. */
-  public synchronized void add(Sample sample) {
-    if (samples.size() == MAX_SAMPLES) {
-      samples.removeFirst();
+    private static Sample emptySummary(long endMillis) {
+      return new Sample(endMillis, 0, 0, 0, 0, 0, 0, null, null, null, null, null, null, 0L);
     }
-    samples.addLast(sample);
+
+    private Sample plus(Sample next) {
+      Map<String, Long> codes = new HashMap<>(Objects.requireNonNullElse(errorCodes, Map.of()));
+      if (next.errorCodes != null) {
+        next.errorCodes.forEach((code, count) -> codes.merge(code, count, Long::sum));
+      }
+      return new Sample(
+          timeMillis,
+          requests + next.requests,
+          errors + next.errors,
+          Math.max(latencyMicros, next.latencyMicros),
+          reads + next.reads,
+          diskReads + next.diskReads,
+          next.diskBytes,
+          peak(processorPermille, next.processorPermille),
+          peak(capacityPermille, next.capacityPermille),
+          next.keys,
+          peak(residentBytes, next.residentBytes),
+          peak(nodeMemoryBytes, next.nodeMemoryBytes),
+          mostFrequent(codes),
+          Objects.requireNonNull(spanMillis) + PERIOD_MILLIS);
+    }
+
+    private static @Nullable Long peak(@Nullable Long one, @Nullable Long other) {
+      return one == null || (other != null && other > one) ? other : one;
+    }
+  }
+
+  /**
+   * Some samples and summaries, the oldest first.
+   *
+   * @param summaries null from release 0.3.0
+   */
+  public record Samples(List<Sample> samples, @Nullable List<Sample> summaries) {}
+
+  /** The {@link Sample#errorCodes} for the counts of errors by their first word. */
+  public static @Nullable Map<String, Long> mostFrequent(Map<String, Long> counts) {
+    Map<String, Long> kept = new TreeMap<>();
+    counts.entrySet().stream()
+        .filter(count -> count.getValue() > 0 && CODE.matcher(count.getKey()).matches())
+        .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+        .limit(MAX_CODES)
+        .forEach(count -> kept.put(count.getKey(), count.getValue()));
+    return kept.isEmpty() ? null : kept;
+  }
+
+  /** Adds the node's own latest sample, and summarizes it. */
+  public synchronized void add(Sample sample) {
+    append(samples, sample, MAX_SAMPLES);
+    long end = -Math.floorDiv(-sample.timeMillis(), SUMMARY_MILLIS) * SUMMARY_MILLIS;
+    if (open != null && open.timeMillis() != end) {
+      append(summaries, open, MAX_SUMMARIES);
+      open = null;
+    }
+    open = Objects.requireNonNullElse(open, Sample.emptySummary(end)).plus(sample);
+    if (sample.timeMillis() == end) {
+      append(summaries, open, MAX_SUMMARIES);
+      open = null;
+    }
+  }
+
+  private static void append(Deque<Sample> series, Sample sample, int max) {
+    if (series.size() == max) {
+      series.removeFirst();
+    }
+    series.addLast(sample);
   }
 
   /** The time of the latest sample; 0 for none. */
   synchronized long latestMillis() {
-    return samples.isEmpty() ? 0 : samples.getLast().timeMillis();
+    return endOf(samples);
   }
 
-  /** Adds those samples that are later than all present ones. */
+  private static long endOf(Deque<Sample> series) {
+    return series.isEmpty() ? 0 : series.getLast().timeMillis();
+  }
+
+  /** Adds to a copy those samples and summaries that are later than all present ones. */
   synchronized void addNew(Samples more) {
-    long latest = latestMillis();
-    more.samples().stream().filter(sample -> sample.timeMillis() > latest).forEach(this::add);
+    appendNew(samples, more.samples(), MAX_SAMPLES);
+    appendNew(summaries, Objects.requireNonNullElse(more.summaries(), List.of()), MAX_SUMMARIES);
   }
 
-  /** The samples that are later than a moment. */
+  private static void appendNew(Deque<Sample> series, List<Sample> more, int max) {
+    long latest = endOf(series);
+    more.stream()
+        .filter(sample -> sample.timeMillis() > latest)
+        .forEach(sample -> append(series, sample, max));
+  }
+
+  /** The samples and summaries that end later than a moment. */
   public synchronized Samples after(long millis) {
+    return new Samples(tail(samples, millis), tail(summaries, millis));
+  }
+
+  private static List<Sample> tail(Deque<Sample> series, long afterMillis) {
     Deque<Sample> later = new ArrayDeque<>();
-    for (Iterator<Sample> back = samples.descendingIterator(); back.hasNext(); ) {
+    for (Iterator<Sample> back = series.descendingIterator(); back.hasNext(); ) {
       Sample sample = back.next();
-      if (sample.timeMillis() <= millis) {
+      if (sample.timeMillis() <= afterMillis) {
         break;
       }
       later.addFirst(sample);
     }
-    return new Samples(List.copyOf(later));
+    return List.copyOf(later);
   }
 }

@@ -5,6 +5,7 @@ public enum Topic {
   FACTS,
   HISTORY,
   KEYS,
+  PREFIXES,
   SLOW,
   CLIENTS,
   KEY

@@ -5,7 +5,10 @@ import dev.rondo.server.admin.metrics.LatencyDistribution;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.store.StoreStatistics;
 import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -20,13 +23,20 @@ public final class LoadHistory {
       Pattern.compile("save|(backup|undoflush|rebalance)\\|.*");
 
   private record Totals(
-      LatencyDistribution latency, long errors, long reads, long diskReads, long diskBytes) {}
+      LatencyDistribution latency,
+      long errors,
+      Map<String, Long> errorCodes,
+      long reads,
+      long diskReads,
+      long diskBytes) {}
 
   private final History history = new History();
   private final CommandMetrics metrics;
   private final DiskStore store;
   private final int databases;
   private final NodeCapacity capacity;
+  private final LongSupplier residentBytes;
+  private final long nodeMemoryBytes;
   private final InstantSource clock;
   private Totals last;
   private long lastPeriod;
@@ -36,7 +46,11 @@ public final class LoadHistory {
       DiskStore store,
       int databases,
       NodeCapacity capacity,
+      LongSupplier residentBytes,
+      long nodeMemoryBytes,
       InstantSource clock) {
+    this.residentBytes = residentBytes;
+    this.nodeMemoryBytes = nodeMemoryBytes;
     this.databases = databases;
     this.capacity = capacity;
     this.metrics = metrics;
@@ -54,6 +68,9 @@ public final class LoadHistory {
     }
     Totals now = totals();
     LatencyDistribution commands = now.latency().since(last.latency());
+    Map<String, Long> codes = new HashMap<>(now.errorCodes());
+    codes.replaceAll((code, count) -> count - last.errorCodes().getOrDefault(code, 0L));
+    long resident = residentBytes.getAsLong();
     history.add(
         new History.Sample(
             period * History.PERIOD_MILLIS,
@@ -65,7 +82,11 @@ public final class LoadHistory {
             now.diskBytes(),
             Math.round(1000 * capacity.sampleCpu()),
             Math.round(1000 * capacity.now().used()),
-            IntStream.range(0, databases).mapToLong(store::size).sum()));
+            IntStream.range(0, databases).mapToLong(store::size).sum(),
+            resident == 0 ? null : resident,
+            nodeMemoryBytes,
+            History.mostFrequent(codes),
+            null));
     last = now;
     lastPeriod = period;
   }
@@ -75,6 +96,7 @@ public final class LoadHistory {
     return new Totals(
         metrics.commands().latency(name -> !MAINTENANCE.matcher(name).matches()),
         metrics.server().stats().errorReplies(),
+        metrics.errors().stats(),
         statistics.cacheHits() + statistics.cacheMisses(),
         store.diskReads(),
         statistics.diskBytes());

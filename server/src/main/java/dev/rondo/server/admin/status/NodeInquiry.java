@@ -28,6 +28,7 @@ public record NodeInquiry(
     NodeFacts facts,
     LoadHistory history,
     NodeActivity activity,
+    PrefixSampler prefixes,
     Executor thread)
     implements Inquiry {
 
@@ -39,6 +40,7 @@ public record NodeInquiry(
       case FACTS -> later(facts);
       case HISTORY -> later(() -> history.after(Long.parseLong(arguments.get(0))));
       case KEYS -> later(activity::keys);
+      case PREFIXES -> prefixes.recent();
       case SLOW -> later(activity::slowCommands);
       case CLIENTS -> later(activity::clients);
       case KEY ->

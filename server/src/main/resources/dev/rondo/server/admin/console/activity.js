@@ -4,7 +4,7 @@ import {get} from './api.js';
 import {h} from './dom.js';
 import {count, date, duration, micros, whole} from './format.js';
 import {revealButton, shownKey} from './masking.js';
-import {empty, heading, nodeName, rowsOf, section, table, withoutNodes} from './parts.js';
+import {empty, heading, labelOf, nodeName, rowsOf, section, table, withoutNodes} from './parts.js';
 
 const MAX_ROWS = 100;
 const FEW_ROWS = 10;
@@ -12,18 +12,27 @@ const FEW_ROWS = 10;
 const command = (name) => h('code', name.toUpperCase().replace('|', ' ') || '–');
 const client = (address, name) => h('span.client', name ? [h('span.name', name), h('small', address)] : address);
 
+/** An event names its node by name or by id, and the node may have left. */
+function recorder(verdict, name) {
+  const node = verdict.nodes.find((each) => each.id === name || each.name === name);
+  return node ? nodeName(verdict, node.id) : name;
+}
+
+const onlyNode = (verdict, id, page) =>
+  id && [` Only ${labelOf(verdict, id)} is listed. `, h('a', {href: `#/${page}`}, 'Show all nodes'), ' '];
+
 export const eventsPage = {
   title: 'Events',
   periodMillis: 2000,
   load: () => get('events'),
-  view: (overview, data) => [
+  view: ({verdict}, data) => [
     heading('Events', 'Node failures and recoveries, ring changes, flushes, and changes to settings and users.'),
     data && section('Latest', 'Newest first', data.events.length
       ? table([
         ['Event', (row) => (row.user ? h('code', row.text) : row.text), 'main'],
         ['Time', (row) => date(row.timeMillis)],
         ['User', (row) => h('span.name', row.user ?? '–')],
-        ['Recorded by', (row) => row.node],
+        ['Recorded by', (row) => recorder(verdict, row.node)],
       ], data.events)
       : empty('No events have been recorded.')),
   ],
@@ -40,11 +49,11 @@ export const slowPage = {
   title: 'Slow commands',
   periodMillis: 5000,
   load: () => get('slow'),
-  view({verdict}, data) {
-    const rows = data && rowsOf(data, (answer) => answer.commands).sort((a, b) => b.timeMillis - a.timeMillis).slice(0, MAX_ROWS);
+  view({verdict}, data, {node}) {
+    const rows = data && rowsOf(data, (answer) => answer.commands, node).sort((a, b) => b.timeMillis - a.timeMillis).slice(0, MAX_ROWS);
     return [
       heading('Slow commands', 'Commands that took longer than ', h('code', 'slowlog-log-slower-than'),
-        '. Only their first keys are shown, if you have permission to read them; other arguments are hidden. ', revealButton()),
+        '. Only their first keys are shown, if you have permission to read them; other arguments are hidden. ', onlyNode(verdict, node, 'slow'), revealButton()),
       data && withoutNodes(verdict, data.missing),
       data && rows.length > FEW_ROWS && section('By command', '', summary(rows)),
       data && section('Latest', 'Newest first', rows.length
@@ -64,11 +73,11 @@ export const clientsPage = {
   title: 'Clients',
   periodMillis: 5000,
   load: () => get('clients'),
-  view({verdict}, data) {
-    const rows = data && rowsOf(data, (answer) => answer.clients).sort((a, b) => b.commands - a.commands).slice(0, MAX_ROWS);
-    const connected = data && Object.values(data.answers).reduce((sum, answer) => sum + answer.connected, 0);
+  view({verdict}, data, {node}) {
+    const rows = data && rowsOf(data, (answer) => answer.clients, node).sort((a, b) => b.commands - a.commands).slice(0, MAX_ROWS);
+    const connected = data && rowsOf(data, (answer) => [answer], node).reduce((sum, answer) => sum + answer.connected, 0);
     return [
-      heading('Clients', 'Client connections on all nodes.'),
+      heading('Clients', node ? 'Client connections.' : 'Client connections on all nodes.', onlyNode(verdict, node, 'clients')),
       data && withoutNodes(verdict, data.missing),
       data && section(count(connected, 'connection'), connected > rows.length ? `The ${rows.length} busiest` : 'Busiest first', rows.length
         ? table([

@@ -1,90 +1,113 @@
-// The graphs of the last hour, drawn by uPlot.
+// The graphs of the nodes' load, drawn by uPlot, and the errors behind one of them.
 
-import {get} from './api.js';
 import {h} from './dom.js';
-import {bytes, micros, percent, short, time} from './format.js';
-import {colourOf, labelOf} from './parts.js';
+import {bytes, micros, percent, short, time, whole} from './format.js';
+import {PERIOD_MILLIS, RANGES, currentSamples, moments, range, revision, sampleAt, samplesInRange, setRange} from './history.js';
+import {colourOf, labelOf, measure, nodeName, section, table} from './parts.js';
 
-const PERIOD_MILLIS = 5000;
-const HOUR_MILLIS = 3_600_000;
-const MIN_SPAN_MILLIS = 120_000;
 const HEIGHT = 132;
 
-const perSecond = (number) => (number * 1000) / PERIOD_MILLIS;
 const sum = (samples, field) => samples.reduce((total, sample) => total + sample[field], 0);
-const highest = (samples, field) => Math.max(...samples.map((sample) => sample[field] ?? 0)) / 1000;
+const rate = (field) => (samples) => samples.reduce((total, each) => total + (each[field] * 1000) / (each.spanMillis ?? PERIOD_MILLIS), 0);
+const highest = (field, divisor = 1) => (samples) =>
+  (samples.some((each) => field in each) ? Math.max(...samples.map((each) => each[field] ?? 0)) / divisor : null);
 
-/** Each computes its value from the samples of one node, or of all nodes at one moment. */
+/**
+ * Each computes its value from the samples of one node, or of all nodes at one moment. Only rates
+ * are added up for the headline: a sum of sizes would fall when a node fails.
+ */
 const GRAPHS = [
-  {id: 'requests', title: 'Throughput', unit: 'requests per second', text: short, least: 10,
-    of: (samples) => perSecond(sum(samples, 'requests'))},
-  {id: 'latency', title: 'Latency', unit: '99th percentile, slowest node', text: micros, least: 100,
-    of: (samples) => (sum(samples, 'requests') ? Math.max(...samples.map((each) => each.latencyMicros)) : null)},
-  {id: 'errors', title: 'Errors', unit: 'per second', text: short, least: 1,
-    of: (samples) => perSecond(sum(samples, 'errors'))},
-  {id: 'hits', title: 'Cache hit rate', unit: 'of all reads', text: percent, least: 1, isShare: true,
+  {id: 'requests', title: 'Throughput', unit: 'requests per second', among: 'all nodes together', text: short, least: 10, of: rate('requests')},
+  {id: 'latency', title: 'Latency', unit: '99th percentile', among: 'slowest node', text: micros, isLogarithmic: true,
+    of: (samples) => (sum(samples, 'requests') ? Math.max(1, highest('latencyMicros')(samples)) : null)},
+  {id: 'errors', title: 'Errors', unit: 'error replies per second', among: 'all nodes together', text: short, least: 1, of: rate('errors')},
+  {id: 'memory', title: 'Memory', unit: 'resident', among: 'largest node', text: bytes, least: 1 << 20, isBinary: true, of: highest('residentBytes')},
+  {id: 'processor', title: 'CPU', unit: 'of allocated CPU', among: 'busiest node', text: percent, least: 1, of: highest('processorPermille', 1000)},
+  {id: 'hits', title: 'Cache hit rate', unit: 'of the reads', among: 'all nodes together', text: percent, isShare: true,
     of: (samples) => (sum(samples, 'reads') ? Math.max(0, 1 - sum(samples, 'diskReads') / sum(samples, 'reads')) : null)},
-  {id: 'keys', title: 'Keys', unit: 'on the largest node', text: short, least: 10,
-    of: (samples) => (samples.some((each) => 'keys' in each) ? Math.max(...samples.map((each) => each.keys ?? 0)) : null)},
-  {id: 'disk', title: 'Disk', unit: 'of stored data', text: bytes, least: 1 << 20, isBinary: true,
-    of: (samples) => sum(samples, 'diskBytes')},
-  {id: 'processor', title: 'CPU', unit: 'of allocated CPU, busiest node', text: percent, least: 1,
-    of: (samples) => highest(samples, 'processorPermille')},
-  {id: 'capacity', title: 'Capacity', unit: 'used, fullest node', text: percent, least: 1, isShare: true,
-    of: (samples) => highest(samples, 'capacityPermille')},
+  {id: 'keys', title: 'Keys', unit: 'stored', among: 'largest node', text: short, least: 10, of: highest('keys')},
+  {id: 'disk', title: 'Disk', unit: 'of data files', among: 'largest node', text: bytes, least: 1 << 20, isBinary: true, of: highest('diskBytes')},
+  {id: 'capacity', title: 'Capacity', unit: 'used', among: 'fullest node', text: percent, isShare: true, of: highest('capacityPermille', 1000)},
 ];
 
-const samplesByNode = new Map(); // of each node by their time; a node that is down keeps its own
+const OTHER_CODES = 'others';
+const MEANINGS = {
+  BUSY: 'The cluster is overloaded, or a key is locked',
+  CLUSTERDOWN: 'Too few replicas are reachable',
+  CROSSSLOT: 'The keys of a request are in different slots',
+  ERR: 'An unknown command, a wrong argument or a failed script',
+  EXECABORT: 'A transaction contained a rejected command',
+  MISCONF: 'A disk is full or has failed',
+  MOVED: 'A redirection, which cluster clients follow',
+  NOAUTH: 'The client has not logged in',
+  NOPERM: 'The user lacks a permission',
+  NOREPLICAS: 'Fewer replicas are live than min-replicas-to-write',
+  NOSCRIPT: 'A script is not cached; clients then send its text',
+  OOM: 'The data exceeds maxmemory, or a request is too large',
+  TIMEOUT: 'Another node did not respond in time; a write may have taken effect',
+  WRONGPASS: 'A wrong user or password',
+  WRONGTYPE: 'The key has another type',
+  [OTHER_CODES]: 'Rarer codes, or the errors of a node with an older release',
+};
+
 const plots = new Map();
-let complete = new Set(); // the nodes of which no sample is missing
-let latest = 0;
-let drawn;
 
-/** Fetches the new samples, and returns those of the latest moment that all nodes have reported. */
-export async function loadHistory() {
-  let {answers, missing} = await get('history', {after: Math.max(0, latest - 2 * PERIOD_MILLIS)});
-  const live = () => Object.keys(answers).filter((id) => !missing.includes(id));
-  if (latest && live().some((id) => !complete.has(id))) ({answers, missing} = await get('history'));
-  complete = new Set(live());
-  const ends = [];
-  for (const [id, {samples}] of Object.entries(answers)) {
-    if (!samplesByNode.has(id)) samplesByNode.set(id, new Map());
-    for (const sample of samples) samplesByNode.get(id).set(sample.timeMillis, sample);
-    if (samples.length && complete.has(id)) ends.push(samples.at(-1).timeMillis);
-  }
-  latest = Math.max(latest, ...ends);
-  for (const samples of samplesByNode.values()) {
-    for (const moment of samples.keys()) if (moment <= latest - HOUR_MILLIS) samples.delete(moment);
-  }
-  return [...samplesByNode.values()].map((samples) => samples.get(Math.min(...ends))).filter(Boolean);
-}
-
-export function graphs(now = []) {
-  return h('div.graphs', GRAPHS.map(({id, title, unit, text, of}) => {
+/** The places for the graphs of some nodes, and the codes of their errors. */
+export function graphSections(verdict, nodes) {
+  const now = currentSamples(nodes.map((node) => node.id));
+  const figures = GRAPHS.map(({id, title, unit, among, text, of}) => {
     const value = now.length ? of(now) : null;
     return h(`figure.card.graph.${id}`,
-      h('figcaption', h('h3', title), h('p', h('strong', value === null ? '–' : text(value)), ' ', unit)),
-      h('div.plot', {id: `plot-${id}`, 'data-own': '', role: 'img', 'aria-label': `${title} of each node over time`}));
-  }));
+      h('figcaption', h('h3', title), h('p', h('strong', value === null ? '–' : text(value)), ' ', unit, nodes.length > 1 && `, ${among}`)),
+      h('div.plot', {id: `plot-${id}`, 'data-own': '', role: 'img', 'aria-label': `${title} over time`}));
+  });
+  const buttons = RANGES.map((each) =>
+    h('button.quiet', {id: `range-${each.id}`, 'aria-pressed': `${each === range}`, onclick: () => setRange(each)}, each.label));
+  return [
+    section(`Last ${range.words}`, [nodes.length > 1 && h('span', 'One line per node'), h('div.ranges', {role: 'group', 'aria-label': 'Time range'}, buttons)],
+      h('div.graphs', figures)),
+    errorCodes(verdict, nodes),
+  ];
+}
+
+function errorCodes(verdict, nodes) {
+  const byCode = new Map();
+  for (const {id} of nodes) {
+    for (const {errors, errorCodes: codes = {}} of samplesInRange(id)) {
+      const rest = errors - Object.values(codes).reduce((total, number) => total + number, 0);
+      for (const [code, number] of Object.entries({...codes, [OTHER_CODES]: rest}).filter(([, each]) => each > 0)) {
+        if (!byCode.has(code)) byCode.set(code, {code, total: 0, byNode: {}});
+        const row = byCode.get(code);
+        row.total += number;
+        row.byNode[id] = (row.byNode[id] ?? 0) + number;
+      }
+    }
+  }
+  const rows = [...byCode.values()].sort((a, b) => b.total - a.total);
+  const most = ({byNode}) => Object.keys(byNode).reduce((a, b) => (byNode[b] > byNode[a] ? b : a));
+  return rows.length > 0 && section(`Errors in the last ${range.words}`, 'Every error reply counts, also one that the client caused', table([
+    ['Code', (row) => h('code.error-code', row.code)],
+    ['Meaning', (row) => MEANINGS[row.code] ?? '–', 'main'],
+    nodes.length > 1 && ['Most on', (row) => nodeName(verdict, most(row))],
+    ['Replies', (row) => measure(row.total / rows[0].total, whole(row.total))],
+  ].filter(Boolean), rows));
 }
 
 const dark = matchMedia('(prefers-color-scheme: dark)');
 
-/** Draws into the places that graphs() has made, if samples, nodes, width or colours have changed. */
-export function drawGraphs(overview, now) {
+/** Draws into the places that graphSections() has made, if samples, range, nodes, width or colours have changed. */
+export function drawGraphs(verdict, nodes) {
   if (!document.getElementById('plot-requests')) return;
-  const {verdict} = overview;
-  const ids = verdict.nodes.map((node) => node.id);
-  const look = `${ids} ${innerWidth} ${dark.matches}`;
-  let data;
+  const look = `${nodes.map(({id}) => [id, colourOf(verdict, id)])} ${range.id} ${innerWidth} ${dark.matches}`;
+  let times;
   for (const graph of GRAPHS) {
     const place = document.getElementById(`plot-${graph.id}`);
     const plot = plots.get(graph.id);
     const isUsable = plot?.look === look && place.contains(plot.root);
-    if (isUsable && drawn === now) continue;
-    data ??= moments();
-    const lines = [data, ...ids.map((id) => data.map((moment) => {
-      const sample = samplesByNode.get(id)?.get(moment);
+    if (isUsable && plot.revision === revision) continue;
+    times ??= moments();
+    const lines = [times, ...nodes.map(({id}) => times.map((moment) => {
+      const sample = sampleAt(id, moment);
       return sample ? graph.of([sample]) : null;
     }))];
     if (isUsable) {
@@ -92,16 +115,10 @@ export function drawGraphs(overview, now) {
     } else {
       plot?.destroy();
       place.replaceChildren();
-      plots.set(graph.id, Object.assign(new uPlot(options(graph, verdict, place), lines, place), {look}));
+      plots.set(graph.id, new uPlot(options(graph, verdict, nodes, place), lines, place));
     }
+    Object.assign(plots.get(graph.id), {look, revision});
   }
-  drawn = now;
-}
-
-function moments() {
-  const end = latest || Math.floor(Date.now() / PERIOD_MILLIS) * PERIOD_MILLIS;
-  const start = Math.min(end - MIN_SPAN_MILLIS, ...[...samplesByNode.values()].map((its) => Math.min(...its.keys())));
-  return Array.from({length: (end - start) / PERIOD_MILLIS + 1}, (_, i) => start + i * PERIOD_MILLIS);
 }
 
 /** The upper end of an axis whose half is a round number, too. */
@@ -113,7 +130,24 @@ function ceiling(max, {least, isShare, isBinary}) {
   return power * [1, 2, 3, 4, 6, 8, 10].find((step) => step * power >= wanted);
 }
 
-function options(graph, verdict, place) {
+/** Whole powers of ten, at least two apart. */
+function decades(min, max) {
+  const low = 10 ** Math.floor(Math.log10(min ?? 100));
+  return [low, Math.max(100 * low, 10 ** Math.ceil(Math.log10(max ?? 1)))];
+}
+
+function powersOfTen(min, max) {
+  const steps = Math.round(Math.log10(max / min));
+  return Array.from({length: steps + 1}, (_, i) => max / 10 ** i).filter((_, i) => steps <= 4 || i % 2 === 0).reverse();
+}
+
+/** A line cannot show a value whose neighbours are both missing. */
+function lonePoints({data}, series) {
+  const values = data[series];
+  return [...values.keys()].filter((i) => values[i] !== null && (values[i - 1] ?? values[i + 1] ?? null) === null);
+}
+
+function options(graph, verdict, nodes, place) {
   const style = getComputedStyle(place);
   const colour = (name) => style.getPropertyValue(`--${name}`);
   const axis = {stroke: colour('muted'), font: `11px ${style.fontFamily}`, ticks: {show: false}};
@@ -125,27 +159,28 @@ function options(graph, verdict, place) {
     padding: [8, 16, 0, 0],
     legend: {show: false},
     cursor: {y: false, drag: {x: false, y: false}, points: {size: 6}},
-    scales: {y: {range: (_, min, max) => [0, ceiling(max, graph)]}},
+    scales: {y: graph.isLogarithmic ? {distr: 3, range: (_, min, max) => decades(min, max)} : {range: (_, min, max) => [0, ceiling(max, graph)]}},
     axes: [
-      {...axis, size: 24, space: 84, grid: {show: false}, incrs: [1, 2, 5, 10, 15, 30].map((minutes) => minutes * 60_000),
+      {...axis, size: 24, space: 64, grid: {show: false}, incrs: [1, 2, 5, 10, 15, 30, 60, 120, 180, 360, 720].map((minutes) => minutes * 60_000),
         values: (_, ticks) => ticks.map((tick) => time(tick).slice(0, 5))},
       {...axis, size: 54, grid: {stroke: colour('line'), width: 1},
-        splits: (_, i, min, max) => [0, max / 2, max], values: (_, ticks) => ticks.map((tick) => (tick ? graph.text(tick) : '0'))},
+        splits: (_, i, min, max) => (graph.isLogarithmic ? powersOfTen(min, max) : [0, max / 2, max]), filter: (_, ticks) => ticks,
+        values: (_, ticks) => ticks.map((tick) => (tick ? graph.text(tick) : '0'))},
     ],
-    series: [{}, ...verdict.nodes.map((node) => (
-      {stroke: colour(`node-${colourOf(verdict, node.id)}`), width: 1.75, points: {show: false}}))],
+    series: [{}, ...nodes.map((node) => (
+      {stroke: colour(`node-${colourOf(verdict, node.id)}`), width: 1.75, points: {show: false, filter: lonePoints, size: 4}}))],
     hooks: {
       init: [(plot) => plot.over.append(tip)],
-      setCursor: [(plot) => showTip(tip, plot, graph, verdict)],
+      setCursor: [(plot) => showTip(tip, plot, graph, verdict, nodes)],
     },
   };
 }
 
-function showTip(tip, {cursor, data, over}, graph, verdict) {
+function showTip(tip, {cursor, data, over}, graph, verdict, nodes) {
   tip.hidden = cursor.idx === null || cursor.idx === undefined;
   if (tip.hidden) return;
   tip.classList.toggle('left', cursor.left > over.clientWidth / 2);
-  tip.replaceChildren(h('p', time(data[0][cursor.idx])), ...verdict.nodes.map(({id}, i) => {
+  tip.replaceChildren(h('p', time(data[0][cursor.idx])), ...nodes.map(({id}, i) => {
     const value = data[i + 1][cursor.idx];
     return h('p', h(`i.dot.node-${colourOf(verdict, id)}`), labelOf(verdict, id), h('strong', value === null ? '–' : graph.text(value)));
   }));

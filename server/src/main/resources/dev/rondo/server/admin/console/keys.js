@@ -1,12 +1,13 @@
-// The hot and the large keys, and the page of one key.
+// The prefixes, the hot and the large keys, and the page of one key.
 
 import {get} from './api.js';
 import {h} from './dom.js';
-import {bytes, capital, date, whole} from './format.js';
+import {bytes, capital, count, date, percent, short, whole} from './format.js';
 import {fieldsOf, keyOf, revealButton, shownKey} from './masking.js';
-import {badge, bar, empty, heading, nodeName, notice, rowsOf, section, table, withoutNodes} from './parts.js';
+import {badge, empty, heading, measure, nodeName, notice, rowsOf, section, table, withoutNodes} from './parts.js';
 
 const MAX_ROWS = 25;
+const NOTABLE_SHARE = 0.1;
 const STATES = {live: 'ok', unreadable: 'critical'};
 
 const addressOf = (key, database) => `#/key?${new URLSearchParams({...fieldsOf(key), database})}`;
@@ -37,18 +38,38 @@ function ranking(rows, field, merge) {
   return [...byKey.values()].sort((a, b) => b[field] - a[field] || (a.key < b.key ? -1 : 1)).slice(0, MAX_ROWS);
 }
 
-function lists(verdict, data) {
+function prefixes(verdict, {estimate: {groups, sampled, keys, bytes: size, unseenKeys, unseenBytes}, missing}) {
+  const rows = groups.slice(0, MAX_ROWS);
+  const hasLonger = (row) => groups.some((other) => other !== row && other.database === row.database && other.prefix.startsWith(row.prefix));
+  const isShort = unseenKeys > NOTABLE_SHARE * keys || unseenBytes > NOTABLE_SHARE * size;
+  return section('Prefixes', [groups.length > rows.length && `The ${rows.length} largest. `, `Estimated from a sample of about ${count(sampled, 'key')}`],
+    rows.length
+      ? table([
+        ['Prefix', (row) => [h('span.key.prefix', `${row.prefix}*`), hasLonger(row) && h('small', ' all others')], 'main'],
+        ['Database', (row) => row.database, 'number'],
+        ['Keys', (row) => short(row.keys), 'number'],
+        ['Without TTL', (row) => percent(Math.round(100 * row.withoutTtl / Math.max(1, row.keys)) / 100), 'number'],
+        ['Average size', (row) => bytes(row.bytes / Math.max(1, row.keys)), 'number'],
+        ['Size', (row) => measure(row.bytes / Math.max(1, rows[0].bytes), bytes(row.bytes))],
+      ], rows)
+      : empty(missing.length === verdict.nodes.length ? 'Sampling…' : 'The sample has no keys that you may read.'),
+    isShort && h('p.footnote', `The sample does not account for ${short(unseenKeys)} of ${short(keys)} keys, and ${bytes(unseenBytes)} of ${bytes(size)}. `,
+      'It can miss a few large keys, or many keys with the same hash tag.'));
+}
+
+function lists(verdict, [data, groups]) {
   const hot = ranking(rowsOf(data, (answer) => answer.hot), 'operations', (a, b) => a + b);
   const large = ranking(rowsOf(data, (answer) => answer.large), 'bytes', Math.max);
   const key = [['Key', (row) => keyLink(row.key, row.database), 'main'], ['Database', (row) => row.database, 'number']];
-  const measure = (rows, field, text) => (row) => h('span.measure', bar(row[field] / rows[0][field], 'Compared with the first'), h('span', text(row[field])));
+  const ranked = (rows, field, text) => (row) => measure(row[field] / rows[0][field], text(row[field]));
   return [
-    withoutNodes(verdict, data.missing),
+    withoutNodes(verdict, [...new Set([...data.missing, ...groups.missing])]),
+    prefixes(verdict, groups),
     section('Hot keys', 'Estimated over about the last minute', hot.length
-      ? table([...key, ['Busiest on', (row) => nodeName(verdict, row.node)], ['Requests per second', measure(hot, 'operations', whole)]], hot)
+      ? table([...key, ['Busiest on', (row) => nodeName(verdict, row.node)], ['Requests per second', ranked(hot, 'operations', whole)]], hot)
       : empty('No key receives more requests than the others.')),
     section('Large keys', 'Written since the nodes started', large.length
-      ? table([...key, ['Type', (row) => row.type], ['Elements', (row) => whole(row.elements), 'number'], ['Size', measure(large, 'bytes', bytes)]], large)
+      ? table([...key, ['Type', (row) => row.type], ['Elements', (row) => whole(row.elements), 'number'], ['Size', ranked(large, 'bytes', bytes)]], large)
       : empty('No value is 64 KB or larger.')),
   ];
 }
@@ -59,7 +80,7 @@ export const keysPage = {
   title: 'Keys',
   periodMillis: 5000,
   showsFailure: true,
-  load: () => get('keys'),
+  load: () => Promise.all([get('keys'), get('prefixes')]),
   view: ({verdict}, data, fields, failure) => [
     heading('Keys', 'Only keys that you have permission to read are listed. Enter a non-printable byte as \\xNN, and a backslash as \\\\. ', revealButton()),
     search({}),

@@ -6,6 +6,7 @@ import {h, render} from './dom.js';
 import {time} from './format.js';
 import {keyPage, keysPage} from './keys.js';
 import {loginPage} from './login.js';
+import {nodePage} from './node.js';
 import {overviewPage, titleOf} from './overview.js';
 import {empty, heading, icon, notice} from './parts.js';
 import {ringPage} from './ring.js';
@@ -17,7 +18,7 @@ const UNAUTHORIZED = 401;
 /** Each page has a title, load(fields) and view(overview, data, fields), and is loaded every periodMillis. */
 const PAGES = new Map([
   ['', overviewPage], ['ring', ringPage], ['keys', keysPage], ['key', keyPage], ['slow', slowPage], ['clients', clientsPage],
-  ['events', eventsPage],
+  ['events', eventsPage], ['node', nodePage],
 ]);
 const TABS = ['', 'ring', 'keys', 'slow', 'clients', 'events'];
 
@@ -47,7 +48,7 @@ function draw() {
   render(main, h('div.notices', silence && notice('critical', silence.message, ' ',
     overview && `This is the state at ${time(answeredAt)}. `, 'You can open the console on any other node.')),
   h('div.contents', {id: needsLogin() ? 'login' : `page-${route.name}`}, contents()));
-  if (overview && !needsLogin()) route.page.drawn?.(overview, route.data);
+  if (overview && !needsLogin()) route.page.drawn?.(overview, route.data, route.fields);
 }
 
 function header(status, verdict) {

@@ -32,8 +32,16 @@ export function addressed(verdict, command) {
   return host && /^rondo (?!server|plan)/.test(command) ? `${command} --host ${host} --port ${port}` : command;
 }
 
-export const nodeName = (verdict, id) =>
-  h('span.node-name', h(`i.dot.node-${colourOf(verdict, id)}`), labelOf(verdict, id));
+export function finding(verdict, {finding: name, severity, text, remedy, command}) {
+  return h('li',
+    icon(severity),
+    h('div', h('p.found', text), h('p.remedy', remedy, ' ', command && h('code.command', addressed(verdict, command)))),
+    h('span.check', {title: `The manual explains ${name} in docs/operating/DOCTOR.md`}, name));
+}
+
+/** A link to the node's page. A table repeats it in each row, so by default the Tab key skips it. */
+export const nodeName = (verdict, id, isTabStop = false) =>
+  h('a.node-name', {href: `#/node?id=${id}`, tabindex: !isTabStop && -1}, h(`i.dot.node-${colourOf(verdict, id)}`), labelOf(verdict, id));
 
 export const heading = (title, ...explanation) => h('div.heading', h('h1', title), h('p', explanation));
 
@@ -65,6 +73,9 @@ export function table(columns, rows) {
         h('tr', columns.map(([title, of, kind]) => h(cell('td', kind), {'data-title': title}, of(row))))))));
 }
 
-/** The rows that each node has reported, with the node's id. */
-export const rowsOf = ({answers}, pick) =>
-  Object.entries(answers).flatMap(([node, answer]) => pick(answer).map((row) => ({...row, node})));
+/** A figure, with a bar that compares it with the largest. */
+export const measure = (share, text) => h('span.measure', bar(share, 'Compared with the first'), h('span', text));
+
+/** The rows that each node has reported, or only one node, with the node's id. */
+export const rowsOf = ({answers}, pick, only) =>
+  Object.entries(answers).filter(([node]) => !only || node === only).flatMap(([node, answer]) => pick(answer).map((row) => ({...row, node})));
