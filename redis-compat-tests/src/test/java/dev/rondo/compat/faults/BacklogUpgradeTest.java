@@ -1,0 +1,126 @@
+package dev.rondo.compat.faults;
+import dev.rondo.compat.support.RawClient;
+import java.net.http.HttpResponse;
+import java.net.http.HttpRequest;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.api.Test;
+import java.util.function.Consumer;
+import dev.rondo.compat.support.Reply;
+import java.time.Duration;
+import java.util.Map;
+import java.net.http.HttpClient;
+import dev.rondo.compat.support.Release;
+import org.junit.jupiter.api.Tag;
+import java.net.URI;
+import java.util.stream.IntStream;
+import dev.rondo.compat.support.RondoCluster;
+import dev.rondo.compat.support.RondoProcess;
+import java.util.List;
+import java.util.HashMap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** A region is upgraded and rolled back while it keeps a backlog for another, which is down. */
+@Tag("slow")
+@Isolated("no request may fail, so the load of another class must not starve its nodes")
+class BacklogUpgradeTest {
+  private static final int NODES = 3;
+  private static final int SESSIONS = 300;
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+
+  private final List<Integer> adminPorts = RondoCluster.freePorts(2 * NODES);
+  private final HttpClient http = HttpClient.newHttpClient();
+  private final Map<String, String> acknowledged = new HashMap<>();
+  private int visits;
+
+  @Test
+  void backlogSurvivesARollingUpgradeAndARollbackUnderLoad() throws InterruptedException {
+    RondoProcess.requirePackaged();
+    try (RondoCluster cluster =
+        RondoCluster.startFrom(
+            Release.PREVIOUS.lib(),
+            2 * NODES,
+            node -> List.of("--data-centre", node < NODES ? "east" : "west", "--admin-port", adminPorts.get(node).toString()),
+            "--consistency-read",
+            "local_quorum",
+            "--consistency-write",
+            "local_quorum")) {
+      List<RondoProcess> west = cluster.nodes().subList(NODES, 2 * NODES);
+      visitAll(cluster.node(0));
+      awaitSessions(west);
+      west.forEach(RondoProcess::terminate);
+
+      for (int i = 0; i < NODES; i++) {
+        restartWithBacklog(cluster, i, RondoProcess::upgrade);
+      }
+      restartWithBacklog(cluster, 0, node -> node.upgradeTo(Release.PREVIOUS.lib()));
+      west.get(0).upgrade();
+      west.subList(1, NODES).forEach(RondoProcess::restart);
+      cluster.awaitAllUp();
+
+      awaitSessions(west);
+      Equality.await(west.stream().map(RondoProcess::address).toList(), acknowledged);
+      await().atMost(LIMIT).until(() -> IntStream.range(0, NODES).allMatch(i -> hints(i) == 0));
+    }
+  }
+
+  private void restartWithBacklog(RondoCluster cluster, int index, Consumer<RondoProcess> restart)
+      throws InterruptedException {
+    RondoProcess node = cluster.node(index);
+    List<RondoProcess> east = cluster.nodes().subList(0, NODES);
+    visitAll(node);
+    long before = await().atMost(LIMIT).until(() -> hints(index), count -> count > 0);
+    SteadyLoad load =
+        SteadyLoad.on(east.stream().filter(other -> !other.equals(node)).map(RondoProcess::address).toList());
+    try {
+      load.awaitMore(100);
+      restart.accept(node);
+      await().atMost(LIMIT).until(() -> east.stream().allMatch(each -> RondoCluster.upNodes(each) == NODES));
+      load.awaitMore(300);
+    } finally {
+      load.stop();
+    }
+    assertThat(load.failures()).isEmpty();
+    acknowledged.putAll(load.acknowledged());
+    await().atMost(LIMIT).until(() -> hints(index), count -> count >= before);
+  }
+
+  /** The first visit creates the sessions, and each later one changes a field and the TTL. */
+  private void visitAll(RondoProcess node) {
+    String visit = Integer.toString(++visits);
+    try (RawClient client = node.connect()) {
+      for (int i = 0; i < SESSIONS; i++) {
+        if (visits == 1) {
+          client.call("HSET", "session:" + i, "user", "ada", "created", "1", "body", "b".repeat(2000));
+        }
+        assertThat(client.call("HSET", "session:" + i, "visit" + visit, visit).integer()).isOne();
+        assertThat(client.call("EXPIRE", "session:" + i, "1800").integer()).isOne();
+      }
+    }
+  }
+
+  private void awaitSessions(List<RondoProcess> nodes) {
+    for (RondoProcess node : nodes) {
+      try (RawClient client = node.connect()) {
+        await()
+            .atMost(LIMIT)
+            .untilAsserted(
+                () ->
+                    assertThat(client.callAll(IntStream.range(0, SESSIONS).mapToObj(i -> List.of("AT", "ONE", "HLEN", "session:" + i))))
+                        .containsOnly(Reply.line(":" + (3 + visits))));
+      }
+    }
+  }
+
+  private long hints(int node) {
+    URI metrics = URI.create("http://127.0.0.1:" + adminPorts.get(node) + "/metrics");
+    return http.sendAsync(HttpRequest.newBuilder(metrics).build(), HttpResponse.BodyHandlers.ofLines())
+        .join()
+        .body()
+        .filter(line -> line.startsWith("rondo_hints_pending"))
+        .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+        .max()
+        .orElse(0);
+  }
+}
