@@ -250,10 +250,11 @@ public final class Replication {
 
     @Override
     public void leave() {
+      // a backlog must have a write before any replica confirms it, or the lag would omit it
+      exported.forEach(export -> export.success(Done.DONE));
       List<ReplicaQueues.Shipment> shipments = new ArrayList<>(groups.size());
       groups.forEach(group -> group.start(shipments));
       streams.send(shipments);
-      exported.forEach(export -> export.success(Done.DONE));
     }
 
     @Override

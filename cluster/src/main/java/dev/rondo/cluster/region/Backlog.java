@@ -9,10 +9,10 @@ import dev.rondo.storage.entry.EntryDeltaCodec;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,17 +75,14 @@ final class Backlog {
   private @Nullable Chunk chunk;
   private final Set<Item> ofChunk = new LinkedHashSet<>();
 
-  /** The next items of the chunk, or of the queue while the log is empty. */
+  /** The next items of the chunk, and of the queue if it may follow. */
   private final Deque<Item> unsent = new ArrayDeque<>();
 
   private int inFlight;
   private long inFlightBytes;
 
-  /** Whether new writes go straight to the log. That ends when a chunk reaches the log's end. */
+  /** Whether new writes go straight to the log. That ends with its last chunk. */
   private boolean isLogging;
-
-  /** Whether the queue is old, so that further items in flight would only time out. */
-  private boolean isStalled;
 
   /** Limits the items in flight from the first use of the log until nothing waits to be sent. */
   private @Nullable LinkWindow window;
@@ -107,13 +104,13 @@ final class Backlog {
   }
 
   void add(Item item) {
-    if (isLogging || isStalled) {
+    if (isLogging) {
       store(item);
       return;
     }
     queue.add(item);
     queuedBytes += item.bytes;
-    if (isLogEmpty()) {
+    if (isLogRead()) {
       unsent.add(item);
     }
     if (queue.size() > MAX_RECORDS || queuedBytes - item.bytes > MAX_BYTES) {
@@ -121,8 +118,9 @@ final class Backlog {
     }
   }
 
-  private boolean isLogEmpty() {
-    return chunk == null && log.size() == 0;
+  /** Whether the log has nothing but the chunk, so that the queue may follow it. */
+  private boolean isLogRead() {
+    return log.size() <= (chunk == null ? 0 : chunk.hints());
   }
 
   private void store(Item item) {
@@ -142,23 +140,16 @@ final class Backlog {
     item.whenLeft.run();
   }
 
-  /** Moves the queue to the log, except the items in flight, which may still arrive. */
+  /** Moves the queue to the log. Its items in flight may arrive twice. */
   private void spill() {
-    for (Iterator<Item> each = queue.iterator(); each.hasNext(); ) {
-      Item item = each.next();
-      if (!item.isInFlight) {
-        each.remove();
-        queuedBytes -= item.bytes;
-        store(item);
-      }
-    }
+    queue.forEach(this::store);
+    queue.clear();
+    queuedBytes = 0;
     rewind();
   }
 
   void spillIfOld(long nowMillis) {
-    isStalled =
-        !queue.isEmpty() && nowMillis - queue.iterator().next().beganMillis > MAX_QUEUED_MILLIS;
-    if (isStalled && queue.stream().anyMatch(item -> !item.isInFlight)) {
+    if (!queue.isEmpty() && nowMillis - queue.iterator().next().beganMillis > MAX_QUEUED_MILLIS) {
       spill();
     }
   }
@@ -167,6 +158,7 @@ final class Backlog {
   void clear() {
     queue.forEach(item -> item.whenLeft.run());
     queue.clear();
+    queuedBytes = 0;
     unsent.clear();
   }
 
@@ -178,16 +170,22 @@ final class Backlog {
       isLogging = false;
     }
     unsent.clear();
-    (isLogEmpty() ? queue : ofChunk).stream().filter(item -> !item.isInFlight).forEach(unsent::add);
+    Stream.concat(ofChunk.stream(), isLogRead() ? queue.stream() : Stream.empty())
+        .filter(item -> !item.isInFlight)
+        .forEach(unsent::add);
   }
 
-  boolean needsChunk() {
-    return chunk == null && log.size() > 0;
+  /** Whether a chunk is to be read. If it may be the last one, new writes wait in the queue. */
+  boolean asksForChunk() {
+    if (chunk != null || log.size() == 0) {
+      return false;
+    }
+    isLogging &= log.size() > BacklogLog.CHUNK_HINTS;
+    return true;
   }
 
   void begin(Chunk next) {
     chunk = next;
-    isLogging &= log.size() > next.hints() + MAX_RECORDS;
     // the log knows the scopes and the ages of a chunk's items
     next.changes().forEach(change -> ofChunk.add(new Item(change, 0)));
     endChunkIfDelivered();
@@ -205,7 +203,7 @@ final class Backlog {
   /** The next item to send, if there is room for it. It is in flight until it has ended. */
   @Nullable Item take(long nowMillis) {
     if (unsent.isEmpty()) {
-      window = isLogEmpty() ? null : window;
+      window = log.size() == 0 ? null : window;
       return null;
     }
     if (inFlight >= MAX_RECORDS

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BacklogLog {
   /** The longer a chunk is, the more changes of one key it joins. */
-  private static final int CHUNK_HINTS = 32_768;
+  static final int CHUNK_HINTS = 32_768;
 
   private static final int CHUNK_BYTES = 4 << 20;
 
@@ -125,7 +125,7 @@ final class BacklogLog {
         changes.add(new Change(key, row));
       }
     }
-    // a write that failed in flight enters the log after later ones
+    // several event loops may have added them in another order
     deltas.sort(Comparator.comparingLong(delta -> delta.version().latest()));
     int first = 0;
     int elements = 0;

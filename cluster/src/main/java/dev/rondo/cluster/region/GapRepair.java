@@ -23,7 +23,7 @@ final class GapRepair {
 
   private static final long PAUSE_MILLIS = 1000;
 
-  /** A comparison that proves nothing is due again at once. */
+  /** After a comparison that proves nothing, the same writes are still missing. */
   private static final long INCONCLUSIVE_PAUSE_MILLIS = 5000;
 
   private final RegionProgress.Dependencies uses;
@@ -31,7 +31,7 @@ final class GapRepair {
   private final MemberReports reports;
   private final Watermarks watermarks;
 
-  /** The members of which this region has merged all slots since this node's start. */
+  /** The sources of the comparisons that this node has led. Its first one has all slots. */
   private final Set<NodeId> merged = new HashSet<>();
 
   private @Nullable RegionComparison running;

@@ -1,6 +1,7 @@
 package dev.rondo.cluster.region;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.transport.ConnectionClass;
@@ -67,7 +68,9 @@ final class RegionComparison {
   /** The leaseholder may have returned after the beginning, and so be no source. */
   private @Nullable NodeId workerOf(int slot) {
     NodeId coordinator = state.writeCoordinator(slot);
-    return coordinator != null && (sources.contains(coordinator) || state.isCaughtUp(coordinator))
+    return coordinator != null
+            && (sources.contains(coordinator)
+                || (state.has(Feature.REGION_WATERMARKS) && state.isCaughtUp(coordinator)))
         ? coordinator
         : state.replicas(slot).stream().filter(sources::contains).findFirst().orElse(null);
   }

@@ -243,6 +243,7 @@ public final class RegionProgress {
     StreamState stream = new StreamState(progress.stream(), true, progress.backlogMillis());
     return new Report(
         progress.id(),
+        watermarks.digestOfMembers(),
         stream,
         stream,
         progress.isRecovering(),
@@ -268,15 +269,19 @@ public final class RegionProgress {
       LOG.info("this region has the writes of the reachable regions, and serves");
       isServing = true;
     }
-    hasLaggingRegions = state.regions().all().stream().anyMatch(this::isAheadOfAnother);
+    List<Region> live =
+        Lists.filter(state.regions().all(), each -> !state.live(each.nodes()).isEmpty());
+    // without a majority, the lags grow although nothing is being sent
+    hasLaggingRegions =
+        live.stream().anyMatch(this::isAheadOfAnother)
+            && Lists.all(live, each -> each.placements().stream().allMatch(state::hasMajority));
     return gaps.comparison();
   }
 
   private synchronized boolean isAheadOfAnother(Region region) {
-    return !state.live(region.nodes()).isEmpty()
-        && ((region.number() != state.region() && lagOf(region).exceeds(HEALTHY_LAG_MILLIS))
-            || reports.longestLagMillis(number -> number == region.number(), now())
-                > HEALTHY_LAG_MILLIS);
+    return (region.number() != state.region() && lagOf(region).exceeds(HEALTHY_LAG_MILLIS))
+        || reports.longestLagMillis(number -> number == region.number(), now())
+            > HEALTHY_LAG_MILLIS;
   }
 
   /** Without enough replicas of the other region, or of this one, the lag stays unknown. */
@@ -315,6 +320,7 @@ public final class RegionProgress {
     long run = 1 + (SplitMix.mix(uses.run()) >>> 2);
     return new Report(
         asked.id(),
+        RegionWatermark.digestOf(uses.members().get()),
         uses.streams().stateOf(theirs, false, run),
         uses.streams().stateOf(theirs, true, run),
         uses.isRecovering().getAsBoolean(),

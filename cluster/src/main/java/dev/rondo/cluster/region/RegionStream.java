@@ -31,7 +31,7 @@ final class RegionStream {
   /** No client waits, and a record that is given up has to cross the WAN again. */
   private static final long TIMEOUT_MILLIS = 10_000;
 
-  /** The timeout grows by itself for each such amount in flight: a slow link has 50 kB/s. */
+  /** Each such amount in flight adds another timeout, because a slow link has 50 kB/s. */
   private static final long BYTES_PER_TIMEOUT = 500_000;
 
   private static final long RETRY_MILLIS = 100;
@@ -41,6 +41,9 @@ final class RegionStream {
 
   /** Longer than a failover or a restart lets a region refuse writes. */
   private static final long MAX_REFUSING_MILLIS = 15_000;
+
+  /** Longer than a restarted node usually takes to catch up. */
+  private static final long MAX_FAILING_MILLIS = 120_000;
 
   /** Rows may be large, and their sizes are unknown until they are read. */
   private static final int MAX_READS = 32;
@@ -81,12 +84,12 @@ final class RegionStream {
   @GuardedBy("this")
   private long liveSinceMillis;
 
-  /** The first and the last refusal of a series without a long pause. */
+  /** The first and the last failure of a series without a long pause. */
   @GuardedBy("this")
-  private long refusingSinceMillis;
+  private long failingSinceMillis;
 
   @GuardedBy("this")
-  private long refusedMillis;
+  private long failedMillis;
 
   @GuardedBy("this")
   private long dropped;
@@ -106,7 +109,7 @@ final class RegionStream {
     this.liveNodes = state.live(region.nodes()).size();
     this.liveSinceMillis = now;
     this.retriedMillis = now;
-    this.refusedMillis = now - 2 * STEADY_MILLIS;
+    this.failedMillis = now - 2 * STEADY_MILLIS;
   }
 
   /**
@@ -178,7 +181,7 @@ final class RegionStream {
   }
 
   private synchronized boolean beginsReadingLog() {
-    boolean begins = !isReadingLog && liveNodes > 0 && backlog.needsChunk();
+    boolean begins = !isReadingLog && liveNodes > 0 && backlog.asksForChunk();
     isReadingLog |= begins;
     return begins;
   }
@@ -221,7 +224,7 @@ final class RegionStream {
                     row -> shipPresent(item, row.orElse(null)),
                     cause -> {
                       LOG.debug("the row of a hint cannot be read", cause);
-                      refused(item);
+                      failed(item, now(), MAX_REFUSING_MILLIS);
                     })));
   }
 
@@ -258,11 +261,9 @@ final class RegionStream {
         written -> {
           if (written == Written.YES) {
             confirmed(item, sentMillis);
-          } else if (written == Written.FAILED
-              && state.isLive(holder)
-              && state.isCaughtUp(holder)
-              && now() - sentMillis < TIMEOUT_MILLIS / 2) {
-            refused(item);
+          } else if (written == Written.FAILED && state.isLive(holder)) {
+            boolean isRefused = state.isCaughtUp(holder) && now() - sentMillis < TIMEOUT_MILLIS / 2;
+            failed(item, sentMillis, isRefused ? MAX_REFUSING_MILLIS : MAX_FAILING_MILLIS);
           } else {
             end(item, false);
           }
@@ -287,11 +288,12 @@ final class RegionStream {
     end(item, liveNodes > 0 && now() - liveSinceMillis > STEADY_MILLIS);
   }
 
-  private synchronized void refused(Item item) {
+  /** Drops the item if writes have been failing for longer than a limit. */
+  private synchronized void failed(Item item, long sentMillis, long limitMillis) {
     long now = now();
-    refusingSinceMillis = now - refusedMillis > STEADY_MILLIS ? now : refusingSinceMillis;
-    refusedMillis = now;
-    end(item, now - refusingSinceMillis > MAX_REFUSING_MILLIS);
+    failingSinceMillis = sentMillis - failedMillis > STEADY_MILLIS ? now : failingSinceMillis;
+    failedMillis = now;
+    end(item, now - failingSinceMillis > limitMillis);
   }
 
   private synchronized void end(Item failed, boolean isDropped) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,16 +89,14 @@ final class RegionWatermark {
     placedMillis = nowMillis;
     long present = upToMillis();
     Sender former = senders.computeIfAbsent(FORMER_MEMBERS, first -> new Sender());
-    long digest = 0;
     for (NodeId member : members) {
-      digest += SplitMix.mix(member.actor());
       if (!senders.containsKey(member)) {
         Sender joined = new Sender();
         joined.upToMillis = present;
         senders.put(member, joined);
       }
     }
-    StreamState stream = new StreamState(1 + (digest >>> 2), false, 0);
+    StreamState stream = new StreamState(digestOf(members), false, 0);
     if (!stream.equals(ofFormerMembers)) {
       ofFormerMembers = stream;
       former.completeStream = 0;
@@ -105,6 +104,11 @@ final class RegionWatermark {
       senders.keySet().removeIf(node -> !node.equals(FORMER_MEMBERS) && !members.contains(node));
       reported(FORMER_MEMBERS, stream, nowMillis, nowMillis);
     }
+  }
+
+  /** Positive, and the same in any order. */
+  static long digestOf(List<NodeId> members) {
+    return 1 + (members.stream().mapToLong(member -> SplitMix.mix(member.actor())).sum() >>> 2);
   }
 
   /** {@link #UNKNOWN} until the region has caught up once. */
@@ -206,9 +210,11 @@ final class RegionWatermark {
   /** The time up to which every majority of every slot has a witness that hides nothing. */
   private long attestedMillis(Sender sender) {
     long attested = placements.isEmpty() ? UNKNOWN : Long.MAX_VALUE;
+    Map<NodeId, Long> cleared = new HashMap<>();
+    Function<NodeId, Long> clearing = witness -> clearedMillis(sender, witness);
     for (List<NodeId> replicas : placements) {
       long[] times = new long[replicas.size()];
-      Arrays.setAll(times, i -> clearedMillis(sender, replicas.get(i)));
+      Arrays.setAll(times, i -> cleared.computeIfAbsent(replicas.get(i), clearing));
       Arrays.sort(times);
       attested = Math.min(attested, times[replicas.size() / 2]);
     }

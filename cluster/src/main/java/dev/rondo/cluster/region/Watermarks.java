@@ -103,9 +103,16 @@ final class Watermarks {
     return known == null ? new RegionWatermark() : known;
   }
 
+  long digestOfMembers() {
+    return RegionWatermark.digestOf(members);
+  }
+
   /** A member has answered a question with some doubts. */
   void reported(
       NodeId member, List<Doubt> doubts, Report report, long askedMillis, long nowMillis) {
+    if (report.members() != digestOfMembers()) {
+      return; // it may have confirmed writes of a sender that this node does not know
+    }
     byScope.forEach(
         (scope, watermark) ->
             watermark.reported(

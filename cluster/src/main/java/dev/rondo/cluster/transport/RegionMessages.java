@@ -136,6 +136,7 @@ public interface RegionMessages {
   /**
    * How far a member has sent its writes to the asking node's region, and received those of others.
    *
+   * @param members a digest of the members that it knows
    * @param isRecovering whether its copy does not count at the levels of the whole cluster
    * @param countsInRegion whether its copy counts at the LOCAL levels
    * @param isServing whether its region has caught up since it started
@@ -144,6 +145,7 @@ public interface RegionMessages {
    */
   record Report(
       long id,
+      long members,
       StreamState ofRegion,
       StreamState ofCluster,
       boolean isRecovering,
@@ -157,7 +159,7 @@ public interface RegionMessages {
             95,
             (m, out) ->
                 m.ofCluster
-                    .write(m.ofRegion.write(out.varint(m.id)))
+                    .write(m.ofRegion.write(out.varint(m.id).varint(m.members)))
                     .flag(m.isRecovering)
                     .flag(m.countsInRegion)
                     .flag(m.isServing)
@@ -165,6 +167,7 @@ public interface RegionMessages {
                     .list(m.evidence, each -> each.write(out)),
             in ->
                 new Report(
+                    in.varint(),
                     in.varint(),
                     StreamState.read(in),
                     StreamState.read(in),

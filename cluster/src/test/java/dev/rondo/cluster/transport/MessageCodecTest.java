@@ -136,6 +136,7 @@ final class MessageCodecTest {
         new Golden(
             new RegionMessages.Report(
                 1,
+                10,
                 new RegionMessages.StreamState(2, true, 3),
                 new RegionMessages.StreamState(4, false, 5),
                 false,
@@ -143,7 +144,7 @@ final class MessageCodecTest {
                 true,
                 List.of(new RegionMessages.Lag(6, 7)),
                 List.of(new RegionMessages.Evidence(8, -1, 9))),
-            "015f01" + "020103" + "040005" + "000101" + "010607" + "01080009/"),
+            "015f010a" + "020103" + "040005" + "000101" + "010607" + "01080009/"),
         new Golden(
             new RegionMessages.CompareSlots(1, 2, 3, List.of(new NodeId(4)), new byte[] {5}),
             "01600102030104/05"),

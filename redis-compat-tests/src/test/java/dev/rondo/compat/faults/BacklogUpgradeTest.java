@@ -1,25 +1,26 @@
 package dev.rondo.compat.faults;
-import dev.rondo.compat.support.RawClient;
-import java.net.http.HttpResponse;
-import java.net.http.HttpRequest;
-import org.junit.jupiter.api.parallel.Isolated;
-import org.junit.jupiter.api.Test;
-import java.util.function.Consumer;
-import dev.rondo.compat.support.Reply;
-import java.time.Duration;
-import java.util.Map;
-import java.net.http.HttpClient;
-import dev.rondo.compat.support.Release;
-import org.junit.jupiter.api.Tag;
-import java.net.URI;
-import java.util.stream.IntStream;
-import dev.rondo.compat.support.RondoCluster;
-import dev.rondo.compat.support.RondoProcess;
-import java.util.List;
-import java.util.HashMap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import dev.rondo.compat.support.RawClient;
+import dev.rondo.compat.support.Release;
+import dev.rondo.compat.support.Reply;
+import dev.rondo.compat.support.RondoCluster;
+import dev.rondo.compat.support.RondoProcess;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** A region is upgraded and rolled back while it keeps a backlog for another, which is down. */
 @Tag("slow")
@@ -41,7 +42,12 @@ class BacklogUpgradeTest {
         RondoCluster.startFrom(
             Release.PREVIOUS.lib(),
             2 * NODES,
-            node -> List.of("--data-centre", node < NODES ? "east" : "west", "--admin-port", adminPorts.get(node).toString()),
+            node ->
+                List.of(
+                    "--data-centre",
+                    node < NODES ? "east" : "west",
+                    "--admin-port",
+                    adminPorts.get(node).toString()),
             "--consistency-read",
             "local_quorum",
             "--consistency-write",
@@ -72,11 +78,14 @@ class BacklogUpgradeTest {
     visitAll(node);
     long before = await().atMost(LIMIT).until(() -> hints(index), count -> count > 0);
     SteadyLoad load =
-        SteadyLoad.on(east.stream().filter(other -> !other.equals(node)).map(RondoProcess::address).toList());
+        SteadyLoad.on(
+            east.stream().filter(other -> !other.equals(node)).map(RondoProcess::address).toList());
     try {
       load.awaitMore(100);
       restart.accept(node);
-      await().atMost(LIMIT).until(() -> east.stream().allMatch(each -> RondoCluster.upNodes(each) == NODES));
+      await()
+          .atMost(LIMIT)
+          .until(() -> east.stream().allMatch(each -> RondoCluster.upNodes(each) == NODES));
       load.awaitMore(300);
     } finally {
       load.stop();
@@ -92,7 +101,8 @@ class BacklogUpgradeTest {
     try (RawClient client = node.connect()) {
       for (int i = 0; i < SESSIONS; i++) {
         if (visits == 1) {
-          client.call("HSET", "session:" + i, "user", "ada", "created", "1", "body", "b".repeat(2000));
+          client.call(
+              "HSET", "session:" + i, "user", "ada", "created", "1", "body", "b".repeat(2000));
         }
         assertThat(client.call("HSET", "session:" + i, "visit" + visit, visit).integer()).isOne();
         assertThat(client.call("EXPIRE", "session:" + i, "1800").integer()).isOne();
@@ -107,7 +117,10 @@ class BacklogUpgradeTest {
             .atMost(LIMIT)
             .untilAsserted(
                 () ->
-                    assertThat(client.callAll(IntStream.range(0, SESSIONS).mapToObj(i -> List.of("AT", "ONE", "HLEN", "session:" + i))))
+                    assertThat(
+                            client.callAll(
+                                IntStream.range(0, SESSIONS)
+                                    .mapToObj(i -> List.of("AT", "ONE", "HLEN", "session:" + i))))
                         .containsOnly(Reply.line(":" + (3 + visits))));
       }
     }
@@ -115,7 +128,8 @@ class BacklogUpgradeTest {
 
   private long hints(int node) {
     URI metrics = URI.create("http://127.0.0.1:" + adminPorts.get(node) + "/metrics");
-    return http.sendAsync(HttpRequest.newBuilder(metrics).build(), HttpResponse.BodyHandlers.ofLines())
+    return http.sendAsync(
+            HttpRequest.newBuilder(metrics).build(), HttpResponse.BodyHandlers.ofLines())
         .join()
         .body()
         .filter(line -> line.startsWith("rondo_hints_pending"))

@@ -6,6 +6,7 @@ import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.cluster.transport.MessageCodec;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,6 +17,9 @@ import org.junit.jupiter.api.Test;
 final class UpgradeSimulationTest {
   private static final Duration LIMIT = Duration.ofSeconds(40);
   private static final Duration A_WHILE = Duration.ofSeconds(3);
+
+  /** A node of the previous release closes the connection if a message has a higher type. */
+  private static final byte LAST_TYPE_OF_PREVIOUS = 93;
 
   private static SimCluster founded(Simulation simulation, int olderNodes) {
     SimCluster cluster = SimCluster.of(simulation, 3).seeds(3).fixedShares().build();
@@ -99,9 +103,26 @@ final class UpgradeSimulationTest {
                   .build();
           SimMember last = cluster.in("west").get(0);
           last.protocolVersion = ClusterVersion.PREVIOUS;
+          cluster.network.addTap(
+              (from, to, connection, message) -> {
+                if (to.equals(last.machine.address())
+                    && last.protocolVersion == ClusterVersion.PREVIOUS) {
+                  assertThat(MessageCodec.frame(message).head()[1])
+                      .as("the type of %s", message)
+                      .isLessThanOrEqualTo(LAST_TYPE_OF_PREVIOUS);
+                }
+              });
           cluster.members.forEach(SimMember::start);
           cluster.awaitService(LIMIT);
           simulation.runFor(A_WHILE);
+          SimMember restarted = cluster.in("west").get(1);
+          restarted.crash();
+          restarted.start();
+          cluster.awaitService(LIMIT);
+          simulation.runUntil(
+              "all have compared",
+              LIMIT,
+              () -> cluster.members.stream().allMatch(SharedKeys::hasCaughtUp));
           last.crash();
           last.protocolVersion = ClusterVersion.CURRENT;
           last.start();
