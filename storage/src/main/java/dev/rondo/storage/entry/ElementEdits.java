@@ -29,9 +29,10 @@ public final class ElementEdits {
    * The edit of one element.
    *
    * @param value null for a removal
+   * @param increment how the value was made from the old one; null if it does not depend on that
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Edit(byte[] key, byte @Nullable [] value) {}
+  record Edit(byte[] key, byte @Nullable [] value, @Nullable Increment increment) {}
 
   /**
    * Edits that add all visible elements of a collection.
@@ -54,7 +55,21 @@ public final class ElementEdits {
    */
   public ElementEdits put(byte[] key, byte[] value) {
     grow(key);
-    return with(new Edit(key, value));
+    return with(new Edit(key, value, null));
+  }
+
+  /** As {@link #put(byte[], byte[])}, for a value that may be that of a counter. */
+  public ElementEdits put(byte[] key, byte[] value, @Nullable Increment increment) {
+    grow(key);
+    return then(new Edit(key, value, increment));
+  }
+
+  private ElementEdits then(Edit edit) {
+    Increment increment = edit.increment();
+    Edit earlier = increment == null ? null : of(edit.key());
+    return increment == null || earlier == null
+        ? with(edit)
+        : with(new Edit(edit.key(), edit.value(), increment.after(earlier.increment())));
   }
 
   private ElementEdits with(Edit edit) {
@@ -99,7 +114,7 @@ public final class ElementEdits {
    */
   public ElementEdits remove(byte[] key) {
     grow(key);
-    return with(new Edit(key, null));
+    return with(new Edit(key, null, null));
   }
 
   /** Whether an element is added, so that it exists afterwards. */
@@ -121,8 +136,32 @@ public final class ElementEdits {
 
   /** Adds later edits. */
   public ElementEdits and(ElementEdits later) {
-    later.ascending().forEach(this::with);
+    later.ascending().forEach(this::then);
     return this;
+  }
+
+  /** Adds later edits as plain values, for a key whose increments do not merge as such. */
+  public ElementEdits andValuesOf(ElementEdits later) {
+    for (Edit edit : later.ascending()) {
+      with(edit.increment() == null ? edit : new Edit(edit.key(), edit.value(), null));
+    }
+    return this;
+  }
+
+  /** How an element's value was made from its old one; null if it does not depend on that. */
+  public @Nullable Increment incrementOf(byte[] key) {
+    Edit edit = of(key);
+    return edit == null ? null : edit.increment();
+  }
+
+  /** Whether any value was made from the old one. */
+  public boolean hasIncrements() {
+    for (Edit edit : ascending()) {
+      if (edit.increment() != null) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Passes the key and value of each added element. */

@@ -4,6 +4,7 @@ import dev.rondo.storage.version.CausalHistory;
 import dev.rondo.storage.version.CausalHistory.Branch;
 import dev.rondo.storage.version.CausalHistory.Yielding;
 import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.Reset;
 import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.VectorClock;
 import java.util.Comparator;
@@ -143,6 +144,28 @@ final class RegionConflict implements Conflict {
         .toList();
   }
 
+  // Counters.
+
+  private List<Reset> mergedResets() {
+    if (!one.contributes() || !other.contributes()) {
+      return (one.contributes() ? one : other).history.resets();
+    }
+    RowVersion mine = one.row.version();
+    RowVersion theirs = other.row.version();
+    return Reset.merge(
+        one.history.resets(),
+        dot -> mine.includes(dot, theirs),
+        other.history.resets(),
+        dot -> theirs.includes(dot, mine));
+  }
+
+  /** Whether a counter meets a string in parts, which keeps only its total. */
+  private static boolean dividesCounter(Side side, Side opposite) {
+    return side.row.elementsOf(DataType.STRING) instanceof SingleElement string
+        && string.isCounter()
+        && !(opposite.row.elementsOf(DataType.STRING) instanceof SingleElement);
+  }
+
   // TTLs.
 
   /** The branches of a row. It does not list them if its last change is the only one. */
@@ -232,11 +255,13 @@ final class RegionConflict implements Conflict {
   private CausalContext contextOf(Side side, Side opposite) {
     if (!side.contributes() || !opposite.contributes()) {
       return new CausalContext(
-          side.contributes() ? version : RowVersion.EMPTY, VectorClock.EMPTY, voided);
+          side.contributes() ? version : RowVersion.EMPTY, VectorClock.EMPTY, voided, List.of());
     }
+    List<Reset> resets = side.history.resets();
     return side.role == Role.LAPSED
-        ? new CausalContext(side.row.version(), side.lapsed(), voided.merge(side.history.deleted()))
-        : new CausalContext(side.row.version(), VectorClock.EMPTY, voided);
+        ? new CausalContext(
+            side.row.version(), side.lapsed(), voided.merge(side.history.deleted()), resets)
+        : new CausalContext(side.row.version(), VectorClock.EMPTY, voided, resets);
   }
 
   /** Each side has applied its own deletions, so it takes those of both to void what both have. */
@@ -270,8 +295,13 @@ final class RegionConflict implements Conflict {
         history
             .withLapsed(
                 contributors().map(this::stillLapsed).reduce(expired, VectorClock::merge),
-                history.isContested() || expired.size() > 0 || meetsExpiry())
-            .withYielding(mergedYielding());
+                history.isContested()
+                    || expired.size() > 0
+                    || meetsExpiry()
+                    || dividesCounter(one, other)
+                    || dividesCounter(other, one))
+            .withYielding(mergedYielding())
+            .withResets(mergedResets());
     CausalHistory listed =
         branches.equals(branchesOf(merged, all)) ? all : all.withBranches(branches);
     return merged.with(version.with(version.generations().with(listed)));

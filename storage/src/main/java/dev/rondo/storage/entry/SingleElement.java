@@ -4,6 +4,7 @@ import dev.rondo.storage.version.CausalHistory;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.LeaseActors;
 import dev.rondo.storage.version.RowVersion;
+import dev.rondo.storage.version.Subtotal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * times, the latest first; ordinary reads return that one.
  */
 public final class SingleElement implements Elements {
-  private static final Comparator<Dot> LATEST_FIRST =
+  static final Comparator<Dot> LATEST_FIRST =
       Comparator.comparingLong(Dot::hybridTime)
           .thenComparingLong(Dot::actor)
           .thenComparingLong(Dot::counter)
@@ -148,6 +149,16 @@ public final class SingleElement implements Elements {
     return valueLength;
   }
 
+  /** Whether the visible value is the total of a counter, and the only other sibling its parts. */
+  public boolean isCounter() {
+    return earlier != null && earlier.actor == Subtotal.TALLY_ACTOR;
+  }
+
+  /** The element as clients see its siblings: a counter has only its total. */
+  public SingleElement withoutTally() {
+    return isCounter() ? of(dot(0), value(0)) : this;
+  }
+
   /** The element without its latest sibling; null if it has no other. */
   @Nullable SingleElement earlier() {
     return earlier;
@@ -206,6 +217,9 @@ public final class SingleElement implements Elements {
 
   /** As {@link #merge}, of one element of a collection. */
   SingleElement mergeOne(CausalContext context, SingleElement theirs, CausalContext otherContext) {
+    if (isCounter() || theirs.isCounter()) {
+      return Tally.merge(this, context, theirs, otherContext);
+    }
     List<Dot> keptDots = new ArrayList<>(siblings + theirs.siblings);
     List<byte[]> keptValues = new ArrayList<>(siblings + theirs.siblings);
     for (int i = 0; i < siblings; i++) {

@@ -153,7 +153,8 @@ public final class StringParts {
   }
 
   /** A string in parts that were all written when the string was: merging needs equal forms. */
-  static ArrayElements divided(SingleElement string) {
+  static ArrayElements divided(SingleElement whole) {
+    SingleElement string = whole.withoutTally();
     int longest = 0;
     for (int i = 0; i < string.siblings(); i++) {
       longest = Math.max(longest, string.value(i).length);

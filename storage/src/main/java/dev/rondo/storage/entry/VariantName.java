@@ -16,7 +16,10 @@ final class VariantName {
     for (DataType type : DataType.values()) {
       Elements elements = merged.elementsOf(type);
       // the order of merges decides whether a string is in one piece or in parts
-      if (hasHistory && elements instanceof SingleElement string && !string.isEmpty()) {
+      if (hasHistory
+          && elements instanceof SingleElement string
+          && !string.isEmpty()
+          && !string.isCounter()) {
         elements = StringParts.divided(string);
       }
       digest = SplitMix.mix(digest) + digestOf(type, elements);

@@ -15,7 +15,7 @@ import java.util.function.LongConsumer;
 /** The rows of the column family {@code meta}, and how they are read when a store opens. */
 public final class MetaRows {
   /** The newest format that this program understands. */
-  public static final int FORMAT = 11;
+  public static final int FORMAT = 12;
 
   /** The format of the previous release, which a store keeps while a rollback is possible. */
   public static final int PREVIOUS_FORMAT = 10;

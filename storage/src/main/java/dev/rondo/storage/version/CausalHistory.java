@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  *     change. They merge by dots
  * @param gaps the last ballots that new leaseholders have skipped. A merge keeps those of both
  *     sides
+ * @param resets how much of the counters' summands later writes have replaced. They merge by dots
  * @param isContested whether an expiry has met a concurrent write, so that the contents may depend
  *     on the order of merges. It lasts until a write replaces the contents
  */
@@ -35,6 +36,7 @@ public record CausalHistory(
     List<Yielding> yielding,
     List<Branch> branches,
     List<Gap> gaps,
+    List<Reset> resets,
     boolean isContested) {
   /** How many yielding writes a write keeps. The elements of earlier ones count as firm. */
   private static final int MAX_YIELDING = 32;
@@ -46,7 +48,7 @@ public record CausalHistory(
       Comparator.comparingLong(Named::actor).thenComparingLong(Named::counter);
 
   /** A note that has the name of a write. */
-  public sealed interface Named {
+  public sealed interface Named permits Yielding, Branch, Gap, Reset {
     long actor();
 
     long counter();
@@ -96,7 +98,8 @@ public record CausalHistory(
   /** The history of a row that had none. */
   public static CausalHistory of(VectorClock firm) {
     VectorClock none = VectorClock.EMPTY;
-    return new CausalHistory(firm, none, none, none, List.of(), List.of(), List.of(), false);
+    return new CausalHistory(
+        firm, none, none, none, List.of(), List.of(), List.of(), List.of(), false);
   }
 
   /** Whether a write that has seen these firm writes, and no others, is deleted or void. */
@@ -139,6 +142,11 @@ public record CausalHistory(
         || (own.size() == MAX_GAPS && dot.counter() < own.get(0).counter);
   }
 
+  /** The last term before which an actor's writes may have failed; 0 for none. */
+  public long lastGapEnd(long actor) {
+    return gaps.stream().filter(gap -> gap.actor == actor).mapToLong(Gap::counter).max().orElse(0);
+  }
+
   /** The writes that have added elements, as far as these may exist. */
   public VectorClock additions() {
     VectorClock all = firm;
@@ -151,13 +159,14 @@ public record CausalHistory(
   /** The history after a write that changes the key, and so is its only branch. */
   public CausalHistory changed(boolean replacesContents) {
     return replacesContents
-        ? new CausalHistory(firm, deleted, emptied, lapsed, List.of(), List.of(), gaps, false)
+        ? new CausalHistory(
+            firm, deleted, emptied, lapsed, List.of(), List.of(), gaps, resets, false)
         : withBranches(List.of());
   }
 
   public CausalHistory withFirm(VectorClock writes) {
     return new CausalHistory(
-        writes, deleted, emptied, lapsed, yielding, branches, gaps, isContested);
+        writes, deleted, emptied, lapsed, yielding, branches, gaps, resets, isContested);
   }
 
   /** The history after a yielding write that adds elements. */
@@ -174,23 +183,33 @@ public record CausalHistory(
   }
 
   public CausalHistory withYielding(List<Yielding> writes) {
-    return new CausalHistory(firm, deleted, emptied, lapsed, writes, branches, gaps, isContested);
+    return new CausalHistory(
+        firm, deleted, emptied, lapsed, writes, branches, gaps, resets, isContested);
   }
 
   public CausalHistory withBranches(List<Branch> writes) {
-    return new CausalHistory(firm, deleted, emptied, lapsed, yielding, writes, gaps, isContested);
+    return new CausalHistory(
+        firm, deleted, emptied, lapsed, yielding, writes, gaps, resets, isContested);
   }
 
   public CausalHistory withDeleted(VectorClock writes) {
-    return new CausalHistory(firm, writes, emptied, lapsed, yielding, branches, gaps, isContested);
+    return new CausalHistory(
+        firm, writes, emptied, lapsed, yielding, branches, gaps, resets, isContested);
   }
 
   public CausalHistory withEmptied(VectorClock writes) {
-    return new CausalHistory(firm, deleted, writes, lapsed, yielding, branches, gaps, isContested);
+    return new CausalHistory(
+        firm, deleted, writes, lapsed, yielding, branches, gaps, resets, isContested);
   }
 
   public CausalHistory withLapsed(VectorClock writes, boolean contested) {
-    return new CausalHistory(firm, deleted, emptied, writes, yielding, branches, gaps, contested);
+    return new CausalHistory(
+        firm, deleted, emptied, writes, yielding, branches, gaps, resets, contested);
+  }
+
+  public CausalHistory withResets(List<Reset> writes) {
+    return new CausalHistory(
+        firm, deleted, emptied, lapsed, yielding, branches, gaps, writes, isContested);
   }
 
   /** The history with further gaps. */
@@ -208,7 +227,7 @@ public record CausalHistory(
       }
     }
     return new CausalHistory(
-        firm, deleted, emptied, lapsed, yielding, branches, List.copyOf(last), isContested);
+        firm, deleted, emptied, lapsed, yielding, branches, List.copyOf(last), resets, isContested);
   }
 
   /**
@@ -223,6 +242,7 @@ public record CausalHistory(
             List.of(),
             List.of(),
             gaps,
+            List.of(),
             isContested || other.isContested)
         .withGaps(other.gaps);
   }

@@ -27,6 +27,7 @@ final class CausalHistoryCodec {
   private static final int GAPS = 1 << 5;
   private static final int BRANCHES = 1 << 6;
   private static final int CONTESTED = 1 << 7;
+  private static final int RESETS = 1 << 8;
 
   private CausalHistoryCodec() {}
 
@@ -41,7 +42,8 @@ final class CausalHistoryCodec {
             | flag(YIELDING, history.yielding().size())
             | flag(GAPS, history.gaps().size())
             | flag(BRANCHES, history.branches().size())
-            | (history.isContested() ? CONTESTED : 0));
+            | (history.isContested() ? CONTESTED : 0)
+            | flag(RESETS, history.resets().size()));
     for (VectorClock clock :
         List.of(history.firm(), history.deleted(), history.emptied(), history.lapsed())) {
       if (clock.size() > 0) {
@@ -59,6 +61,7 @@ final class CausalHistoryCodec {
           numbers.accept(branch.expireAtMillis());
           numbers.accept(branch.expiryHybridTime());
         });
+    out.list(history.resets(), reset -> reset.seen().write(numbers));
   }
 
   private static int flag(int bit, int size) {
@@ -67,7 +70,7 @@ final class CausalHistoryCodec {
 
   static CausalHistory read(VectorClock counters, ByteCursor from) {
     long flags = Varint.read(from);
-    if (flags >>> Byte.SIZE != 0) {
+    if (flags < 0 || flags >= RESETS << 1) {
       throw StoreException.corrupt("a key's history has unknown fields");
     }
     Reader in = new Reader(counters, from, flags);
@@ -89,8 +92,12 @@ final class CausalHistoryCodec {
                     in.clock(),
                     Varint.read(from),
                     Varint.read(from)));
+    List<Reset> resets =
+        in.listIf(
+            RESETS,
+            dot -> new Reset(dot.actor(), dot.counter(), Subtotal.read(() -> Varint.read(from))));
     return new CausalHistory(
-        firm, deleted, emptied, lapsed, yielding, branches, gaps, (flags & CONTESTED) != 0);
+        firm, deleted, emptied, lapsed, yielding, branches, gaps, resets, (flags & CONTESTED) != 0);
   }
 
   private static Gap gapOf(Dot term, long length) {

@@ -42,6 +42,9 @@ final class ReservedIds {
   /** Its counter is 1, and says that a {@link CausalHistory} follows the counters. */
   static final long HAS_HISTORY = of(true, 0, VARIANT);
 
+  /** The actor of the sibling that has the parts of a counter. */
+  static final long TALLY = of(true, 0, FORMAT_8_NOTE);
+
   private static final long DELETED_GENERATION = of(true, 0, LASTING);
   private static final long LAPSED_GENERATION = of(true, 1, LASTING);
   private static final int FIRST_FIRM_WRITE = 2;

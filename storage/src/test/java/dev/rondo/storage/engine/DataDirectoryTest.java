@@ -27,7 +27,7 @@ class DataDirectoryTest {
 
   @Test
   void refusesWhatItDoesNotUnderstand() throws IOException {
-    for (String text : new String[] {"", "format 12\nactor 0000000000001234\n", "format 1\n"}) {
+    for (String text : new String[] {"", "format 13\nactor 0000000000001234\n", "format 1\n"}) {
       Files.writeString(directory.resolve("NODE"), text);
       assertThatThrownBy(() -> DataDirectory.open(directory, () -> 1L))
           .isInstanceOfSatisfying(
@@ -49,10 +49,10 @@ class DataDirectoryTest {
   @Test
   void aStoreOfANewerFormatIsNotOpened() throws IOException {
     TestStore.open(directory).close();
-    Files.writeString(directory.resolve("NODE"), "format 12\nactor 0000000000001234\n");
+    Files.writeString(directory.resolve("NODE"), "format 13\nactor 0000000000001234\n");
     assertThatThrownBy(() -> TestStore.open(directory))
         .isInstanceOf(StoreException.class)
-        .hasMessageContaining("format 12");
+        .hasMessageContaining("format 13");
   }
 
   @Test
@@ -81,19 +81,30 @@ class DataDirectoryTest {
       store.store.checkpoint(directory.resolve("before"));
       assertThat(data.resolve("NODE")).content().startsWith("format 10\n");
       store.store.upgradeFormat();
-      assertThat(data.resolve("NODE")).content().startsWith("format 11\n");
+      assertThat(data.resolve("NODE")).content().startsWith("format 12\n");
       store.store.checkpoint(directory.resolve("after"));
     }
     assertOpensAs(directory.resolve("before"), 10);
-    assertOpensAs(directory.resolve("after"), 11);
-    assertOpensAs(data, 11);
+    assertOpensAs(directory.resolve("after"), 12);
+    assertOpensAs(data, 12);
   }
 
   @Test
   void completesAnUpgradeThatACrashInterrupted() throws IOException {
     TestStore.open(directory).close();
+    Files.writeString(directory.resolve("NODE"), "format 12\nactor 0000000000001234\n");
+    assertOpensAs(directory, 12);
+  }
+
+  @Test
+  void opensFormat11AndRaisesItOnlyByAnUpgrade() throws IOException {
+    TestStore.open(directory).close();
     Files.writeString(directory.resolve("NODE"), "format 11\nactor 0000000000001234\n");
     assertOpensAs(directory, 11);
+    try (TestStore store = TestStore.open(directory)) {
+      store.store.upgradeFormat();
+    }
+    assertOpensAs(directory, 12);
   }
 
   private static void assertOpensAs(Path data, int format) {

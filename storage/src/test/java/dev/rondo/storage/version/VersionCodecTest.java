@@ -8,6 +8,7 @@ import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.version.CausalHistory.Branch;
 import dev.rondo.storage.version.CausalHistory.Gap;
 import dev.rondo.storage.version.CausalHistory.Yielding;
+import java.math.BigDecimal;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -76,6 +77,7 @@ final class VersionCodecTest {
             List.of(new Yielding(WEST, 29, clock(EAST, 18))),
             List.of(new Branch(EAST, 20, clock(EAST, 18), clock(WEST, 29), 100, 19)),
             List.of(new Gap(WEST, 25, 4)),
+            List.of(),
             true);
     assertBytes(
         BOTH.with(GenerationNotes.NONE.with(full)),
@@ -87,9 +89,25 @@ final class VersionCodecTest {
   }
 
   @Test
+  void resetsOfCountersFollowTheHistory() {
+    Reset reset = new Reset(EAST, 20, new Subtotal(7, 300, 5, new BigDecimal("-1.50")));
+    assertBytes(
+        BOTH.with(
+            GenerationNotes.NONE.with(
+                CausalHistory.of(clock(EAST, 20)).withResets(List.of(reset)))),
+        WITH_HISTORY + "8102 01 0200 01 0200 07 ac02 05 04 2d312e35");
+  }
+
+  @Test
   void malformedHistoryIsCorrupt() {
     for (String history :
-        List.of("8002", "01 01 0400", "01 01 0214", "01 02 0300 0200", "01 7f 0200")) {
+        List.of(
+            "8004",
+            "8002 01 0200 010203 0178",
+            "01 01 0400",
+            "01 01 0214",
+            "01 02 0300 0200",
+            "01 7f 0200")) {
       assertThatThrownBy(() -> decode(WITH_HISTORY + history))
           .as(history)
           .isInstanceOf(StoreException.class);
