@@ -11,6 +11,7 @@ public enum Feature {
 
   /** The error of a forwarded command says whether its write may have been applied. */
   WRITE_OUTCOMES(12),
+
   /** Rows of regions have a history, which makes their merges independent of the order. */
   CAUSAL_HISTORIES(12),
 
@@ -22,6 +23,9 @@ public enum Feature {
 
   /** A row crosses the WAN without the values that its receiver has. */
   KNOWN_VALUES(12),
+
+  /** The increments of regions can add up: rows have tallies, and effects their increments. */
+  COUNTERS(12),
   ;
 
   private final int version;

@@ -8,13 +8,17 @@ import dev.rondo.cluster.replica.IncomingRow;
 import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
+import dev.rondo.storage.entry.CounterWrite;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.entry.Increment;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.version.RowVersion;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,11 +72,11 @@ public record WeakRewrite(
   private static Change<Boolean> rewritten(@Nullable EntryDelta delta, Entry current) {
     ElementEdits edits =
         delta != null && current.shownElements() instanceof MapElements elements
-            ? present(delta, elements)
+            ? present(delta.changed().keySet(), elements)
             : new ElementEdits();
     Change.Effect effect;
     if (delta == null) {
-      effect = Change.putCopy(true, current).effect();
+      effect = copyOf(current);
     } else {
       effect =
           edits.isEmpty()
@@ -82,12 +86,27 @@ public record WeakRewrite(
     return new Change<>(true, effect, Change.PUBLISHED);
   }
 
+  /** The total of a counter is written so that it resets no increment. */
+  private static Change.Effect copyOf(Entry current) {
+    if (!CounterWrite.mayHaveCounters(current)) {
+      return Change.putCopy(true, current).effect();
+    } else if (current.shownElements() instanceof MapElements fields) {
+      List<byte[]> all = IntStream.range(0, fields.size()).mapToObj(fields::key).toList();
+      return new Change.Edit(current.type(), present(all, fields));
+    }
+    byte[] total = current.stringValue();
+    return new Change.PutString(
+        total, current.expireAtMillis(), false, true, Increment.rewriting(total));
+  }
+
   /** A removal needs no edit: any weak write on top of it keeps it. */
-  private static ElementEdits present(EntryDelta delta, MapElements elements) {
+  private static ElementEdits present(Collection<byte[]> keys, MapElements elements) {
     ElementEdits edits = new ElementEdits();
-    for (byte[] key : delta.changed().keySet()) {
+    for (byte[] key : keys) {
       int index = elements.indexOf(key);
-      if (index >= 0) {
+      if (index >= 0 && elements.element(index).isCounter()) {
+        edits.put(key, elements.value(index), Increment.rewriting(elements.value(index)));
+      } else if (index >= 0) {
         edits.put(key, elements.value(index));
       }
     }

@@ -3,8 +3,10 @@ package dev.rondo.cluster.keyspace;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.Increment;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.StringParts;
+import dev.rondo.storage.version.Subtotal;
 import dev.rondo.storage.version.VectorClock;
 import dev.rondo.storage.version.WriteIntent;
 import java.util.ArrayList;
@@ -83,13 +85,27 @@ public record Change<T extends @Nullable Object>(T result, Effect effect, List<K
    * @param ifExists whether the write depends on the key, and so yields to a concurrent deletion
    * @param keepsExpiry whether the command leaves the TTL alone, as INCR does, so that a concurrent
    *     change of the TTL stays. The expiry is then the one that the command has found
+   * @param increment how the value was made from the old one; null if it is no counter's
    */
   @SuppressWarnings(
       "ArrayRecordComponent") // never compared, and copying 2 KB for each write is expensive
-  public record PutString(byte[] value, long expireAtMillis, boolean ifExists, boolean keepsExpiry)
+  public record PutString(
+      byte[] value,
+      long expireAtMillis,
+      boolean ifExists,
+      boolean keepsExpiry,
+      @Nullable Increment increment)
       implements Effect {
     public PutString(byte[] value, long expireAtMillis) {
       this(value, expireAtMillis, false, false);
+    }
+
+    public PutString(byte[] value, long expireAtMillis, boolean ifExists, boolean keepsExpiry) {
+      this(value, expireAtMillis, ifExists, keepsExpiry, null);
+    }
+
+    public PutString with(@Nullable Increment other) {
+      return new PutString(value, expireAtMillis, ifExists, keepsExpiry, other);
     }
   }
 
@@ -135,8 +151,11 @@ public record Change<T extends @Nullable Object>(T result, Effect effect, List<K
   /**
    * An effect that was decided on an earlier version. The weak writes since then are concurrent to
    * it, so their elements stay.
+   *
+   * @param subtotals those of the counters in that version, as far as the effect may reset them
    */
-  public record Concurrent(Effect effect, VectorClock seen) implements Effect {}
+  public record Concurrent(Effect effect, VectorClock seen, List<Subtotal> subtotals)
+      implements Effect {}
 
   /** The same result and notifications, for a change that deletes the key. */
   public Change<T> deleting() {
@@ -178,6 +197,17 @@ public record Change<T extends @Nullable Object>(T result, Effect effect, List<K
   public static <T extends @Nullable Object> Change<T> updateString(
       T result, @Nullable Entry current, byte[] value) {
     return new Change<>(result, new PutString(value, expiryOf(current), false, true));
+  }
+
+  /**
+   * Adds a number to a string, and leaves its TTL alone.
+   *
+   * @param found its old value; null for none
+   */
+  public static <T extends @Nullable Object> Change<T> increment(
+      T result, @Nullable Entry current, byte @Nullable [] found, byte[] sum) {
+    return new Change<>(
+        result, new PutString(sum, expiryOf(current), false, true, Increment.of(found)));
   }
 
   /** Replaces all elements of the key, and leaves its TTL alone. */

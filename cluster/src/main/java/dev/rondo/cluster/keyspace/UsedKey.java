@@ -4,6 +4,7 @@ import dev.rondo.cluster.Lists;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.RowVersion;
+import dev.rondo.storage.version.Subtotal;
 import dev.rondo.storage.version.VectorClock;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
@@ -16,9 +17,18 @@ import org.jspecify.annotations.Nullable;
  * @param validUntilMillis the last millisecond before something expires that the transaction relies
  *     on; {@link Entry#NO_EXPIRY} for never
  * @param effects in their order; none if it only reads the key
+ * @param subtotals those of the counters that it has read, as far as its effects may reset them
  */
 public record UsedKey(
-    Key key, VectorClock version, long validUntilMillis, List<Change.Effect> effects) {
+    Key key,
+    VectorClock version,
+    long validUntilMillis,
+    List<Change.Effect> effects,
+    List<Subtotal> subtotals) {
+  public UsedKey(Key key, VectorClock version, long validUntilMillis, List<Change.Effect> effects) {
+    this(key, version, validUntilMillis, effects, List.of());
+  }
+
   public static List<Key> keysOf(List<UsedKey> used) {
     Key[] keys = new Key[used.size()];
     for (int i = 0; i < keys.length; i++) {
@@ -47,7 +57,7 @@ public record UsedKey(
 
   /** The same for a transaction that relies only on the version. */
   public UsedKey withoutExpiry() {
-    return new UsedKey(key, version, Entry.NO_EXPIRY, effects);
+    return new UsedKey(key, version, Entry.NO_EXPIRY, effects, subtotals);
   }
 
   /** Whether the transaction would see the same in a stored row. */
@@ -96,7 +106,7 @@ public record UsedKey(
       return this;
     }
     List<Change.Effect> concurrent =
-        Lists.map(effects, effect -> new Change.Concurrent(effect, version));
+        Lists.map(effects, effect -> new Change.Concurrent(effect, version, subtotals));
     return new UsedKey(key, version, validUntilMillis, concurrent);
   }
 

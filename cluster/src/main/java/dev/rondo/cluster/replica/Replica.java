@@ -382,6 +382,11 @@ public final class Replica {
     return generations.keepsHistories();
   }
 
+  /** Whether the increments of a key add up between regions. */
+  public boolean sumsCounters(Key key) {
+    return generations.sumsCounters(key);
+  }
+
   /** Which writes yield to a deletion in another region. */
   public GenerationRules generations() {
     return generations;

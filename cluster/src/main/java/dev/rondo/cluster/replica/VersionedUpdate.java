@@ -9,6 +9,7 @@ import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.keyspace.WriteIntentException;
 import dev.rondo.cluster.keyspace.WritePermit;
+import dev.rondo.storage.entry.CounterWrite;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HeadFields;
@@ -77,13 +78,19 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   /** Other fields that have expired stay, and the sweeper removes and publishes them. */
   @Override
   boolean mayUseHead() {
-    return !update.fields().isEmpty() && checks.retryGuard() == null && !checks.doubt().exists();
+    return !update.fields().isEmpty()
+        && checks.retryGuard() == null
+        && !checks.doubt().exists()
+        && !sumsCounters();
   }
 
   @Override
   @Nullable Outcome<T> computeOutcomeFromHead(Entry head) {
     requireNoIntent(head);
     Entry view = head.isLive(nowMillis) ? HeadFields.view(head, update.fields()) : null;
+    if (CounterWrite.mayHaveCounters(view)) {
+      return null;
+    }
     Decision<T> decision = view == null ? null : decide(view, view);
     if (view == null
         || decision == null
@@ -178,7 +185,12 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
 
   @Override
   public boolean needsElements() {
-    return update.needsElements() || checks.retryGuard() != null;
+    return update.needsElements() || checks.retryGuard() != null || sumsCounters();
+  }
+
+  /** SET and DEL of a counter have to know what they reset. */
+  private boolean sumsCounters() {
+    return entries.versioning().generations().sumsCounters(entries.key());
   }
 
   @Override

@@ -10,7 +10,6 @@ import dev.rondo.cluster.vectorclock.Versioning;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.version.UndoNotes;
-import dev.rondo.storage.version.VectorClock;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -28,13 +27,13 @@ final class WriteNotes {
     }
     boolean needsKey =
         late.effect() instanceof Change.PutString put
-            ? put.ifExists()
+            ? put.ifExists() || (put.increment() != null && put.increment().found() != null)
             : late.effect() instanceof Change.Edit && !isUndoable(write);
     return needsKey
             && write
                 .versioning()
                 .generations()
-                .loses(write.key(), stored, kindOf(late.effect(), false))
+                .loses(write.key(), stored, kindOf(late.effect(), false, true))
         ? Change.keep(true).effect()
         : late.effect();
   }
@@ -45,7 +44,7 @@ final class WriteNotes {
     NewEntries write = rows.entries();
     Change.Concurrent late = effect instanceof Change.Concurrent concurrent ? concurrent : null;
     Change.Effect plain = late == null ? effect : late.effect();
-    NextRow noted = withGenerations(next, stored, plain, late == null ? null : late.seen(), write);
+    NextRow noted = withGenerations(next, stored, plain, late, write);
     Entry written = noted.entry();
     if (late != null && stored != null && written != null && next.kind() == NextRow.Kind.CHANGED) {
       long actor = write.versioning().actor();
@@ -59,31 +58,41 @@ final class WriteNotes {
   }
 
   /**
-   * @param seen the changes on which the effect was decided; null for all of the stored row
+   * @param late the effect if it was decided on an earlier version; otherwise null
    */
   private static NextRow withGenerations(
       NextRow next,
       @Nullable Entry stored,
       Change.Effect effect,
-      @Nullable VectorClock seen,
+      Change.@Nullable Concurrent late,
       NewEntries write) {
     Versioning versioning = write.versioning();
     Entry written = next.entry();
     if (written == null || !versioning.generations().applyTo(stored)) {
       return next;
     }
+    // a transaction's effects have increments only if the rule applied where it ran
+    boolean counts = late != null || versioning.generations().sumsCounters(write.key());
+    Kind kind =
+        next.kind() == NextRow.Kind.CHANGED
+            ? kindOf(effect, written.isTombstone(), counts)
+            : Kind.WRITE_BACK;
     GenerationRules.Write noted =
         new GenerationRules.Write(
             write.key(),
-            next.kind() == NextRow.Kind.CHANGED
-                ? kindOf(effect, written.isTombstone())
-                : Kind.WRITE_BACK,
+            kind,
             Change.keepsExpiry(effect),
             versioning.actor(),
             termAfterFailures(stored, write),
-            seen,
+            late == null ? null : late.seen(),
             write.nowMillis());
-    return next.with(versioning.generations().noted(stored, written, noted));
+    Entry row = versioning.generations().noted(stored, written, noted);
+    if (kind == Kind.WRITE_BACK || kind == Kind.EVICTION) {
+      return next.with(row);
+    }
+    // an expiry resets no counter, because another region may have renewed it
+    Entry before = kind == Kind.DELETION ? stored : Replica.live(stored, write.nowMillis());
+    return next.with(CounterEffect.counted(before, row, effect, noted, counts, late));
   }
 
   /** The term of a leased write, or 0 if it cannot outbid a failed write: rules 5 and 12. */
@@ -99,8 +108,9 @@ final class WriteNotes {
 
   /**
    * @param leavesNothing whether the key is absent afterwards
+   * @param counts whether increments merge as such
    */
-  private static Kind kindOf(Change.Effect effect, boolean leavesNothing) {
+  private static Kind kindOf(Change.Effect effect, boolean leavesNothing, boolean counts) {
     if (effect instanceof Change.Delete delete && delete.isEviction()) {
       return Kind.EVICTION;
     } else if (effect instanceof Change.Edit edit) {
@@ -111,6 +121,8 @@ final class WriteNotes {
       return Kind.NO_ADDITION;
     } else if (effect instanceof Change.PutString put && put.ifExists()) {
       return Kind.CONDITIONAL_REPLACEMENT;
+    } else if (effect instanceof Change.PutString put && counts && put.increment() != null) {
+      return put.increment().resets() ? Kind.REPLACEMENT : Kind.ADDITION;
     }
     return effect instanceof Change.Restore ? Kind.ADDITION : Kind.REPLACEMENT;
   }

@@ -2,19 +2,24 @@ package dev.rondo.cluster.scratch;
 
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.UsedKey;
+import dev.rondo.cluster.replica.CounterEffect;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.EditedElements;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HashFields;
+import dev.rondo.storage.entry.Increment;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.StoreTransaction;
+import dev.rondo.storage.version.Subtotal;
 import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +53,9 @@ final class ScratchKey {
   private final boolean mayKeepExpiry;
   private boolean notesDeletion;
 
+  /** The subtotals that the changes may reset; null unless the key's increments merge as such. */
+  private final @Nullable Set<Subtotal> subtotals;
+
   /** The row that was read, if that is not live. */
   private final @Nullable Entry tombstone;
 
@@ -65,13 +73,16 @@ final class ScratchKey {
    * @param notesDeletion whether a deletion is a change even if the key was absent
    * @param isUndoable whether an undo of a flush may add to the key, unless it is replaced
    * @param mayKeepExpiry whether all nodes can decode an effect that leaves the TTL alone
+   * @param sumsCounters whether the key's increments merge as such
    */
   ScratchKey(
       StoreTransaction.Held held,
       long nowMillis,
       boolean notesDeletion,
       boolean isUndoable,
-      boolean mayKeepExpiry) {
+      boolean mayKeepExpiry,
+      boolean sumsCounters) {
+    this.subtotals = sumsCounters ? new LinkedHashSet<>() : null;
     this.mayKeepExpiry = mayKeepExpiry;
     this.isUndoable = isUndoable;
     this.notesDeletion = notesDeletion;
@@ -197,7 +208,11 @@ final class ScratchKey {
    */
   void change(Change.Effect effect, @Nullable Entry after, boolean addsNotes) {
     Entry current = entry;
-    entry = after == null || after.isTombstone() ? null : EditedElements.fitting(after);
+    boolean removes = after == null || after.isTombstone();
+    if (subtotals != null && (removes || !(effect instanceof Change.Expire))) {
+      subtotals.addAll(CounterEffect.subtotalsUnder(effect, held.entry()));
+    }
+    entry = after == null || removes ? null : EditedElements.fitting(after);
     if (entry == null) {
       removal = emptying(effect);
       notesDeletion |= addsNotes || (isUndoable && contents != null);
@@ -257,13 +272,13 @@ final class ScratchKey {
         && current.shownElements() instanceof MapElements;
   }
 
-  private static Change.Effect joined(Change.@Nullable Effect earlier, Change.Edit later) {
+  private Change.Effect joined(Change.@Nullable Effect earlier, Change.Edit later) {
     if (earlier instanceof Change.Edit edit) {
-      edit.edits().and(later.edits());
+      add(later.edits(), edit.edits());
       return edit;
     }
     if (earlier instanceof Change.PutCollection put) {
-      put.edits().and(later.edits());
+      add(later.edits(), put.edits());
       return put;
     }
     return new Change.Edit(later.type(), copy(later.edits()));
@@ -284,7 +299,8 @@ final class ScratchKey {
           edit.type(), copy(edit.edits()), Entry.NO_EXPIRY, keepsExpiry && before == null);
     } else if (effect instanceof Change.PutString put) {
       boolean ifExists = put.ifExists() && onlyUpdates(after);
-      return new Change.PutString(put.value(), put.expireAtMillis(), ifExists, keepsExpiry);
+      return new Change.PutString(
+          put.value(), put.expireAtMillis(), ifExists, keepsExpiry, joined(put.increment()));
     }
     return effect instanceof Change.PutCollection put
         ? new Change.PutCollection(put.type(), copy(put.edits()), put.expireAtMillis(), keepsExpiry)
@@ -292,8 +308,26 @@ final class ScratchKey {
   }
 
   /** Later edits are added to the copy. */
-  private static ElementEdits copy(ElementEdits edits) {
-    return new ElementEdits().and(edits);
+  private ElementEdits copy(ElementEdits edits) {
+    return add(edits, new ElementEdits());
+  }
+
+  private ElementEdits add(ElementEdits later, ElementEdits earlier) {
+    return sumsCounters() ? earlier.and(later) : earlier.andValuesOf(later);
+  }
+
+  /** The increment of a string after the earlier changes of its contents. */
+  private @Nullable Increment joined(@Nullable Increment later) {
+    if (later == null || !sumsCounters()) {
+      return null;
+    }
+    return contents == null
+        ? later
+        : later.after(contents instanceof Change.PutString put ? put.increment() : null);
+  }
+
+  private boolean sumsCounters() {
+    return subtotals != null;
   }
 
   /**
@@ -327,6 +361,11 @@ final class ScratchKey {
     if (expiry != null) {
       effects.add(expiry);
     }
-    return new UsedKey(key, changes, validUntilMillis, effects);
+    return new UsedKey(
+        key,
+        changes,
+        validUntilMillis,
+        effects,
+        subtotals == null ? List.of() : List.copyOf(subtotals));
   }
 }

@@ -287,7 +287,8 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
               nowMillis,
               versions.notesDeletions(),
               versions.undoWindow().isOpen(key.database()),
-              versions.mayKeepExpiry());
+              versions.mayKeepExpiry(),
+              versions.sumsCounters(key));
       keys.put(key, copy);
       if (retried != null) {
         retried.uses(key);
@@ -306,7 +307,8 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
 
   /** The copy of a key for an update. A new expiry keeps the contents, so it needs them. */
   private ScratchKey copyFor(Key key, Update<?> update) {
-    ScratchKey copy = copy(key, update.needsElements() || retried != null);
+    ScratchKey copy =
+        copy(key, update.needsElements() || retried != null || versions.sumsCounters(key));
     if (retried != null) {
       retried.updates(key);
     }

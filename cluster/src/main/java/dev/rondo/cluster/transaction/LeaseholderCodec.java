@@ -13,10 +13,15 @@ import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Increment;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.Subtotal;
+import dev.rondo.storage.version.VectorClock;
 import dev.rondo.storage.version.WriteIntent;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the requests for leaseholders, and their replies, into bytes and back: {@code
@@ -48,6 +53,18 @@ final class LeaseholderCodec {
 
   /** A bit beside the code of an effect, from cluster version 12 on. */
   private static final int KEEPS_EXPIRY = 0x80;
+
+  /** A bit beside the code of an effect whose values are each followed by an increment. */
+  private static final int HAS_INCREMENTS = 0x40;
+
+  /** A bit beside the number of a used key's effects, if subtotals follow these. */
+  private static final int HAS_SUBTOTALS = 0x40;
+
+  // The bits of an increment's first byte, which is 0 for none.
+  private static final int INCREMENT = 1;
+  private static final int FOUND = 1 << 1;
+  private static final int RESETS = 1 << 2;
+  private static final int REWRITES = 1 << 3;
 
   // An index is a wire code, so new values must be appended.
   private static final List<KeyLocks.Kind> KINDS =
@@ -118,34 +135,57 @@ final class LeaseholderCodec {
   }
 
   static FieldWriter write(List<UsedKey> keys, FieldWriter out) {
-    return out.list(
-        keys,
-        used ->
-            out.key(used.key())
-                .clock(used.version())
-                .i64(used.validUntilMillis())
-                .list(used.effects(), effect -> write(effect, out)));
+    return out.list(keys, used -> write(used, out));
+  }
+
+  private static void write(UsedKey used, FieldWriter out) {
+    out.key(used.key()).clock(used.version()).i64(used.validUntilMillis());
+    out.u8(used.effects().size() | (used.subtotals().isEmpty() ? 0 : HAS_SUBTOTALS));
+    used.effects().forEach(effect -> write(effect, out));
+    if (!used.subtotals().isEmpty()) {
+      out.list(used.subtotals(), subtotal -> subtotal.write(out::varint));
+    }
   }
 
   static List<UsedKey> used(FieldReader in) {
-    return in.list(
-        MIN_USED_BYTES,
-        Integer.MAX_VALUE,
-        () ->
-            new UsedKey(key(in), in.clock(), in.i64(), in.list(1, MAX_EFFECTS, () -> effect(in))));
+    return in.list(MIN_USED_BYTES, Integer.MAX_VALUE, () -> usedKey(in));
+  }
+
+  private static UsedKey usedKey(FieldReader in) {
+    Key key = key(in);
+    VectorClock version = in.clock();
+    long validUntilMillis = in.i64();
+    int code = in.u8();
+    int count = code & ~HAS_SUBTOTALS;
+    if (count > MAX_EFFECTS) {
+      throw new MalformedMessageException("a key has " + count + " effects");
+    }
+    List<Change.Effect> effects = new ArrayList<>(count);
+    while (effects.size() < count) {
+      effects.add(effect(in));
+    }
+    List<Subtotal> subtotals =
+        code == count ? List.of() : in.list(1, Integer.MAX_VALUE, () -> Subtotal.read(in::varint));
+    return new UsedKey(key, version, validUntilMillis, effects, subtotals);
   }
 
   static void write(Change.Effect effect, FieldWriter out) {
     if (effect instanceof Change.Delete) {
       out.u8(DELETE);
     } else if (effect instanceof Change.PutString put) {
-      out.u8((put.ifExists() ? UPDATE_STRING : PUT_STRING) | expiryFlag(put))
+      out.u8(
+              (put.ifExists() ? UPDATE_STRING : PUT_STRING)
+                  | expiryFlag(put)
+                  | (put.increment() == null ? 0 : HAS_INCREMENTS))
           .bytes(put.value())
           .i64(put.expireAtMillis());
+      if (put.increment() != null) {
+        write(put.increment(), out);
+      }
     } else if (effect instanceof Change.Edit edit) {
-      write(edit.edits(), out.u8(EDIT).u8(edit.type().code()));
+      write(EDIT, edit.type(), edit.edits(), out);
     } else if (effect instanceof Change.PutCollection put) {
-      write(put.edits(), out.u8(PUT_COLLECTION | expiryFlag(put)).u8(put.type().code()))
+      write(PUT_COLLECTION | expiryFlag(put), put.type(), put.edits(), out)
           .i64(put.expireAtMillis());
     } else if (effect instanceof Change.Expire expire) {
       out.u8(EXPIRE).i64(expire.expireAtMillis());
@@ -160,32 +200,73 @@ final class LeaseholderCodec {
 
   static Change.Effect effect(FieldReader in) {
     int code = in.u8();
-    int kind = code & ~KEEPS_EXPIRY;
-    boolean keepsExpiry = code != kind;
+    int kind = code & ~(KEEPS_EXPIRY | HAS_INCREMENTS);
+    boolean keepsExpiry = (code & KEEPS_EXPIRY) != 0;
+    boolean counts = (code & HAS_INCREMENTS) != 0;
     return switch (kind) {
       case DELETE -> new Change.Delete();
       case PUT_STRING, UPDATE_STRING ->
-          new Change.PutString(bytes(in), in.i64(), kind == UPDATE_STRING, keepsExpiry);
-      case EDIT -> new Change.Edit(DataType.ofCode(in.u8()), edits(in));
+          new Change.PutString(
+              bytes(in),
+              in.i64(),
+              kind == UPDATE_STRING,
+              keepsExpiry,
+              counts ? increment(in) : null);
+      case EDIT -> new Change.Edit(DataType.ofCode(in.u8()), edits(in, counts));
       case PUT_COLLECTION ->
-          new Change.PutCollection(DataType.ofCode(in.u8()), edits(in), in.i64(), keepsExpiry);
+          new Change.PutCollection(
+              DataType.ofCode(in.u8()), edits(in, counts), in.i64(), keepsExpiry);
       case EXPIRE -> new Change.Expire(in.i64());
       default -> throw new IllegalArgumentException("no effect " + kind);
     };
   }
 
-  private static FieldWriter write(ElementEdits edits, FieldWriter out) {
+  private static FieldWriter write(int code, DataType type, ElementEdits edits, FieldWriter out) {
+    boolean counts = edits.hasIncrements();
+    out.u8(counts ? code | HAS_INCREMENTS : code).u8(type.code());
     List<byte[]> removed = Lists.filter(edits.keys(), edits::removes);
     out.list(removed, out::bytes).varint(edits.size() - removed.size());
-    edits.forEachPut((key, value) -> out.bytes(key).bytes(value));
+    edits.forEachPut(
+        (key, value) -> {
+          out.bytes(key).bytes(value);
+          if (counts) {
+            write(edits.incrementOf(key), out);
+          }
+        });
     return out;
   }
 
-  private static ElementEdits edits(FieldReader in) {
+  private static void write(@Nullable Increment increment, FieldWriter out) {
+    if (increment == null) {
+      out.u8(0);
+      return;
+    }
+    byte[] found = increment.found();
+    out.u8(
+        INCREMENT
+            | (found == null ? 0 : FOUND)
+            | (increment.resets() ? RESETS : 0)
+            | (increment.rewrites() ? REWRITES : 0));
+    if (found != null) {
+      out.bytes(found);
+    }
+  }
+
+  private static @Nullable Increment increment(FieldReader in) {
+    int flags = in.u8();
+    return flags == 0
+        ? null
+        : new Increment(
+            (flags & FOUND) == 0 ? null : bytes(in),
+            (flags & RESETS) != 0,
+            (flags & REWRITES) != 0);
+  }
+
+  private static ElementEdits edits(FieldReader in, boolean counts) {
     ElementEdits edits = new ElementEdits();
     in.list(1, Integer.MAX_VALUE, () -> bytes(in)).forEach(edits::remove);
     for (int i = in.count(2, Integer.MAX_VALUE); i > 0; i--) {
-      edits.put(bytes(in), bytes(in));
+      edits.put(bytes(in), bytes(in), counts ? increment(in) : null);
     }
     return edits;
   }

@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 public final class GenerationRules {
   private volatile BooleanSupplier hasRegions = () -> false;
   private volatile BooleanSupplier keepsHistories = () -> false;
+  private volatile BooleanSupplier keepsTallies = () -> false;
   private volatile Predicate<Key> hasFinalDeletion = key -> false;
+  private volatile Predicate<Key> hasCounterRule = key -> false;
 
   /** What a write does to its key. */
   public enum Kind {
@@ -59,8 +61,11 @@ public final class GenerationRules {
    *
    * @param regions whether the cluster has several regions
    * @param histories whether all nodes can read a {@link CausalHistory}
+   * @param tallies whether all nodes can read the parts of a counter
    */
-  public void applyWhile(BooleanSupplier regions, BooleanSupplier histories) {
+  public void applyWhile(
+      BooleanSupplier regions, BooleanSupplier histories, BooleanSupplier tallies) {
+    keepsTallies = tallies;
     hasRegions = regions;
     keepsHistories = histories;
   }
@@ -68,6 +73,16 @@ public final class GenerationRules {
   /** Sets the keys whose deletion beats all concurrent updates. */
   public void finalDeletionOf(Predicate<Key> keys) {
     hasFinalDeletion = keys;
+  }
+
+  /** Sets the keys whose increments add up between regions. */
+  public void sumCountersOf(Predicate<Key> keys) {
+    hasCounterRule = keys;
+  }
+
+  /** Whether the increments of a key merge as such. */
+  public boolean sumsCounters(Key key) {
+    return hasCounterRule.test(key) && hasRegions.getAsBoolean() && keepsTallies.getAsBoolean();
   }
 
   /** Whether the upgrade is complete after which rows get histories, and effects keep TTLs. */

@@ -13,9 +13,12 @@ import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.cluster.transport.MalformedMessageException;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Increment;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.Subtotal;
 import dev.rondo.storage.version.VectorClock;
 import dev.rondo.storage.version.WriteIntent;
+import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -74,6 +77,30 @@ class LeaseholderCodecTest {
             + ("03" + ofEdits)
             + ("04" + ofEdits + "0000000000000009")
             + "05 0000000000000009 01");
+  }
+
+  @Test
+  void incrementsAndSubtotalsOfCounters() {
+    byte[] one = {'1'};
+    ElementEdits edits =
+        new ElementEdits()
+            .put(new byte[] {'a'}, one)
+            .put(new byte[] {'b'}, one, new Increment(null, true, true));
+    UsedKey used =
+        new UsedKey(
+            KEY,
+            VectorClock.EMPTY,
+            9,
+            List.of(
+                new Change.PutString(new byte[] {'2'}, 9, false, true, Increment.of(one)),
+                new Change.Edit(DataType.HASH, edits)),
+            List.of(new Subtotal(7, 300, 5, BigDecimal.TEN)));
+    assertBytes(
+        new LeaseholderRequest.WriteAll(LOCK_OWNER, List.of(used), false),
+        ("0e 01" + OF_KEY + "00 0000000000000009 42")
+            + "c2 0132 0000000000000009 03 0131"
+            + "43 05 00 02 0161 0131 00 0162 0131 0d"
+            + "01 07 ac02 05 02 3130 00");
   }
 
   @Test

@@ -61,6 +61,7 @@ class RollingUpgradeTest {
       restartUnderLoad(cluster, first, first::upgrade);
       shareMetadata(cluster, first);
       shareMetadata(cluster, cluster.node(1));
+      theCounterRuleIsRefused(first);
       useValues(first);
       restartUnderLoad(cluster, first, () -> first.upgradeTo(Release.PREVIOUS.lib()));
       awaitMetadata(first);
@@ -81,11 +82,29 @@ class RollingUpgradeTest {
       }
       cluster.nodes().forEach(this::awaitOwnCopies);
 
+      assertThat(setCounterRule(first, "SHARE").isError()).isFalse();
       overwritingKeepsTheTimeOfCreationOnAllReplicas(cluster);
       assertThat(cluster.nodes()).noneMatch(each -> hasLogged(each, "refused node"));
       aNewNodeOfThePreviousReleaseIsRefused(cluster);
     }
     oldBackupIsRestored();
+  }
+
+  private static Reply setCounterRule(RondoProcess node, String subcommand) {
+    try (RawClient client = node.connect()) {
+      return client.call("CONFIG", subcommand, "consistency-pattern", "* counter=sum");
+    }
+  }
+
+  private static void theCounterRuleIsRefused(RondoProcess node) {
+    for (String subcommand : List.of("SET", "SHARE")) {
+      assertThat(setCounterRule(node, subcommand).string())
+          .endsWith("counter=sum needs a cluster whose rolling upgrade is complete");
+    }
+    try (RawClient client = node.connect()) {
+      assertThat(client.call("CONFIG", "GET", "consistency-pattern").children())
+          .endsWith(Reply.bulk(""));
+    }
   }
 
   private static RondoCluster startTwoRegions(Release release) {

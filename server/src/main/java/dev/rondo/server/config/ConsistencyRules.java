@@ -6,15 +6,40 @@ import dev.rondo.server.config.consistency.ConsistencyRule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** Some {@link ConsistencyRule}s as text: {@code sess:* read=one write=quorum cart:* read=all}. */
 final class ConsistencyRules extends SubjectRules<ConsistencyRule> {
   private static final String READ = "read=";
   private static final String WRITE = "write=";
 
-  private static final String DELETION = "deletion=";
-  private static final String FINAL = DELETION + "final";
-  private static final String MERGE = DELETION + "merge";
+  private static final MergeChoice DELETION = new MergeChoice("deletion=", "final", "merge");
+  private static final MergeChoice COUNTER = new MergeChoice("counter=", "sum", "latest");
+
+  /** A choice between two ways in which regions merge a key. The second one is the default. */
+  private record MergeChoice(String prefix, String on, String off) {
+    boolean isIn(String word) {
+      return word.toLowerCase(Locale.ROOT).startsWith(prefix);
+    }
+
+    /** Whether the words choose the first way; null if they choose none. */
+    @Nullable Boolean of(String about, List<String> words) throws InvalidSettingException {
+      List<String> own = words.stream().filter(this::isIn).toList();
+      if (own.isEmpty()) {
+        return null;
+      }
+      boolean isOn = own.get(0).equalsIgnoreCase(word(true));
+      if (own.size() > 1 || !own.get(0).equalsIgnoreCase(word(isOn))) {
+        throw new InvalidSettingException(
+            "'%s' takes either %s or %s".formatted(about, word(true), word(false)));
+      }
+      return isOn;
+    }
+
+    String word(boolean isOn) {
+      return prefix + (isOn ? on : off);
+    }
+  }
 
   private final String subject;
   private final boolean isAboutKeys;
@@ -33,29 +58,24 @@ final class ConsistencyRules extends SubjectRules<ConsistencyRule> {
     String lower = word.toLowerCase(Locale.ROOT);
     return lower.startsWith(READ)
         || lower.startsWith(WRITE)
-        || (isAboutKeys && lower.startsWith(DELETION));
+        || (isAboutKeys && (DELETION.isIn(word) || COUNTER.isIn(word)));
   }
 
   @Override
   ConsistencyRule rule(String about, List<String> choices) throws InvalidSettingException {
     ConsistencyChoice choice = ConsistencyChoice.NONE;
-    Boolean isFinal = null;
     for (String word : choices) {
-      String lower = word.toLowerCase(Locale.ROOT);
-      if (!lower.startsWith(DELETION)) {
+      if (!DELETION.isIn(word) && !COUNTER.isIn(word)) {
         choice = with(choice, word);
-      } else if (isFinal == null && (lower.equals(FINAL) || lower.equals(MERGE))) {
-        isFinal = lower.equals(FINAL);
-      } else {
-        throw new InvalidSettingException(
-            "'%s' takes either %s or %s".formatted(about, FINAL, MERGE));
       }
     }
-    if (choice.equals(ConsistencyChoice.NONE) && isFinal == null) {
+    Boolean isFinal = DELETION.of(about, choices);
+    Boolean sums = COUNTER.of(about, choices);
+    if (choice.equals(ConsistencyChoice.NONE) && isFinal == null && sums == null) {
       throw new InvalidSettingException(
           "'%s' needs read=<level>, write=<level> or both".formatted(about));
     }
-    return new ConsistencyRule(about, choice, isFinal);
+    return new ConsistencyRule(about, choice, isFinal, sums);
   }
 
   private static ConsistencyChoice with(ConsistencyChoice choice, String word)
@@ -85,7 +105,10 @@ final class ConsistencyRules extends SubjectRules<ConsistencyRule> {
       words.add(WRITE + write.toString().toLowerCase(Locale.ROOT));
     }
     if (rule.hasFinalDeletion() != null) {
-      words.add(rule.hasFinalDeletion() ? FINAL : MERGE);
+      words.add(DELETION.word(rule.hasFinalDeletion()));
+    }
+    if (rule.sumsCounters() != null) {
+      words.add(COUNTER.word(rule.sumsCounters()));
     }
     return words;
   }
@@ -93,6 +116,7 @@ final class ConsistencyRules extends SubjectRules<ConsistencyRule> {
   @Override
   public String allowed() {
     return "\"\" | <%s> read=<level> write=<level>%s ..., at most %d"
-        .formatted(subject, isAboutKeys ? " deletion=final|merge" : "", MAX_RULES);
+        .formatted(
+            subject, isAboutKeys ? " deletion=final|merge counter=sum|latest" : "", MAX_RULES);
   }
 }

@@ -211,7 +211,7 @@ public final class StorageSettings {
           List.of(),
           "Consistency levels for keys that match a glob pattern; the first matching"
               + " pattern applies. With deletion=final, a deletion of such a key beats concurrent"
-              + " updates in other regions.");
+              + " updates in other regions. With counter=sum, the increments of all regions add up.");
 
   public static final Setting<List<ConsistencyRule>> CONSISTENCY_USER =
       changeable(

@@ -180,6 +180,7 @@ record NodeParts(
     InstantSource clock = base.clock();
     ConsistencyConfig policy = new ConsistencyConfig(base.config(), others.keyspace().replicas());
     base.replica().generations().finalDeletionOf(key -> policy.now().hasFinalDeletion(key.bytes()));
+    base.replica().generations().sumCountersOf(key -> policy.now().sumsCounters(key.bytes()));
     CommandChecks checks =
         new CommandChecks(
             new AccessControl(

@@ -173,6 +173,21 @@ class ValueTypeTest {
   }
 
   @Test
+  void onlyRulesAboutKeysTakeOneChoiceOfCounter() throws InvalidSettingException {
+    ConsistencyRules ofKeys = new ConsistencyRules("pattern", true);
+    List<String> words = List.of("l:*", "Counter=SUM", "deletion=final", "*", "counter=latest");
+
+    assertThat(ofKeys.format(ofKeys.parse(words, List.of())))
+        .isEqualTo("l:* deletion=final counter=sum * counter=latest");
+    assertThatThrownBy(() -> ofKeys.parse(List.of("l:*", "counter=max"), List.of()))
+        .hasMessage("'l:*' takes either counter=sum or counter=latest");
+    assertThatThrownBy(
+            () ->
+                new ConsistencyRules("user", false).parse(List.of("ann", "counter=sum"), List.of()))
+        .isInstanceOf(InvalidSettingException.class);
+  }
+
+  @Test
   void onlyRulesAboutKeysTakeOneChoiceOfDeletion() throws InvalidSettingException {
     ConsistencyRules ofKeys = new ConsistencyRules("pattern", true);
 

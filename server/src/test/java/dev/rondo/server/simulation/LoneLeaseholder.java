@@ -9,6 +9,8 @@ import dev.rondo.cluster.keyspace.WritePermit;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replica.RowWrite;
 import dev.rondo.cluster.simulation.HeapStores;
+import dev.rondo.resp.InlineArguments;
+import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandHarness;
 import dev.rondo.server.command.CommandHarness.SettableClock;
 import dev.rondo.server.command.CommonRows;
@@ -77,7 +79,10 @@ final class LoneLeaseholder implements WritePermit, AutoCloseable {
             .toList();
     this.node = CommandHarness.ofReplica(store, clock, CommonRows.with(rows, clock), this::leased);
     this.replica = node.replica();
-    replica.generations().applyWhile(() -> true, () -> true);
+    replica.generations().applyWhile(() -> true, () -> true, () -> true);
+    replica
+        .generations()
+        .sumCountersOf(key -> SimCommand.text(key.bytes()).contains(SimMember.COUNTER));
     replica.generations().finalDeletionOf(key -> isFinal);
   }
 
@@ -115,6 +120,11 @@ final class LoneLeaseholder implements WritePermit, AutoCloseable {
       throw new AssertionError(command + " is no update of one key: " + reply);
     }
     return last == null ? null : sent(key, last);
+  }
+
+  /** The reply to a command that changes nothing. */
+  String ask(String command) {
+    return Answer.of(node.runRaw(InlineArguments.split(Bytes.of(command)))).text();
   }
 
   /** Begins a new term, and writes a key back. */

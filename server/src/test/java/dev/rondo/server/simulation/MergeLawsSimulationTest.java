@@ -23,6 +23,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -42,7 +43,10 @@ final class MergeLawsSimulationTest {
       RandomGenerator random) {}
 
   private static void histories(
-      Simulation simulation, boolean expires, BiConsumer<World, RegionalHistory> check) {
+      Simulation simulation,
+      String prefix,
+      Consumer<RegionalHistory> play,
+      BiConsumer<World, RegionalHistory> check) {
     SettableClock clock = new SettableClock();
     RandomGenerator random = simulation.newRandom();
     for (boolean isFinal : List.of(false, true)) {
@@ -53,9 +57,9 @@ final class MergeLawsSimulationTest {
       try {
         for (int i = 0; i < HISTORIES; i++) {
           World world = new World(all.subList(0, 2 + i % 2), clock, isFinal, random);
-          RegionalHistory history = new RegionalHistory("k" + i, world.regions(), clock, random);
+          RegionalHistory history = new RegionalHistory(prefix + i, world.regions(), clock, random);
           try {
-            history.play(expires);
+            play.accept(history);
             history.heal();
             if (!history.writes.isEmpty()) {
               check.accept(world, history);
@@ -78,14 +82,11 @@ final class MergeLawsSimulationTest {
         simulation ->
             histories(
                 simulation,
-                false,
+                "k",
+                history -> history.play(false),
                 (world, history) -> {
                   Entry merged = world.regions().get(0).row(history.key);
-                  checkRegionsAgree(world, history);
-                  for (int order = 0; order < 3; order++) {
-                    assertThat(describe(mergedInAnyOrder(history, world.random())))
-                        .isEqualTo(describe(merged));
-                  }
+                  checkAnyOrder(world, history);
                   assertThat(merged.version().isContested()).as("contested").isFalse();
                   checkTtl(history, merged);
                   checkDeletions(world, history, merged);
@@ -99,12 +100,82 @@ final class MergeLawsSimulationTest {
         simulation ->
             histories(
                 simulation,
-                true,
+                "k",
+                history -> history.play(true),
                 (world, history) -> {
                   world.regions().forEach(region -> region.sweep(history.key));
                   checkRegionsAgree(world, history);
                   checkLastCreation(world, history, world.regions().get(0).row(history.key));
                 }));
+  }
+
+  @Test
+  void countersHaveEachIncrementThatNoResetHasSeen() {
+    Seeds.run(
+        Seeds.count(4, 40),
+        simulation ->
+            histories(
+                simulation,
+                SimMember.COUNTER,
+                RegionalHistory::playCounter,
+                (world, history) -> {
+                  checkAnyOrder(world, history);
+                  checkTotal(world, history);
+                  checkTtl(history, world.regions().get(0).row(history.key));
+                }));
+  }
+
+  @Test
+  void regionsAgreeOnAnyCommandsUnderTheCounterRule() {
+    Seeds.run(
+        Seeds.count(4, 40),
+        simulation -> {
+          boolean expires = simulation.schedule().variant("expiry", List.of(false, true));
+          histories(
+              simulation,
+              SimMember.COUNTER,
+              history -> history.play(expires),
+              (world, history) -> {
+                world.regions().forEach(region -> region.sweep(history.key));
+                checkRegionsAgree(world, history);
+              });
+        });
+  }
+
+  /** A final deletion also ends increments that it has not seen, but only concurrent ones. */
+  private static void checkTotal(World world, RegionalHistory history) {
+    boolean isHash = history.writes.stream().anyMatch(write -> write.command().startsWith("H"));
+    String total =
+        world.regions().get(0).ask((isHash ? "HGET %s a" : "GET %s").formatted(history.key));
+    long counted = total.equals(Answer.NIL) ? 0 : Long.parseLong(total);
+    long certain = 0;
+    long possible = 0;
+    for (int i = 0; i < history.writes.size(); i++) {
+      Write write = history.writes.get(i);
+      if (write.command().matches("H?INCR\\S+ \\S+ (?!b ).*")
+          && history.writes.stream().noneMatch(reset -> isReset(reset) && reset.hasSeen(write))) {
+        boolean mayYield =
+            world.isFinal()
+                && history.writes.stream()
+                    .anyMatch(end -> end.kind() == Kind.DELETION && !write.hasSeen(end));
+        possible |= 1L << i;
+        certain |= mayYield ? 0 : 1L << i;
+      }
+    }
+    assertThat(counted & ~possible).as("increments in %d that were reset", counted).isZero();
+    assertThat(certain & ~counted).as("increments that %d lacks", counted).isZero();
+  }
+
+  private static boolean isReset(Write write) {
+    return write.kind() == Kind.DELETION || write.command().matches("(H?SET|HDEL) .*");
+  }
+
+  private static void checkAnyOrder(World world, RegionalHistory history) {
+    checkRegionsAgree(world, history);
+    String merged = describe(world.regions().get(0).row(history.key));
+    for (int order = 0; order < 3; order++) {
+      assertThat(describe(mergedInAnyOrder(history, world.random()))).isEqualTo(merged);
+    }
   }
 
   private static void checkRegionsAgree(World world, RegionalHistory history) {

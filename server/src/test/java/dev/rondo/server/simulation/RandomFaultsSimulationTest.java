@@ -74,6 +74,7 @@ final class RandomFaultsSimulationTest {
         deployment.regions().size() == 1 || deployment.isSloppy()
             ? null
             : new Diarists(cluster, new ReportedLags(cluster), visitors::mayHaveLostKeys);
+    SharedCounters counters = new SharedCounters(cluster, deployment.isSloppy());
     RandomFaults faults = new RandomFaults(cluster, visitors, outsiders);
     simulation.runFor(Duration.ofSeconds(1));
     int rounds = Effort.of(3, 4) - deployment.regions().size(); // regions need more CPU time
@@ -84,11 +85,13 @@ final class RandomFaultsSimulationTest {
       }
       faults.checkPaymentsAndPipelines();
       visitors.checkAllAreServed();
+      counters.stop();
       mixedLevels.check();
       sharedKeys.checkRegionsAgree();
       if (diarists != null) {
         diarists.stop();
       }
+      counters.check(visitors.mayHaveLostKeys());
       cluster.repair(); // brings back what only one replica has kept
       faults.failOver();
       visitors.checkAllAreServed();

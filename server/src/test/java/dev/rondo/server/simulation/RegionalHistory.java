@@ -76,6 +76,21 @@ final class RegionalHistory {
               "XGROUP CREATE @ g 0 MKSTREAM",
               "XGROUP DESTROY @ g"));
 
+  /** Resets a counter, and clears its TTL. */
+  private static final String SET_TO_ZERO = "SET @ 0";
+
+  /** The commands of a string and of a field that count. {@code ^} is a power of two. */
+  private static final List<List<String>> COUNTERS =
+      List.of(
+          List.of("INCRBY @ ^", "INCRBY @ ^", "INCRBYFLOAT @ ^", "INCREX @ BYINT ^", SET_TO_ZERO),
+          List.of(
+              "HINCRBY @ a ^",
+              "HINCRBY @ a ^",
+              "HINCRBYFLOAT @ a ^",
+              "HSET @ a 0",
+              "HDEL @ a",
+              "HINCRBY @ b ^"));
+
   /** What a write was. */
   enum Kind {
     CONTENTS,
@@ -90,7 +105,8 @@ final class RegionalHistory {
    * @param before the row from which it was made
    * @param creates whether it found no key, and left one
    */
-  record Write(int region, Kind kind, @Nullable Entry before, boolean creates, Sent sent) {
+  record Write(
+      int region, String command, Kind kind, @Nullable Entry before, boolean creates, Sent sent) {
     Entry row() {
       return sent.row();
     }
@@ -127,21 +143,31 @@ final class RegionalHistory {
    */
   void play(boolean expires) {
     int type = random.nextInt(TYPES.size());
-    boolean mixesTypes = random.nextInt(5) == 0;
+    play(TYPES, type, random.nextInt(5) == 0, expires);
+  }
+
+  /** Plays increments and resets, in which each increment has a bit of its own. */
+  void playCounter() {
+    play(COUNTERS, random.nextInt(COUNTERS.size()), false, false);
+  }
+
+  private void play(List<List<String>> types, int type, boolean mixesTypes, boolean expires) {
+    List<String> onTtls = types.equals(TYPES) ? STRINGS_WITH_TTLS : ON_TTLS;
     int failovers = 0;
     int deliveries = 1 + random.nextInt(8);
     for (int steps = 3 + random.nextInt(16); steps > 0; steps--) {
       clock.advanceMillis(1 + (expires && random.nextInt(6) == 0 ? random.nextInt(60) : 0));
       int region = random.nextInt(regions.size());
       int choice = random.nextInt(12 + deliveries);
-      int usedType = mixesTypes && random.nextBoolean() ? random.nextInt(TYPES.size()) : type;
+      int usedType = mixesTypes && random.nextBoolean() ? random.nextInt(types.size()) : type;
       if (choice < 6) {
-        run(region, Kind.CONTENTS, any(TYPES.get(usedType)), expires);
+        String template = any(types.get(usedType));
+        run(region, template.equals(SET_TO_ZERO) ? Kind.TTL : Kind.CONTENTS, template, expires);
       } else if (choice < 9) {
         run(
             region,
             Kind.TTL,
-            any(usedType < 2 && random.nextBoolean() ? STRINGS_WITH_TTLS : ON_TTLS),
+            any(usedType < 2 && random.nextBoolean() ? onTtls : ON_TTLS),
             expires);
       } else if (choice < 11) {
         run(region, Kind.DELETION, any(DELETIONS), expires);
@@ -162,6 +188,7 @@ final class RegionalHistory {
     String command =
         template
             .replace("#", Integer.toString(writes.size() + 1))
+            .replace("^", Long.toString(1L << writes.size()))
             .replaceFirst("%", any(List.of("a", "b", "c")))
             .replace("%", any(List.of("a", "b", "c")))
             .replace("~", Integer.toString((expires ? 5 : 1_000_000) + random.nextInt(80)));
@@ -177,7 +204,7 @@ final class RegionalHistory {
       story.append(
           "\n  %d: write %d in %d: %.40s"
               .formatted(clock.millis() % 100_000, writes.size(), region, what));
-      writes.add(new Write(region, kind, before, creates, sent));
+      writes.add(new Write(region, what, kind, before, creates, sent));
     }
   }
 

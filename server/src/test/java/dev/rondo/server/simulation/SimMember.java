@@ -58,6 +58,9 @@ final class SimMember implements Inbox {
   /** The prefix of the keys that have the rule {@code deletion=final}. */
   static final String FINAL_DELETION = "final:";
 
+  /** A part of the keys that have the rule {@code counter=sum}. */
+  static final String COUNTER = "sum:";
+
   /** One in so many answers waits for a burst to end. */
   private static final int BURST = 3;
 
@@ -308,6 +311,9 @@ final class SimMember implements Inbox {
           replica
               .generations()
               .finalDeletionOf(key -> SimCommand.text(key.bytes()).startsWith(FINAL_DELETION));
+          replica
+              .generations()
+              .sumCountersOf(key -> SimCommand.text(key.bytes()).contains(COUNTER));
           clock = time;
           hybridClock = replica.hybridClock();
           store = opened;

@@ -1,6 +1,7 @@
 package dev.rondo.server.admin.clustermetadata;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.ring.Topology;
@@ -13,6 +14,8 @@ import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.Setting;
+import dev.rondo.server.config.StorageSettings;
+import dev.rondo.server.config.consistency.ConsistencyRule;
 import dev.rondo.server.metadata.Exchange;
 import dev.rondo.server.metadata.Item;
 import dev.rondo.server.metadata.Metadata;
@@ -21,6 +24,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps {@code requirepass}, {@code cluster-keep-together} and {@code notify-keyspace-events} equal
@@ -35,6 +40,10 @@ public final class ClusterWideSettings implements ConfigSetListener {
   /** After this time, gossip has brought a ring to all nodes. */
   private static final int GOSSIP_MILLIS = 1_000;
 
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterWideSettings.class);
+  private static final String COUNTERS_NEED_UPGRADE =
+      "counter=sum needs a cluster whose rolling upgrade is complete";
+
   private static final String EVENTS = MonitoringSettings.NOTIFY_KEYSPACE_EVENTS.name();
 
   private final Config config;
@@ -46,6 +55,9 @@ public final class ClusterWideSettings implements ConfigSetListener {
 
   @GuardedBy("this")
   private @Nullable Item appliedEvents;
+
+  /** Used only by the thread that ticks. */
+  private boolean hasWarnedOfCounters;
 
   public ClusterWideSettings(
       Config config,
@@ -61,6 +73,7 @@ public final class ClusterWideSettings implements ConfigSetListener {
     this.exchange = exchange;
     this.users = users;
     config.onChange(ClusterSettings.KEEP_TOGETHER, this::keepTogether);
+    config.onChange(StorageSettings.CONSISTENCY_PATTERN, this::requireCounters);
   }
 
   /** Call this after the shared settings have started, so that CONFIG SET is applied after them. */
@@ -86,6 +99,27 @@ public final class ClusterWideSettings implements ConfigSetListener {
   /** To be called a few times a second. */
   public void tick() {
     followRing();
+    if (!hasWarnedOfCounters && needsUpgrade(config.get(StorageSettings.CONSISTENCY_PATTERN))) {
+      hasWarnedOfCounters = true;
+      LOG.warn("consistency-pattern: {}; until then the rule has no effect", COUNTERS_NEED_UPGRADE);
+    }
+  }
+
+  /** A node that shared the rule has seen the upgrade complete, maybe before this one. */
+  private void requireCounters(List<ConsistencyRule> rules) {
+    String name = StorageSettings.CONSISTENCY_PATTERN.name();
+    Item shared = metadata.item(Namespace.SETTINGS, name);
+    if (needsUpgrade(rules)
+        && (shared == null || !config.format(name).orElseThrow().equals(shared.text()))) {
+      throw ConfigException.rejected(name, COUNTERS_NEED_UPGRADE);
+    }
+  }
+
+  private boolean needsUpgrade(List<ConsistencyRule> rules) {
+    Topology topology = node.topology();
+    return topology != null
+        && !Feature.COUNTERS.isIn(topology.identity().version())
+        && rules.stream().anyMatch(rule -> Boolean.TRUE.equals(rule.sumsCounters()));
   }
 
   @Override

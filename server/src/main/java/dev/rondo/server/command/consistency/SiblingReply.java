@@ -81,7 +81,7 @@ final class SiblingReply {
     boolean hasValues = type == DataType.HASH || type == DataType.SORTED_SET;
     int[] places =
         IntStream.range(0, hasValues ? elements.size() : 0)
-            .filter(i -> elements.element(i).siblings() > 1)
+            .filter(i -> elements.element(i).withoutTally().siblings() > 1)
             .toArray();
     out.array(places.length);
     for (int place : places) {
@@ -97,7 +97,8 @@ final class SiblingReply {
     out.bulk(StringParts.value(parts));
   }
 
-  private static void writeValues(DataType type, SingleElement element, ReplyWriter out) {
+  private static void writeValues(DataType type, SingleElement stored, ReplyWriter out) {
+    SingleElement element = stored.withoutTally();
     out.array(element.siblings());
     for (int i = 0; i < element.siblings(); i++) {
       writeValue(type, element.value(i), out);

@@ -14,6 +14,7 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HashFields;
+import dev.rondo.storage.entry.Increment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -104,7 +105,10 @@ final class FieldAccessCommands {
       if (stored != null
           && (atMillis != Entry.NO_EXPIRY
               || HashFields.expireAtMillis(stored) != Entry.NO_EXPIRY)) {
-        edits.put(fields.get(i), HashFields.encode(HashFields.value(stored), atMillis));
+        edits.put(
+            fields.get(i),
+            HashFields.encode(HashFields.value(stored), atMillis),
+            Increment.rewriting(stored));
         changed = true;
       }
     }

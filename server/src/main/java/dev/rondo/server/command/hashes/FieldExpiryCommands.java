@@ -17,6 +17,7 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HashFields;
+import dev.rondo.storage.entry.Increment;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -131,7 +132,10 @@ final class FieldExpiryCommands {
       edits.remove(field);
       return DELETED;
     }
-    edits.put(field, HashFields.encode(HashFields.value(stored), asked.expireAtMillis()));
+    edits.put(
+        field,
+        HashFields.encode(HashFields.value(stored), asked.expireAtMillis()),
+        Increment.rewriting(stored));
     return DONE;
   }
 
@@ -160,7 +164,7 @@ final class FieldExpiryCommands {
     if (HashFields.expireAtMillis(stored) == Entry.NO_EXPIRY || edits.puts(field)) {
       return NO_EXPIRY;
     }
-    edits.put(field, HashFields.encode(HashFields.value(stored)));
+    edits.put(field, HashFields.encode(HashFields.value(stored)), Increment.rewriting(stored));
     return DONE;
   }
 

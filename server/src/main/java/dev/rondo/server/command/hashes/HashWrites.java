@@ -13,6 +13,7 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HashFields;
+import dev.rondo.storage.entry.Increment;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -162,6 +163,8 @@ final class HashWrites {
     byte[] stored = hash.stored(field);
     long expireAt = stored == null ? Entry.NO_EXPIRY : HashFields.expireAtMillis(stored);
     return Change.edit(
-        result, DataType.HASH, hash.edits().put(field, HashFields.encode(value, expireAt)));
+        result,
+        DataType.HASH,
+        hash.edits().put(field, HashFields.encode(value, expireAt), Increment.of(stored)));
   }
 }

@@ -43,8 +43,9 @@ final class CounterCommands {
     call.update(
         call.key(1),
         (current, nowMillis) -> {
-          byte[] sum = Numbers.incrementByFloat(Strings.valueOrNull(current), increment);
-          return Change.updateString(sum, current, sum).as(Events.INCRBYFLOAT);
+          byte[] text = Strings.valueOrNull(current);
+          byte[] sum = Numbers.incrementByFloat(text, increment);
+          return Change.increment(sum, current, text, sum).as(Events.INCRBYFLOAT);
         },
         (sum, out) -> out.bulk(sum));
   }
@@ -62,7 +63,7 @@ final class CounterCommands {
     if (((number ^ sum) & (increment ^ sum)) < 0) {
       throw new CommandException("ERR increment or decrement would overflow");
     }
-    return Change.updateString(sum, current, Numbers.toBytes(sum)).as(Events.INCRBY);
+    return Change.increment(sum, current, text, Numbers.toBytes(sum)).as(Events.INCRBY);
   }
 
   private static void writeSum(Long sum, ReplyWriter out) {

@@ -8,6 +8,7 @@ import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.strings.BoundedStep.Outcome;
 import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.Increment;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +62,8 @@ final class IncrexCommand {
 
   private Change<Outcome> apply(@Nullable Entry current, long nowMillis) {
     long asked = expiry == null ? Entry.NO_EXPIRY : expiry.atMillis(nowMillis, "increx");
-    Outcome outcome = step.from(Strings.valueOrNull(current), saturates);
+    byte[] found = Strings.valueOrNull(current);
+    Outcome outcome = step.from(found, saturates);
     if (!outcome.isTaken()) {
       return Change.keep(outcome);
     }
@@ -69,12 +71,17 @@ final class IncrexCommand {
     if (expiry != null && !(keepsExpiry && hasExpiry)) {
       return expiry.isOver(asked, nowMillis)
           ? Change.delete(outcome)
-          : Change.putString(outcome, outcome.value(), asked)
-              .as(List.of(step.event(), Events.EXPIRE));
+          : withExpiry(outcome, found, asked).as(List.of(step.event(), Events.EXPIRE));
     }
     return persists && hasExpiry
-        ? Change.putString(outcome, outcome.value()).as(List.of(step.event(), Events.PERSIST))
-        : Change.updateString(outcome, current, outcome.value()).as(step.event());
+        ? withExpiry(outcome, found, Entry.NO_EXPIRY).as(List.of(step.event(), Events.PERSIST))
+        : Change.increment(outcome, current, found, outcome.value()).as(step.event());
+  }
+
+  private static Change<Outcome> withExpiry(
+      Outcome outcome, byte @Nullable [] found, long atMillis) {
+    return new Change<>(
+        outcome, new Change.PutString(outcome.value(), atMillis).with(Increment.of(found)));
   }
 
   private void write(Outcome outcome, ReplyWriter out) {

@@ -39,6 +39,7 @@ public final class ConsistencyPolicy {
   private final List<ConsistencyRule> users;
   private final List<Pattern> patterns;
   private final List<Pattern> deletions;
+  private final List<Pattern> counters;
   private final Comparator<Level> strictness;
   private final boolean hasSerialKeys;
   private final ConsistencyChoice ofReadOnly;
@@ -61,6 +62,7 @@ public final class ConsistencyPolicy {
     this.users = List.copyOf(users);
     this.patterns = compiled(patterns, rule -> !rule.choice().equals(ConsistencyChoice.NONE));
     this.deletions = compiled(patterns, rule -> rule.hasFinalDeletion() != null);
+    this.counters = compiled(patterns, rule -> rule.sumsCounters() != null);
     this.strictness = Level.byStrictness(replicas);
     this.hasSerialKeys =
         patterns.stream()
@@ -158,9 +160,19 @@ public final class ConsistencyPolicy {
 
   /** Whether the first matching rule about deletions makes those of a key final. */
   public boolean hasFinalDeletion(byte[] key) {
-    for (Pattern pattern : deletions) {
+    return firstChoice(deletions, key, ConsistencyRule::hasFinalDeletion);
+  }
+
+  /** Whether the first matching rule about counters makes the increments of a key add up. */
+  public boolean sumsCounters(byte[] key) {
+    return !counters.isEmpty() && firstChoice(counters, key, ConsistencyRule::sumsCounters);
+  }
+
+  private static boolean firstChoice(
+      List<Pattern> rules, byte[] key, Function<ConsistencyRule, @Nullable Boolean> choice) {
+    for (Pattern pattern : rules) {
       if (pattern.glob().matches(key)) {
-        return Boolean.TRUE.equals(pattern.rule().hasFinalDeletion());
+        return Boolean.TRUE.equals(choice.apply(pattern.rule()));
       }
     }
     return false;

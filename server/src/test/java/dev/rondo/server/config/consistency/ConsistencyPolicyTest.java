@@ -111,21 +111,26 @@ class ConsistencyPolicyTest {
   }
 
   @Test
-  void rulesForDeletionAndForLevelsDoNotHideEachOther() {
+  void rulesForDeletionCountersAndLevelsDoNotHideEachOther() {
     ConsistencyPolicy policy =
         new ConsistencyPolicy(
             Consistency.QUORUM,
             List.of(),
             List.of(
-                new ConsistencyRule("cart:*", ConsistencyChoice.NONE, false),
+                new ConsistencyRule("cart:*", ConsistencyChoice.NONE, false, null),
                 new ConsistencyRule("*", new ConsistencyChoice(Named.ONE, Named.ONE)),
-                new ConsistencyRule("*:*", ConsistencyChoice.NONE, true)),
+                new ConsistencyRule("*:*", ConsistencyChoice.NONE, true, null),
+                new ConsistencyRule("sess:*", ConsistencyChoice.NONE, null, false),
+                new ConsistencyRule("*:1", ConsistencyChoice.NONE, null, true)),
             3,
             ConsistencyChoice.NONE);
 
     assertThat(keys("cart:1 sess:1 other"))
         .map(policy::hasFinalDeletion)
         .containsExactly(false, true, false);
+    assertThat(keys("cart:1 sess:1 other"))
+        .map(policy::sumsCounters)
+        .containsExactly(true, false, false);
     assertThat(policy.decide(ConsistencyChoice.NONE, keys("cart:1")))
         .isEqualTo(new Consistency(Named.ONE, Named.ONE));
   }

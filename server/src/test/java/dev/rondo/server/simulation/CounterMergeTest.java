@@ -1,0 +1,243 @@
+package dev.rondo.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.rondo.server.command.CommandHarness.SettableClock;
+import dev.rondo.server.simulation.LoneLeaseholder.Sent;
+import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.entry.StoredRowCodec;
+import dev.rondo.storage.version.Reset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The cases of {@code docs/reference/CONSISTENCY.md}, "Counters between data centres". */
+final class CounterMergeTest {
+  private final SettableClock clock = new SettableClock();
+  private final Region east = new Region(1);
+  private final Region west = new Region(2);
+  private String key = SimMember.COUNTER + "k";
+
+  private final class Region {
+    final LoneLeaseholder node;
+    final List<Sent> unsent = new ArrayList<>();
+
+    Region(int number) {
+      node = new LoneLeaseholder(number, clock, false);
+    }
+
+    /** Runs commands that semicolons separate. {@code WAIT} lets milliseconds pass. */
+    void run(String commands) {
+      for (String command : commands.split("; ", -1)) {
+        if (command.startsWith("WAIT ")) {
+          clock.advanceMillis(Long.parseLong(command.substring("WAIT ".length())));
+          node.sweep(key);
+        } else if (!command.isEmpty()) {
+          clock.advanceMillis(1);
+          Sent sent = node.run(key, command);
+          if (sent != null) {
+            unsent.add(sent);
+          }
+        }
+      }
+    }
+
+    void sendTo(Region other) {
+      unsent.forEach(sent -> other.node.merge(key, sent));
+      unsent.clear();
+    }
+
+    String ask(String command) {
+      return node.ask(command.replace("@", key));
+    }
+
+    int rowBytes() {
+      return StoredRowCodec.encode(StoredRow.of(node.row(key))).length;
+    }
+  }
+
+  @AfterEach
+  void close() {
+    east.node.close();
+    west.node.close();
+  }
+
+  private void exchange() {
+    east.sendTo(west);
+    west.sendTo(east);
+  }
+
+  /** Both regions see the first commands, which the east runs. The others are concurrent. */
+  private void play(String first, String inEast, String inWest) {
+    east.run(first);
+    exchange();
+    east.run(inEast);
+    west.run(inWest);
+    exchange();
+  }
+
+  private void assertBoth(String read, String reply) {
+    assertThat(List.of(east.ask(read), west.ask(read))).as(read).containsOnly(reply);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ''                 | INCRBY @ 100              | INCR @; INCR @; INCR @ | 103
+          SET @ 50           | INCR @                    | DECRBY @ 5; DECR @     | 45
+          ''                 | SET @ 0 NX; INCRBY @ 6    | SET @ 0 NX; INCRBY @ 5 | 11
+          INCRBY @ 10        | INCRBY @ 3                | SET @ 100              | 103
+          INCRBY @ 10        | INCRBY @ 3                | DEL @                  | 3
+          INCRBY @ 10        | INCRBY @ 3                | DEL @; INCR @; DEL @   | 3
+          INCRBY @ 10        | INCRBY @ 3                | GETDEL @; INCR @       | 4
+          INCRBY @ 10        | SET @ 5; INCR @           | SET @ 100; INCR @      | 102
+          INCRBY @ 10        | INCRBY @ 3                | APPEND @ 0             | 103
+          INCRBY @ 10        | INCRBY @ 3                | SET @ text             | text
+          INCRBYFLOAT @ 0.1  | INCRBYFLOAT @ 0.2         | INCRBYFLOAT @ 0.4      | 0.7
+          INCR @             | INCRBYFLOAT @ 0.5         | INCR @                 | 2.5
+          SET @ 9 PX 50      | INCR @; PEXPIRE @ 900     | WAIT 100               | 10
+          INCREX @ PX 50     | PEXPIRE @ 900; INCRBY @ 2 | WAIT 100; INCRBY @ 4   | 7
+          INCREX @ PX 50     | INCRBY @ 2                | WAIT 100; INCRBY @ 4   | 4
+          """)
+  void stringsAddUp(String first, String inEast, String inWest, String total) {
+    play(first, inEast, inWest);
+    assertBoth("GET @", total);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          HSET @ a 50    | HINCRBY @ a 3 | HINCRBYFLOAT @ a 0.5                              | 53.5
+          HINCRBY @ a 10 | HINCRBY @ a 3 | HSET @ a 100                                      | 103
+          HINCRBY @ a 10 | HINCRBY @ a 3 | HDEL @ a                                          | 3
+          HINCRBY @ a 10 | HINCRBY @ a 3 | DEL @                                             | 3
+          HINCRBY @ a 10 | HINCRBY @ a 3 | HEXPIRE @ 9 FIELDS 1 a; HINCRBY @ a 1             | 14
+          HINCRBY @ a 10 | HINCRBY @ a 3 | HGETEX @ EX 9 FIELDS 1 a; HPERSIST @ FIELDS 1 a   | 13
+          HSET @ b 1     | ''            | HINCRBY @ a 5; HPEXPIRE @ 9 FIELDS 1 a; WAIT 20; HINCRBY @ a 1 | 1
+          HSET @ b 1; HINCRBY @ a 10; HPEXPIRE @ 50 FIELDS 1 a | HPEXPIRE @ 900 FIELDS 1 a | WAIT 100; HINCRBY @ a 1 | 11
+          HSET @ b 1; HINCRBY @ a 10; HPEXPIRE @ 50 FIELDS 1 a | HINCRBY @ a 2 | WAIT 100; HINCRBY @ a 1 | 3
+          """)
+  void fieldsAddUp(String first, String inEast, String inWest, String total) {
+    play(first, inEast, inWest);
+    assertBoth("HGET @ a", total);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          INCR @        | PEXPIREAT @ #             | INCR @        | PEXPIRETIME @
+          ''            | INCR @; PEXPIREAT @ #     | INCR @        | PEXPIRETIME @
+          HINCRBY @ a 1 | PEXPIREAT @ #             | HINCRBY @ a 1 | PEXPIRETIME @
+          HINCRBY @ a 1 | HPEXPIREAT @ # FIELDS 1 a | HINCRBY @ a 1 | HPEXPIRETIME @ FIELDS 1 a
+          ''            | HINCRBY @ a 1; HPEXPIREAT @ # FIELDS 1 a | HINCRBY @ a 1 | HPEXPIRETIME @ FIELDS 1 a
+          """)
+  void noIncrementRemovesATtl(String first, String inEast, String inWest, String read) {
+    String end = Long.toString(clock.millis() + 60_000);
+    play(first, inEast.replace("#", end), inWest);
+    assertBoth(read, end);
+    west.run(inWest);
+    exchange();
+    assertBoth(read, end);
+  }
+
+  @Test
+  void withoutTheRuleTheLaterValueWinsAndHasNoTally() {
+    key = "plain";
+    play("", "INCRBY @ 100", "INCRBY @ 3");
+    assertBoth("GET @", "3");
+    east.run("INCR @");
+    assertThat(((SingleElement) east.node.row(key).elements()).siblings()).isOne();
+  }
+
+  @Test
+  void anOverflowingTotalIsExactAndTakesNoIncrementUntilItIsSet() {
+    play("", "INCRBY @ " + Long.MAX_VALUE, "INCRBY @ 2");
+    assertBoth("GET @", "9223372036854775809");
+    assertThatThrownBy(() -> east.ask("DECR @")).hasMessageEndingWith("integer or out of range");
+    play("SET @ 1", "INCR @", "INCR @");
+    assertBoth("GET @", "3");
+  }
+
+  @Test
+  void aCounterDoesNotGrowWithItsIncrementsResetsAndFailovers() {
+    List<Integer> sizes = new ArrayList<>();
+    for (int round = 0; round < 60; round++) {
+      clock.advanceMillis(1);
+      Optional.ofNullable(east.node.failOver(key)).ifPresent(east.unsent::add);
+      play("INCR @", "INCR @; DECR @", round % 3 == 0 ? "DEL @; INCR @" : "DECR @");
+      sizes.add(east.rowBytes());
+    }
+    assertThat(sizes).allMatch(bytes -> bytes < 400);
+  }
+
+  /** Only the west gets the increment by 5, and the east's next leaseholder lacks it. */
+  @ParameterizedTest
+  @CsvSource({"'', 11", "DEL @, 1", "SET @ 100, 101", "INCRBY @ 20, 31"})
+  void aFailedIncrementThatAnotherRegionHasSeenCostsNoOther(String inWest, String total) {
+    Region next = new Region(1);
+    try (LoneLeaseholder node = next.node) {
+      east.run("INCRBY @ 10");
+      node.merge(key, east.unsent.get(0));
+      east.run("INCRBY @ 5");
+      east.sendTo(west);
+      west.run(inWest);
+
+      clock.advanceMillis(1);
+      next.unsent.add(node.failOver(key));
+      next.run("INCR @");
+      next.sendTo(west);
+      west.sendTo(next);
+
+      assertThat(List.of(next.ask("GET @"), west.ask("GET @"))).containsOnly(total);
+    }
+  }
+
+  private static String forFields(int count, String command) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> command.replace("#", "f" + i))
+        .collect(Collectors.joining("; "));
+  }
+
+  @Test
+  void theDeletionOfALargeHashResetsItsCountersWhereverTheyAre() {
+    String plain =
+        IntStream.range(0, 2000).mapToObj(i -> " p" + i + " v").collect(Collectors.joining());
+    play(
+        "HSET @" + plain + "; " + forFields(20, "HINCRBY @ # 10"),
+        forFields(20, "HINCRBY @ # 3"),
+        "DEL @");
+    assertBoth("HLEN @", "20");
+    IntStream.range(0, 20).forEach(i -> assertBoth("HGET @ f" + i, "3"));
+  }
+
+  @Test
+  void aRowKeepsTheLatestResetsUntilTheirRegionWritesAgain() {
+    int fields = Reset.MAX_PER_LEASE + 10;
+    String last = "f" + (fields - 1);
+    east.run("HSET @ other 1; " + forFields(fields, "HINCRBY @ # 10"));
+    exchange();
+    west.run(forFields(fields, "HDEL @ #"));
+    assertThat(west.node.row(key).version().history().resets()).hasSize(Reset.MAX_PER_LEASE);
+
+    east.run("HINCRBY @ " + last + " 3");
+    exchange();
+    assertBoth("HGET @ " + last, "3");
+    east.run("HSET @ other 2");
+    exchange();
+    assertThat(west.node.row(key).version().history().resets()).isEmpty();
+  }
+}
