@@ -8,11 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.springframework.util.FileSystemUtils;
 
-/** Three nodes of Rondo on this machine, which {@code scripts/cluster} runs. */
+/** Some nodes of Rondo on this machine, which {@code scripts/cluster} runs. */
 final class Cluster implements AutoCloseable {
   private static final int NODES = 3;
   private static final Path SCRIPT = Path.of("..", "..", "scripts", "cluster");
@@ -22,19 +23,47 @@ final class Cluster implements AutoCloseable {
 
   private final Path data;
 
+  /** Three nodes with Sentinel ports. */
   Cluster() {
+    this(port -> List.of("" + NODES, "--sentinel-port", "" + (port + NODES), "--"));
+  }
+
+  /**
+   * @param options those of the script's {@code start} for a first port, up to the server's
+   */
+  private Cluster(IntFunction<List<String>> options) {
     try {
       data = Files.createTempDirectory("social");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    run(
-        "start",
-        Integer.toString(NODES),
-        "--port",
-        Integer.toString(port),
-        "--sentinel-port",
-        Integer.toString(port + NODES));
+    List<String> words = new ArrayList<>(options.apply(port));
+    words.addAll(1, List.of("--port", Integer.toString(port)));
+    words.addAll(List.of("--node-memory", "512mb"));
+    run("start", words);
+  }
+
+  /** Two regions of one node each, which serve alone when the link between them is cut. */
+  static Cluster ofTwoRegions(String consistencyPattern) {
+    String layout = "2 --data-centres 2 --wan-delay 70 --";
+    String levels = " --consistency-read local_quorum --consistency-write local_quorum";
+    List<String> options = new ArrayList<>(List.of((layout + levels).split(" ")));
+    options.addAll(List.of("--consistency-pattern", consistencyPattern));
+    return new Cluster(port -> options);
+  }
+
+  /** The client port of a node, counted from 1. */
+  int port(int node) {
+    return port + node - 1;
+  }
+
+  /** Cuts the link between the regions. */
+  void cut() {
+    run("cut", List.of());
+  }
+
+  void heal() {
+    run("heal", List.of());
   }
 
   /** The addresses of their Sentinel ports, as Spring's settings want them. */
@@ -46,27 +75,25 @@ final class Cluster implements AutoCloseable {
 
   /** Gives the node with this port a command of the script, such as kill or pause. */
   void apply(String command, int nodePort) {
-    run(command, Integer.toString(nodePort - port + 1));
+    run(command, List.of(Integer.toString(nodePort - port + 1)));
   }
 
   /** Waits until all nodes are in service. */
   void await() {
-    run("await");
+    run("await", List.of());
   }
 
   @Override
   public void close() {
-    run("stop");
+    run("stop", List.of());
     FileSystemUtils.deleteRecursively(data.toFile());
   }
 
-  private void run(String... arguments) {
-    List<String> command = new ArrayList<>(List.of(SCRIPT.toString()));
-    command.addAll(List.of(arguments));
-    command.addAll(List.of("--dir", data.toString()));
-    if (arguments[0].equals("start")) {
-      command.addAll(List.of("--", "--node-memory", "512mb"));
-    }
+  private void run(String name, List<String> arguments) {
+    List<String> command = new ArrayList<>(List.of(SCRIPT.toString(), name));
+    command.addAll(arguments);
+    int end = command.contains("--") ? command.indexOf("--") : command.size();
+    command.addAll(end, List.of("--dir", data.toString()));
     try {
       int status = new ProcessBuilder(command).inheritIO().start().waitFor();
       if (status != 0) {
