@@ -27,6 +27,9 @@ final class RegionSimulationTest {
   private static final Duration ROUND = RoamingUsers.TTL.plusSeconds(2);
   private static final Level LOCAL = Level.Named.LOCAL_QUORUM;
 
+  /** To each other region; little more than the clients need. */
+  private static final long SLOW_WAN_BYTES_PER_SECOND = 250_000;
+
   private enum Disaster {
     STORM,
     PARTITION,
@@ -36,7 +39,7 @@ final class RegionSimulationTest {
     SPLIT,
     /** The majority of a region is down for long, and returns behind a slow WAN. */
     MAJORITY_RETURNS,
-    /** A WAN of three times the needed bandwidth is cut. */
+    /** A WAN of twice the needed bandwidth is cut. */
     NARROW_WAN
   }
 
@@ -52,7 +55,6 @@ final class RegionSimulationTest {
     final RoamingUsers users;
     final Diarists diarists;
     final long wanBytesPerSecond;
-    final long idleBytesPerSecond;
     final SharedKeys sharedKeys;
     final MixedLevels mixedLevels;
 
@@ -68,8 +70,6 @@ final class RegionSimulationTest {
       cluster = FormedRings.formed(deployment.build(simulation));
       client = new SimClient(cluster, node -> true);
       wanBytesPerSecond = deployment.wanBytesPerSecond();
-      simulation.runFor(Duration.ofSeconds(3));
-      idleBytesPerSecond = measureWan();
       for (CommandMix kind : CommandMix.ALL) {
         CommandMix mix = kind.named(random);
         String home = anyOf(regions);
@@ -127,9 +127,15 @@ final class RegionSimulationTest {
         }
         case PARTITION -> {
           cutOff(away);
+          loadAtQuorum(survivor);
           operate(survivor, away);
           operate(away, away);
           simulation.runFor(ROUND);
+          if (regions.size() > 2) {
+            cluster.limitWan(2 * SLOW_WAN_BYTES_PER_SECOND);
+            cluster.network.heal();
+            simulation.runFor(ROUND);
+          }
         }
         case LOSS -> {
           cluster.presentIn(away).forEach(SimMember::vanish);
@@ -155,7 +161,7 @@ final class RegionSimulationTest {
         case MAJORITY_RETURNS -> {
           majorityOf(away).forEach(SimMember::crash);
           simulation.runFor(ROUND.multipliedBy(2));
-          cluster.limitWan(2 * idleBytesPerSecond + 50_000);
+          cluster.limitWan((regions.size() - 1) * SLOW_WAN_BYTES_PER_SECOND);
           cluster.endFaults();
           simulation.runFor(ROUND);
         }
@@ -175,6 +181,17 @@ final class RegionSimulationTest {
       regions.forEach(users::readAll);
     }
 
+    /** Two of three regions are a majority, so later writes at QUORUM wait behind these. */
+    void loadAtQuorum(String region) {
+      simulation.runFor(Duration.ofSeconds(regions.size() > 2 ? 2 : 0));
+      for (int i = 0; regions.size() > 2 && i < 200; i++) {
+        String line = "SET page:%d %s".formatted(i, "p".repeat(8000));
+        SimClient.send(
+            cluster, anyOf(cluster.presentIn(region)), Level.Named.QUORUM, line, ended -> {});
+        simulation.runFor(Duration.ofMillis(20));
+      }
+    }
+
     /** All nodes of a region but one. */
     List<SimMember> majorityOf(String region) {
       List<SimMember> nodes = new ArrayList<>(cluster.presentIn(region));
@@ -188,7 +205,7 @@ final class RegionSimulationTest {
       RenewedSessions sessions = new RenewedSessions(cluster, home);
       simulation.runFor(ROUND);
       sessions.startRenewals();
-      cluster.limitWan(idleBytesPerSecond + 3 * (measureWan() - idleBytesPerSecond));
+      cluster.limitWan(2 * measureWan());
       cutOff(away);
       simulation.runFor(Duration.ofSeconds(10));
       cluster.network.heal();
@@ -305,7 +322,7 @@ final class RegionSimulationTest {
   private static void play(Simulation simulation) {
     World world = new World(simulation);
     List<Disaster> all = List.of(Disaster.values());
-    simulation.runFor(Duration.ofSeconds(2));
+    simulation.runFor(Duration.ofSeconds(3));
     world.play(simulation.schedule().variant("disaster", all));
     if (Effort.IS_FULL) {
       world.play(world.anyOf(all));
