@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  */
 final class MixedLevels {
   /**
-   * {@code @} is the key, and {@code &} is one that does not exist.
+   * {@code @} and {@code &} are new keys of different slots.
    *
    * @param write at LOCAL_QUORUM
    * @param request at EACH_QUORUM
@@ -25,7 +25,7 @@ final class MixedLevels {
   record Case(String write, String request, String reply, String read, String result) {
     Case on(String key, String other) {
       return new Case(
-          write.replace("@", key),
+          write.replace("@", key).replace("&", other),
           request.replace("@", key).replace("&", other).replace(";", Model.THEN),
           reply,
           read.replace("@", key).replace("&", other),
@@ -37,6 +37,7 @@ final class MixedLevels {
       List.of(
           new Case("SET @ v", "DEL @", "1", "GET @", Answer.NIL),
           new Case("HSET @ a 1", "DEL & @", "1", "EXISTS @", "0"),
+          new Case("MSET @ v & w", "DEL & @", "2", "EXISTS @ &", "0"),
           new Case("SET @ v", "GET @", "v", "", ""),
           new Case("SET @ v", "MGET @ &", "v, (nil)", "", ""),
           new Case("SET @ v", "MGET @ @x", "v, (nil)", "", ""),
