@@ -73,7 +73,11 @@ final class ClusterChecks {
               ? Check.RING_CHANGE_STUCK.found(
                   text,
                   "Start the nodes that are down. If their data is lost, too, forget them:",
-                  "rondo forget " + missing.get(0).id())
+                  missing.stream()
+                      .filter(node -> !survey.layout().isInLostDataCentre(node))
+                      .map(node -> "rondo forget " + node.id())
+                      .findFirst()
+                      .orElse("rondo forget ID"))
               : Check.RING_CHANGE_STUCK.found(
                   text, "Start the nodes that are down, or cancel the change:", "rondo cancel"));
     } else if (stillMillis > STUCK_AFTER.toMillis()) {
@@ -101,7 +105,7 @@ final class ClusterChecks {
                 "%s went down while it handed over its keys, so requests for unknown keys fail."
                     .formatted(node.label()),
                 "Start it, or give up its remaining keys:",
-                "rondo forget " + node.id()));
+                "rondo forget " + (layout.isInLostDataCentre(node) ? "ID" : node.id())));
       }
     }
     if (layout.isProvisional()) {

@@ -113,6 +113,11 @@ public record Layout(
     return lost;
   }
 
+  /** Whether a node may be healthy behind a network partition, so that no advice gives it up. */
+  boolean isInLostDataCentre(Node node) {
+    return lostDataCentres().contains(node.dataCentre());
+  }
+
   /** The node whose view this is. */
   public Node own() {
     return nodes.stream().filter(node -> node.id().equals(self)).findFirst().orElseThrow();

@@ -144,16 +144,16 @@ final class NodeChecks {
           "rondo doctor --wait");
       return;
     }
+    if (layout.isInLostDataCentre(node)) {
+      found(Check.NODE_DOWN, text, "Its whole region is unreachable.", "");
+      return;
+    }
     if (layout.ranges().stream().noneMatch(range -> range.replicas().contains(node.id()))) {
       found(
           Check.NODE_DOWN,
           text,
           "It holds no slots. Start it again, or remove it:",
           "rondo forget " + node.id());
-      return;
-    }
-    if (layout.lostDataCentres().contains(node.dataCentre())) {
-      found(Check.NODE_DOWN, text, "Its whole region is unreachable.", "");
       return;
     }
     Optional<Node> waiting =

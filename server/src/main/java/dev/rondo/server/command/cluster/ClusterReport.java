@@ -8,6 +8,7 @@ import dev.rondo.cluster.gossip.MembershipView.Status;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.Ring.SlotRange;
+import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.transport.NodeAddress;
 import java.util.Comparator;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param epoch the number of the ring, 0 while there is none
  * @param ranges the ring in runs of slots with one preference list, ascending; empty while there is
  *     none
+ * @param dataCentres of the nodes of the ring, also of those that gossip has not named
  * @param messagesSent how many messages this node sent to others since it started
  * @param messagesReceived how many it got
  * @param leases the number of slots that this node holds the lease of
@@ -35,6 +38,7 @@ public record ClusterReport(
     List<KnownNode> nodes,
     long epoch,
     List<SlotRange> ranges,
+    Map<NodeId, String> dataCentres,
     long messagesSent,
     long messagesReceived,
     int leases,
@@ -70,6 +74,7 @@ public record ClusterReport(
   public ClusterReport {
     nodes = List.copyOf(nodes);
     ranges = List.copyOf(ranges);
+    dataCentres = Map.copyOf(dataCentres);
   }
 
   /** A snapshot of a node's view of the cluster. */
@@ -84,6 +89,9 @@ public record ClusterReport(
             .toList(),
         ring == null ? 0 : ring.epoch(),
         ring == null ? List.of() : ring.ranges(),
+        ring == null
+            ? Map.of()
+            : ring.nodes().stream().collect(Collectors.toMap(RingNode::id, RingNode::dataCentre)),
         messagesSent,
         messagesReceived,
         leases,
@@ -111,6 +119,7 @@ public record ClusterReport(
             .toList(),
         epoch,
         ranges,
+        dataCentres,
         messagesSent,
         messagesReceived,
         leases,
@@ -150,7 +159,9 @@ public record ClusterReport(
 
   /**
    * The unreachable node of the ring whose place a node that waits to join could take; preferably
-   * one that had the same address. Empty for any other node, and while the whole ring is reachable.
+   * one that had the same address. It is in the same data centre. Empty for any other node, and
+   * if that is another data centre of which the ring has no reachable node: those may all be healthy
+   * behind a network partition.
    */
   public Optional<NodeId> mayReplace(NodeId waiting) {
     KnownNode fresh = node(waiting);
@@ -158,9 +169,17 @@ public record ClusterReport(
       return Optional.empty();
     }
     List<NodeId> ring = ringNodes();
+    List<NodeId> near =
+        ring.stream().filter(id -> fresh.dataCentre().equals(dataCentres.get(id))).toList();
+    boolean isReachable =
+        fresh.dataCentre().equals(dataCentre())
+            || near.stream().anyMatch(id -> isKnownAs(id, KnownNode::isLive));
+    if (ring.contains(waiting) || !isReachable) {
+      return Optional.empty();
+    }
     NodeAddress address = fresh.member().busAddress();
-    return ring.stream()
-        .filter(id -> !ring.contains(waiting) && !isKnownAs(id, KnownNode::isLive))
+    return near.stream()
+        .filter(id -> !isKnownAs(id, KnownNode::isLive))
         .min(
             Comparator.comparing(
                 id -> !isKnownAs(id, lost -> lost.member().busAddress().equals(address))));

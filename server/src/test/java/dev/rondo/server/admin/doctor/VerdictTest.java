@@ -103,6 +103,19 @@ class VerdictTest {
   }
 
   @Test
+  void noCommandGivesUpANodeOfAnUnreachableRegion() {
+    donors = ids("6");
+    change = new Layout.Change("leave", ids("9"), ids("12345"), List.of());
+    assertThat(verdict("uuuddd", "12345").findings())
+        .extracting(Finding::toString)
+        .noneMatch(text -> text.contains("rondo forget 0") || text.contains("rondo replace"));
+    assertThat(verdict("uuuddu", "12346").findings())
+        .extracting(Finding::toString)
+        .anyMatch(text -> text.contains("rondo forget " + new NodeId(4)))
+        .anyMatch(text -> text.contains("rondo forget " + new NodeId(5)));
+  }
+
+  @Test
   void onlyNodesThatShareSlotsWithALostOneAreNeeded() {
     Verdict verdict = verdict("uuduuu", "123", "456");
 

@@ -11,7 +11,9 @@ import dev.rondo.cluster.ring.Ring.SlotRange;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.server.command.cluster.ClusterReport.KnownNode;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A cluster of three: nodes 1, 2 and 3 on ports 7001 to 7003, each slot on two of them, seen by
@@ -23,6 +25,7 @@ final class ClusterFixture {
   static final NodeId THREE = new NodeId(3);
 
   private final List<KnownNode> nodes = new ArrayList<>();
+  private final Map<NodeId, String> dataCentres = new HashMap<>();
   private List<SlotRange> ranges =
       List.of(
           new SlotRange(0, 4999, List.of(ONE, TWO)),
@@ -45,7 +48,14 @@ final class ClusterFixture {
   ClusterFixture set(int node, String dataCentre, MemberState state, Status status) {
     nodes.removeIf(known -> known.id().actor() == node);
     nodes.add(new KnownNode(member(node, dataCentre, state), status, null));
+    dataCentres.put(new NodeId(node), dataCentre);
     nodes.sort((a, b) -> a.id().compareTo(b.id()));
+    return this;
+  }
+
+  /** Gossip has not named a node of the ring. */
+  ClusterFixture unheardOf(int node) {
+    nodes.removeIf(known -> known.id().actor() == node);
     return this;
   }
 
@@ -76,6 +86,6 @@ final class ClusterFixture {
   }
 
   ClusterReport report() {
-    return new ClusterReport(ONE, nodes, ranges.isEmpty() ? 0 : 5, ranges, 70, 80, 0, false);
+    return new ClusterReport(ONE, nodes, ranges.isEmpty() ? 0 : 5, ranges, dataCentres, 70, 80, 0, false);
   }
 }

@@ -13,6 +13,7 @@ import dev.rondo.server.command.Clients;
 import dev.rondo.server.command.Clients.Client;
 import dev.rondo.server.session.Handoff;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class SlotMovesTest {
@@ -26,7 +27,7 @@ class SlotMovesTest {
         List.of(
             new SlotRange(0, 6999, List.of(ONE, TWO)),
             new SlotRange(7000, 16_383, List.of(THREE, TWO)));
-    report = new ClusterReport(ONE, cluster.report().nodes(), 9, ranges, 0, 0, 0, false);
+    report = new ClusterReport(ONE, cluster.report().nodes(), 9, ranges, Map.of(), 0, 0, 0, false);
     moves.follow(9);
   }
 
