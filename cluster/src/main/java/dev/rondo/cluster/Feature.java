@@ -26,6 +26,12 @@ public enum Feature {
 
   /** The increments of regions can add up: rows have tallies, and effects their increments. */
   COUNTERS(12),
+
+  /** A request for leases leaves out slots and terms that have not changed. */
+  LEASE_RENEWALS(12),
+
+  /** Gossip reaches another region through one of its members, which passes the heartbeats on. */
+  GOSSIP_BY_REGION(12),
   ;
 
   private final int version;

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.gossip;
 
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.gossip.GossipPacket.Delta;
 import dev.rondo.cluster.gossip.GossipPacket.Digest;
@@ -36,6 +37,7 @@ final class Gossiper {
   private final StatePackets statePackets;
   private final Refutation refutation;
   private final OutdatedNodes outdated;
+  private final IntSupplier clusterVersion;
   private final long intervalNanos;
   private final List<Outgoing> out = new ArrayList<>();
   private long lastTickNanos;
@@ -60,6 +62,7 @@ final class Gossiper {
     this.statePackets = new StatePackets(config.maxMembers());
     this.refutation = new Refutation(table, config.refuteIntervalMillis());
     this.outdated = new OutdatedNodes(config.maxMembers(), clusterVersion);
+    this.clusterVersion = clusterVersion;
     this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(config.intervalMillis());
     this.lastTickNanos = nowNanos;
     this.suspicionsSentNanos = nowNanos - intervalNanos;
@@ -104,7 +107,7 @@ final class Gossiper {
     detector.check(nowNanos);
     forgetSilentStrangers();
     applyChanges(nowNanos);
-    List<NodeAddress> to = new ArrayList<>(peers.members());
+    List<NodeAddress> to = new ArrayList<>(isByRegion() ? peers.membersByRegion() : peers.members());
     to.addAll(peers.suspects(1));
     to.addAll(peers.seed());
     for (NodeAddress peer : to) {
@@ -113,6 +116,10 @@ final class Gossiper {
               peer, outdated.isAt(peer) ? exchange.askForAll(shared) : exchange.open(shared)));
     }
     return finish(nowNanos);
+  }
+
+  private boolean isByRegion() {
+    return Feature.GOSSIP_BY_REGION.isIn(clusterVersion.getAsInt());
   }
 
   private void forgetSilentStrangers() {
@@ -182,8 +189,15 @@ final class Gossiper {
     NodeAddress to = digest.sender();
     exchange.fit(comparison.give()).ifPresent(delta -> out.add(new Outgoing(to, delta)));
     boolean stateIsOld = shared.isOlderThan(digest.epoch(), digest.tieBreak());
-    if (!digest.answer() && (!comparison.rows().isEmpty() || stateIsOld)) {
-      out.add(new Outgoing(to, exchange.answer(comparison, shared)));
+    boolean isFar = isByRegion() && peers.isFar(from);
+    boolean hasNews = !comparison.rows().isEmpty() && (!isFar || exchange.differsMuch(digest));
+    if (!digest.answer() && (hasNews || stateIsOld)) {
+      out.add(new Outgoing(to, exchange.answer(comparison.rows(), shared)));
+    }
+    if (isFar && !comparison.progressed().isEmpty()) {
+      // the sender has told no other member of this region in its round
+      Digest heartbeats = exchange.answer(comparison.progressed(), shared);
+      peers.neighbours().forEach(peer -> out.add(new Outgoing(peer, heartbeats)));
     }
     if (shared.mayAddTo(digest.epoch(), digest.tieBreak())
         && statePackets.mayGoTo(from, nowNanos)) {

@@ -1,8 +1,11 @@
 package dev.rondo.cluster.gossip;
 
+import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.NodeAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -21,6 +24,7 @@ final class PeerChoice {
   private final Supplier<List<NodeAddress>> seeds;
   private final int fanout;
   private final RandomGenerator random;
+  private long turn;
 
   PeerChoice(
       MemberTable table,
@@ -38,6 +42,50 @@ final class PeerChoice {
   /** A few members that are not suspected. */
   List<NodeAddress> members() {
     return some(addresses(false), fanout);
+  }
+
+  /** A few members of this node's region that are not suspected. */
+  List<NodeAddress> neighbours() {
+    return some(trustedByRegion().getOrDefault(ownRegion(), List.of()), fanout);
+  }
+
+  /**
+   * For a round: the {@link #neighbours}, and one member of each other region. Those take turns, so
+   * that one which has just failed cannot take several rounds in a row.
+   */
+  List<NodeAddress> membersByRegion() {
+    List<NodeAddress> chosen = new ArrayList<>(neighbours());
+    long index = table.self().member().id().actor() + turn++;
+    trustedByRegion()
+        .forEach(
+            (region, members) -> {
+              if (!region.equals(ownRegion())) {
+                chosen.add(members.get(Math.floorMod(index, members.size())));
+              }
+            });
+    return chosen;
+  }
+
+  /** Whether a node is known to be in another region. */
+  boolean isFar(NodeId node) {
+    Report report = table.get(node);
+    return report != null && !report.member().dataCentre().equals(ownRegion());
+  }
+
+  private String ownRegion() {
+    return table.self().member().dataCentre();
+  }
+
+  private Map<String, List<NodeAddress>> trustedByRegion() {
+    Map<String, List<NodeAddress>> regions = new TreeMap<>();
+    for (Member member : table.others()) {
+      if (!detector.isSuspect(member.id())) {
+        regions
+            .computeIfAbsent(member.dataCentre(), first -> new ArrayList<>())
+            .add(member.busAddress());
+      }
+    }
+    return regions;
   }
 
   /** Some suspects: each may be live again, or must learn that it is suspected. */

@@ -17,6 +17,9 @@ import java.util.Set;
  * exceeds the budget: the rest waits for another exchange, which starts where this one ended.
  */
 final class ReportExchange {
+  /** A digest from another region lacks the heartbeats of a round trip, and of one more round. */
+  private static final int USUAL_HEARTBEATS_BEHIND = 2;
+
   private final MemberTable table;
   private final int packetBytes;
   private int cursor;
@@ -72,9 +75,8 @@ final class ReportExchange {
     return digest(true, true, shared, List.of());
   }
 
-  /** The digest that answers another one. */
-  Digest answer(Comparison comparison, SharedState.Value shared) {
-    List<Row> rows = comparison.rows();
+  /** A digest of some rows that needs no answer. */
+  Digest answer(List<Row> rows, SharedState.Value shared) {
     return digest(true, false, shared, rows.subList(0, Math.min(rows.size(), maxRows())));
   }
 
@@ -133,6 +135,22 @@ final class ReportExchange {
     } else if (order < 0 && known != null) {
       comparison.give().add(known);
     }
+  }
+
+  /**
+   * Whether a digest differs from the own table by more than the heartbeats that are on their way
+   * to its sender.
+   */
+  boolean differsMuch(Digest digest) {
+    for (Row theirs : digest.rows()) {
+      Report known = table.get(theirs.id());
+      if (known == null
+          || !theirs.version().sameContents(known.version())
+          || known.member().heartbeat() - theirs.version().heartbeat() > USUAL_HEARTBEATS_BEHIND) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** As many of the reports as fit into one packet; empty when there are none. */

@@ -1,6 +1,7 @@
 package dev.rondo.cluster.lease;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.Invariants;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
@@ -18,6 +19,7 @@ import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.LeaseMessages;
 import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
@@ -30,6 +32,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -69,6 +72,7 @@ public final class Leases implements SlotLeases {
   private final GrantedLeases granted;
   private final LeaseStates states;
   private final TermLog log;
+  private final Renewals renewals = new Renewals();
 
   /** The slots that this node gave to itself in the last round, and those with open writes. */
   @GuardedBy("this")
@@ -404,12 +408,14 @@ public final class Leases implements SlotLeases {
     if (openRequests.isEmpty()) {
       openRequests = bySlotsOfNodes(slots);
     }
+    renewals.keepOnly(openRequests.keySet());
     List<Runnable> sending = new ArrayList<>();
     openRequests.forEach(
         (node, runs) -> {
-          long number = states.lastAnswered(node);
-
-          sending.add(() -> request(node, runs, terms, round, number));
+          Renewals.Series series =
+              renewals.next(node, incarnation.getAsLong(), round.lease().number(), runs, terms);
+          long answered = states.lastAnswered(node);
+          sending.add(() -> request(node, series, round, answered));
         });
     return sending;
   }
@@ -440,20 +446,31 @@ public final class Leases implements SlotLeases {
     return encoded;
   }
 
-  /** After a failure the next round asks again. */
-  private void request(
-      NodeId node, byte[] runs, byte[] terms, HeldLeases.Round round, long answered) {
-    long number = round.lease().number();
+  /** After a failure the next round asks again, in full: the replica may have restarted. */
+  private void request(NodeId node, Renewals.Series series, HeldLeases.Round round, long answered) {
     requests.send(
         node,
         state.addressOf(node),
         ConnectionClass.GOSSIP, // as heartbeats: clients' requests must not delay it
         timers.deadlineIn(LeaseTimes.HELD_MILLIS),
-        id ->
-            new LeaseMessages.LeaseRequest(
-                id, incarnation.getAsLong(), number, answered, runs, terms),
+        id -> series.request(id, round.lease().number(), answered),
         new ReplyCallback<>(
-            LeaseMessages.LeaseReply.class, reply -> answered(node, round, reply), () -> {}));
+            Message.Reply.class,
+            reply -> replied(node, series, round, reply),
+            () -> series.setKnown(false)));
+  }
+
+  private void replied(
+      NodeId node, Renewals.Series series, HeldLeases.Round round, Message.Reply reply) {
+    if (reply instanceof LeaseMessages.LeasesRenewed all) {
+      answered(
+          node, round, new LeaseMessages.LeaseReply(all.id(), 0, all.changed(), series.slots()));
+    } else if (reply instanceof LeaseMessages.LeaseReply full) {
+      series.setKnown(state.has(Feature.LEASE_RENEWALS));
+      answered(node, round, full);
+    } else {
+      series.setKnown(false);
+    }
   }
 
   private void answered(NodeId node, HeldLeases.Round round, LeaseMessages.LeaseReply reply) {
@@ -469,8 +486,29 @@ public final class Leases implements SlotLeases {
     }
   }
 
-  /** Answers the request of another node. */
-  public void answer(NodeId from, LeaseMessages.LeaseRequest request, ReplyTo replyTo) {
+  private void answerInFull(NodeId from, LeaseMessages.LeaseRequest request, ReplyTo replyTo) {
+    renewals.received(from, request);
+    answer(from, request, replyTo::send);
+  }
+
+  private void answerRenewal(NodeId from, LeaseMessages.LeaseRenewal renewal, ReplyTo replyTo) {
+    LeaseMessages.LeaseRequest request = renewals.restore(from, renewal);
+    if (request == null) {
+      replyTo.send(new WriteMessages.WriteReply(renewal.id(), Message.Status.NOT_READY));
+      return;
+    }
+    answer(
+        from,
+        request,
+        reply ->
+            replyTo.send(
+                reply.after() == 0 && Arrays.equals(reply.slots(), request.slots())
+                    ? new LeaseMessages.LeasesRenewed(reply.id(), reply.changed())
+                    : reply));
+  }
+
+  private void answer(
+      NodeId from, LeaseMessages.LeaseRequest request, Consumer<LeaseMessages.LeaseReply> replyTo) {
     BitSet slots = SlotRuns.decode(request.slots());
     Terms terms = Terms.decode(request.terms());
     local.observe(request.number());
@@ -478,7 +516,7 @@ public final class Leases implements SlotLeases {
         granted.isSilent(nanoClock.getAsLong()) ? 0 : hybridTime.floorFor(request.number());
     if (floor != 0) {
       // this node's last run may have granted later terms, and confirmed later ballots
-      replyTo.send(new LeaseMessages.LeaseReply(request.id(), floor, 0, new byte[0]));
+      replyTo.accept(new LeaseMessages.LeaseReply(request.id(), floor, 0, new byte[0]));
       return;
     }
     GrantedLeases.Answer answer;
@@ -499,7 +537,7 @@ public final class Leases implements SlotLeases {
       }
     }
     byte[] runs = answer.slots().equals(slots) ? request.slots() : SlotRuns.encode(answer.slots());
-    replyTo.send(
+    replyTo.accept(
         new LeaseMessages.LeaseReply(request.id(), answer.after(), answer.changed(), runs));
   }
 
@@ -541,6 +579,7 @@ public final class Leases implements SlotLeases {
 
   /** Registers the messages that this class handles. */
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
-    table.on(LeaseMessages.LeaseRequest.class, this::answer);
+    table.on(LeaseMessages.LeaseRequest.class, this::answerInFull);
+    table.on(LeaseMessages.LeaseRenewal.class, this::answerRenewal);
   }
 }

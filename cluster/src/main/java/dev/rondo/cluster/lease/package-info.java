@@ -9,6 +9,7 @@
  *     |   <--LeaseReply----
  *     +- WantedSlots     which slots this node should coordinate
  *     +- LeaseStates     the state of each slot on this node
+ *     +- Renewals        leaves unchanged slots and terms out of the messages
  *     +- Terms           since when this node has held each slot without a break
  *     +- TermLog         logs and checks each change of these
  *     +- HeldLeases       which slots a majority granted, and until when

@@ -344,7 +344,7 @@ public final class RingHolder implements SharedState {
     if (request instanceof RegionMessages.Envelope outer) {
       return isFenced(from, outer.request());
     }
-    if (request instanceof LeaseMessages.LeaseRequest) {
+    if (request instanceof LeaseMessages.ForLeases) {
       return current.isGone(from) || !current.contains(from);
     }
     if (request instanceof RecoveryMessages.Recover) {

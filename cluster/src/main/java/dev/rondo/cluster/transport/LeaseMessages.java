@@ -7,6 +7,9 @@ import java.util.List;
 /** The messages that request and grant leases. */
 @SuppressWarnings("ArrayRecordComponent") // never compared; copying values is expensive
 public interface LeaseMessages {
+  /** A request for leases, in its full or its short form. */
+  sealed interface ForLeases extends Request {}
+
   /**
    * Requests and renews leases of slots. It names all slots that the sender has or wants: a lease
    * that it does not name is returned.
@@ -19,7 +22,7 @@ public interface LeaseMessages {
    */
   record LeaseRequest(
       long id, long incarnation, long number, long heard, byte[] slots, byte[] terms)
-      implements Request {
+      implements ForLeases {
     static final Kind<LeaseRequest, MessageReader> KIND =
         new Kind<>(12, LeaseRequest::write, LeaseRequest::read);
 
@@ -58,6 +61,35 @@ public interface LeaseMessages {
             13,
             (m, out) -> out.varint(m.id).varint(m.after).varint(m.changed).tail(m.slots),
             in -> new LeaseReply(in.varint(), in.varint(), in.varint(), in.tail()));
+  }
+
+  /**
+   * A {@link LeaseRequest} without its slots and terms, which the receiver has.
+   *
+   * @param since all requests from this number on have had the same incarnation, slots and terms
+   */
+  record LeaseRenewal(long id, long incarnation, long number, long heard, long since)
+      implements ForLeases {
+    static final Kind<LeaseRenewal, MessageReader> KIND =
+        new Kind<>(
+            104,
+            (m, out) ->
+                out.varint(m.id)
+                    .varint(m.incarnation)
+                    .varint(m.number)
+                    .varint(m.heard)
+                    .varint(m.since),
+            in ->
+                new LeaseRenewal(in.varint(), in.varint(), in.varint(), in.varint(), in.varint()));
+  }
+
+  /** Stands for the {@link LeaseReply} that grants all slots of a {@link LeaseRenewal}. */
+  record LeasesRenewed(long id, long changed) implements Reply {
+    static final Kind<LeasesRenewed, MessageReader> KIND =
+        new Kind<>(
+            105,
+            (m, out) -> out.varint(m.id).varint(m.changed),
+            in -> new LeasesRenewed(in.varint(), in.varint()));
   }
 
   /** Asks a member whether a write of an earlier term may still reach a replica through it. */

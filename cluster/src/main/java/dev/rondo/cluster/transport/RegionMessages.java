@@ -41,6 +41,7 @@ public interface RegionMessages {
             WriteMessages.Write.OF_CLIENT,
             WriteMessages.Batch.KIND,
             LeaseMessages.LeaseRequest.KIND,
+            LeaseMessages.LeaseRenewal.KIND,
             LeaseMessages.AskOpenWrites.KIND,
             RepairMessages.Hashes.KIND,
             RepairMessages.Versions.KIND);

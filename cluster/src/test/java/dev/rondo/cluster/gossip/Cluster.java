@@ -22,6 +22,7 @@ final class Cluster {
     final SimNode node;
     final SimSharedState shared = new SimSharedState();
     List<NodeAddress> seeds;
+    String dataCentre = "";
     Membership membership;
 
     Peer(SimNode node, List<NodeAddress> seeds) {
@@ -33,7 +34,7 @@ final class Cluster {
     private Membership membership() {
       return new Membership(
           config,
-          Members.member(node.id().actor(), node.wallClock().millis(), node.address()),
+          Members.member(node.id().actor(), node.wallClock().millis(), node.address(), dataCentre),
           seeds,
           node.transport(),
           node.scheduler(),

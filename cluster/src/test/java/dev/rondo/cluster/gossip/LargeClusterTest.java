@@ -93,7 +93,7 @@ final class LargeClusterTest {
     ReportExchange.Comparison first = answering.compare(passed(opening.open(SimSharedState.NONE)));
     answering.fit(first.give()).ifPresent(delta -> merge(passed(delta), openers));
     ReportExchange.Comparison second =
-        opening.compare(passed(answering.answer(first, SimSharedState.NONE)));
+        opening.compare(passed(answering.answer(first.rows(), SimSharedState.NONE)));
     opening.fit(second.give()).ifPresent(delta -> merge(passed(delta), answerers));
   }
 

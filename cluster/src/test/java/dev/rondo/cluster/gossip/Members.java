@@ -13,6 +13,10 @@ final class Members {
   }
 
   static Member member(long actor, long incarnation, NodeAddress busAddress) {
+    return member(actor, incarnation, busAddress, "");
+  }
+
+  static Member member(long actor, long incarnation, NodeAddress busAddress, String dataCentre) {
     return new Member(
         new NodeId(actor),
         incarnation,
@@ -21,7 +25,7 @@ final class Members {
         busAddress,
         new NodeAddress(busAddress.host(), 6379),
         "r" + actor % 3,
-        "",
+        dataCentre,
         100,
         0,
         ClusterVersion.CURRENT,

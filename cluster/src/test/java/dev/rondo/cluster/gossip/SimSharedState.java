@@ -1,10 +1,18 @@
 package dev.rondo.cluster.gossip;
 
+import dev.rondo.cluster.ClusterVersion;
+
 /** Keeps the newest value it was given. */
 final class SimSharedState implements SharedState {
   static final Value NONE = new Value(0, 0, new byte[0]);
 
   private Value value = NONE;
+  int clusterVersion = ClusterVersion.PREVIOUS;
+
+  @Override
+  public int clusterVersion() {
+    return clusterVersion;
+  }
 
   @Override
   public Value current() {

@@ -90,6 +90,8 @@ final class MessageCodecTest {
         new Golden(
             new ReadMessages.ReadConfirmed(1, 9, key, ReadKind.VERSION), "0128010901026b31/"),
         new Golden(new LeaseReply(1, 300, 4, ascii("s")), "010d01ac0204/73"),
+        new Golden(new LeaseMessages.LeaseRenewal(1, 2, 300, 5, 4), "01680102ac020504/"),
+        new Golden(new LeaseMessages.LeasesRenewed(1, 300), "016901ac02/"),
         new Golden(new LeaseMessages.AskOpenWrites(1, 300), "012901ac02/"),
         new Golden(new LeaseMessages.OpenWrites(1, ascii("s")), "012a01/73"),
         new Golden(new WriteMessages.Batch(1, 300, 2, ascii("r")), "011001ac0202/72"),

@@ -143,7 +143,7 @@ final class RuleSimulationTest {
     s.b.pause();
     meanwhile.run();
     s.network.heal();
-    s.network.drop((from, to, message) -> message instanceof LeaseMessages.LeaseRequest);
+    s.network.drop((from, to, message) -> message instanceof LeaseMessages.ForLeases);
     s.network.breakConnections(s.a.machine, s.c.machine);
 
     assertThat(late.get()).startsWith("TIMEOUT");
@@ -184,7 +184,7 @@ final class RuleSimulationTest {
               (from, to, message) ->
                   from == s.b.machine
                       && (to == e.machine
-                          ? message instanceof LeaseMessages.LeaseRequest
+                          ? message instanceof LeaseMessages.ForLeases
                           : to == d.machine
                               && (message instanceof ReadMessages.ReadChanges
                                   || message instanceof RepairMessages.Hashes));
@@ -273,7 +273,7 @@ final class RuleSimulationTest {
           s.pass(100);
           s.network.drop(
               (from, to, message) ->
-                  from == s.b.machine && message instanceof LeaseMessages.LeaseRequest);
+                  from == s.b.machine && message instanceof LeaseMessages.ForLeases);
           s.failOnA("RPUSH K a");
           s.pass(1500);
 
