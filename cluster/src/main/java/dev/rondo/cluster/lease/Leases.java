@@ -7,7 +7,6 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Placement;
-import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.peer.SlotLeases.Lease;
@@ -446,7 +445,7 @@ public final class Leases implements SlotLeases {
     return encoded;
   }
 
-  /** After a failure the next round asks again, in full: the replica may have restarted. */
+  /** After a failure the next round asks again. */
   private void request(NodeId node, Renewals.Series series, HeldLeases.Round round, long answered) {
     requests.send(
         node,
@@ -454,23 +453,28 @@ public final class Leases implements SlotLeases {
         ConnectionClass.GOSSIP, // as heartbeats: clients' requests must not delay it
         timers.deadlineIn(LeaseTimes.HELD_MILLIS),
         id -> series.request(id, round.lease().number(), answered),
-        new ReplyCallback<>(
-            Message.Reply.class,
-            reply -> replied(node, series, round, reply),
-            () -> series.setKnown(false)));
-  }
+        new Requests.Outcome() {
+          @Override
+          public void replied(Message.Reply reply) {
+            if (reply instanceof LeaseMessages.LeasesRenewed all) {
+              answered(
+                  node,
+                  round,
+                  new LeaseMessages.LeaseReply(all.id(), 0, all.changed(), series.slots()));
+            } else if (reply instanceof LeaseMessages.LeaseReply full) {
+              series.setKnown(state.has(Feature.LEASE_RENEWALS));
+              answered(node, round, full);
+            } else {
+              series.setKnown(false);
+            }
+          }
 
-  private void replied(
-      NodeId node, Renewals.Series series, HeldLeases.Round round, Message.Reply reply) {
-    if (reply instanceof LeaseMessages.LeasesRenewed all) {
-      answered(
-          node, round, new LeaseMessages.LeaseReply(all.id(), 0, all.changed(), series.slots()));
-    } else if (reply instanceof LeaseMessages.LeaseReply full) {
-      series.setKnown(state.has(Feature.LEASE_RENEWALS));
-      answered(node, round, full);
-    } else {
-      series.setKnown(false);
-    }
+          /** A late request is probably on a congested link, which full ones would keep so. */
+          @Override
+          public void failed(Requests.Failure failure) {
+            series.setKnown(failure == Requests.Failure.LATE && state.has(Feature.LEASE_RENEWALS));
+          }
+        });
   }
 
   private void answered(NodeId node, HeldLeases.Round round, LeaseMessages.LeaseReply reply) {

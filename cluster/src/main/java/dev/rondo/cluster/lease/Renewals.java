@@ -38,7 +38,7 @@ final class Renewals {
           : new LeaseRequest(id, incarnation, number, heard, slots, terms);
     }
 
-    /** Notes whether the replica has the slots and terms, and may be sent a renewal. */
+    /** Notes whether the replica probably has the slots and terms. A wrong guess costs a round. */
     void setKnown(boolean known) {
       isKnown = known;
     }
