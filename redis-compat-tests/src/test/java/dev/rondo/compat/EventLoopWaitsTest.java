@@ -87,7 +87,13 @@ class EventLoopWaitsTest {
         changeRing(first, "CLUSTER WEIGH " + client.call("CLUSTER", "MYID").string() + " 2");
         useEverything(first);
 
-        assertThat(List.of(firstWatch.end(), secondWatch.end())).allMatch(Set::isEmpty);
+        assertThat(firstWatch.end()).isEmpty();
+
+        // a transaction cannot wait for another thread, which shows that the watch notices a call
+        client.call("MULTI");
+        client.call("CONFIG", "SET", "tls-ca-cert-file", directory + "/./ca.crt");
+        client.call("EXEC");
+        assertThat(secondWatch.end()).isNotEmpty().allMatch(call -> call.contains(".edge.tls."));
       }
     }
   }

@@ -8,7 +8,9 @@ import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.storage.Prerequisites;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,6 +84,36 @@ class HostLimitsTest {
       }
     }
     assertThat(temporary).isEmptyDirectory();
+  }
+
+  /** Opening a named pipe blocks until it has a reader, as a log does that is stuck. */
+  @Test
+  void aStuckLogStopsNoClientAndLosesNoLineAtTheEnd(@TempDir Path directory) throws IOException {
+    Prerequisites.requireProgram("mkfifo");
+    Path log = directory.resolve("log");
+    Path pidFile = directory.resolve("pid");
+    String options = "--loglevel warning --logfile %s --pidfile %s".formatted(log, pidFile);
+    try (RondoProcess node = RondoProcess.start(options.split(" "));
+        RawClient client = node.connect()) {
+      Files.delete(log);
+      assertThat(Program.run(Duration.ofSeconds(60), "", List.of("mkfifo", "" + log)).exitCode())
+          .isZero();
+      client.call("CONFIG", "SET", "maxclients", "1");
+      try (RawClient refused = node.connect()) {
+        assertThat(refused.readToEnd()).contains("max number of clients");
+      }
+      assertThat(client.call("PING")).isEqualTo(Reply.line("+PONG"));
+
+      client.send("SHUTDOWN");
+      Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> !Files.exists(pidFile));
+      try (RandomAccessFile pipe = new RandomAccessFile(log.toFile(), "rw");
+          FileInputStream lines = new FileInputStream(pipe.getFD())) {
+        Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> !node.isAlive());
+        byte[] written = new byte[lines.available()];
+        pipe.readFully(written);
+        assertThat(written).asString().contains("event=maxclients-reached");
+      }
+    }
   }
 
   /** luajava's own loader needs this path, which another user may have taken. */

@@ -10,6 +10,7 @@ import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import dev.rondo.server.edge.net.EventLoopNames;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import org.slf4j.LoggerFactory;
 
 /** Writes the records of the server log, and lets no event loop wait for that. */
 final class LogAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
@@ -39,6 +40,19 @@ final class LogAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     appender.setName(name);
     appender.start();
     return appender;
+  }
+
+  /** Writes the lines that still wait, because their thread ends with the process. */
+  static void flushAll() {
+    if (LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME) instanceof Logger root) {
+      root.iteratorForAppenders()
+          .forEachRemaining(
+              appender -> {
+                if (appender instanceof LogAppender own) {
+                  own.output.writeWaiting();
+                }
+              });
+    }
   }
 
   String pattern() {

@@ -9,7 +9,7 @@ import java.util.function.LongFunction;
 /**
  * The lines of the server log on their way to a file, which may be slow, or a pipe, which may be
  * full. A thread that must not wait leaves its line in a bounded queue. Any other writes that queue
- * and its own line, so the order holds, and the last lines of a process are not lost. Thread-safe.
+ * and its own line, so the order holds. Thread-safe.
  */
 final class QueuedOutput {
   static final int MAX_WAITING_BYTES = 1 << 20;
@@ -66,7 +66,8 @@ final class QueuedOutput {
     writeWaiting();
   }
 
-  private void writeWaiting() {
+  /** Returns when the queued lines are written. */
+  void writeWaiting() {
     synchronized (writing) {
       byte[] lines = take();
       if (lines.length > 0) {

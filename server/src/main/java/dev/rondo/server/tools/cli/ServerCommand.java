@@ -112,6 +112,7 @@ final class ServerCommand implements Callable<Integer> {
       Thread.currentThread().interrupt();
     }
     pidFile.delete();
+    LogAppender.flushAll();
   }
 
   private static String readyLine(@Nullable InetSocketAddress address, Config config) {
