@@ -36,6 +36,10 @@ public final class LoopWatch implements AutoCloseable {
           "java.net.InetAddress.getHostFromNameService",
           "sun.nio.fs.UnixNativeDispatcher.copyToNativeBuffer",
           "sun.nio.ch.FileChannelImpl.force",
+          "sun.nio.ch.FileChannelImpl.read",
+          "sun.nio.ch.FileChannelImpl.write",
+          "java.io.RandomAccessFile.read",
+          "java.io.RandomAccessFile.write",
           "java.io.File.isInvalid",
           "java.io.FileOutputStream.write");
 
