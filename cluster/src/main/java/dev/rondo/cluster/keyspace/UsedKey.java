@@ -80,6 +80,11 @@ public record UsedKey(
         && present.counterOf(lease) == version.counterOf(lease);
   }
 
+  /** Whether a flush has removed the row that was read. A new row may cover its version. */
+  public boolean wasReadBefore(long flushTime) {
+    return version.size() > 0 && version.latest() <= flushTime;
+  }
+
   /** Whether the key has contents afterwards that it did not have. */
   public boolean addsData() {
     return Lists.any(effects, effect -> !(effect instanceof Change.Delete));

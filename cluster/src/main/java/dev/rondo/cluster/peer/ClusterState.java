@@ -313,7 +313,7 @@ public interface ClusterState {
     int required = level.required(replicas.size());
     return required > 1
         && required <= replicas.size() / 2 + 1
-        && ((!level.isLocal() && level != Level.Named.EACH_QUORUM)
+        && ((!level.isLocal() && !level.spansRegions())
             || replicasOfLevel(Level.Named.LOCAL_QUORUM, replicas).size() == replicas.size());
   }
 

@@ -195,11 +195,11 @@ public final class RegionStreams {
         Completions.orElse(
             done,
             () -> {
-              if (timers.deadlineIn(RETRY_MILLIS) - deadlineNanos < 0) {
-                Region present = state.regions().find(each -> each.number() == region.number());
-                timers.later(
-                    RETRY_MILLIS,
-                    () -> insist(present == null ? region : present, record, deadlineNanos, done));
+              Region present = state.regions().find(each -> each.number() == region.number());
+              if (present == null) {
+                done.success(Done.DONE); // it has left the ring, or is the only one
+              } else if (timers.deadlineIn(RETRY_MILLIS) - deadlineNanos < 0) {
+                timers.later(RETRY_MILLIS, () -> insist(present, record, deadlineNanos, done));
               } else {
                 done.failure(
                     ClusterException.timeout(
@@ -208,7 +208,8 @@ public final class RegionStreams {
             });
     NodeId holder = link.leaseholder(region, record.rows().get(0).key().slot());
     if (holder == null) {
-      done.success(Done.DONE); // only fallback nodes can meet the level, and they promise no read
+      // behind a partition, its leaseholder may serve without the write
+      retrying.failure(ClusterException.unavailable("a region has no majority"));
     } else {
       link.ship(
           holder,

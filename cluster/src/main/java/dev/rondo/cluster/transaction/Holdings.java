@@ -186,6 +186,7 @@ final class Holdings {
         || (state.hasRegions()
             && lock != null
             && lock.has(used.key())
+            && !used.wasReadBefore(local.lastFlush(used.key().database()))
             && used.isCurrentUnder(state.leasedActor(), stored, nowMillis));
   }
 

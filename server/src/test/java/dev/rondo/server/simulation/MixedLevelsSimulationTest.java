@@ -45,7 +45,7 @@ final class MixedLevelsSimulationTest {
                   .fixedShares()
                   .build());
       this.east = cluster.in("east").get(0);
-      this.otherEast = cluster.in("east").get(1);
+      this.otherEast = cluster.in("east").get(nodes / 2 - 1);
       this.west = cluster.in("west").get(0);
       simulation.runFor(Duration.ofSeconds(3));
     }
@@ -78,6 +78,21 @@ final class MixedLevelsSimulationTest {
           (from, to, message) ->
               message instanceof RegionMessages.Import
                   && cluster.in(region).stream().anyMatch(node -> node.machine.equals(from)));
+    }
+
+    /** From here on, it gets no write and no hint, unless its region imports them. */
+    SimMember westernLeaseholderWithoutWrites(String key) {
+      SimMember holder =
+          cluster.in("west").stream()
+              .filter(node -> node.node().state().scopeOf(LOCAL).leads(CommitScene.key(key).slot()))
+              .findAny()
+              .orElseThrow();
+      cluster.network.drop(
+          (from, to, message) ->
+              to.equals(holder.machine)
+                  && (message instanceof WriteMessages.Batch
+                      || message instanceof WriteMessages.Write));
+      return holder;
     }
 
     boolean hasIntent(SimMember node, String key) {
@@ -134,6 +149,22 @@ final class MixedLevelsSimulationTest {
         });
   }
 
+  /** Both replicas are also a majority, for which a leaseholder would answer alone. */
+  @Test
+  void readAtAllSeesLocalWritesWithOneNodeInEachRegion() {
+    Seeds.run(
+        Seeds.count(1, 2),
+        simulation -> {
+          Scene scene = new Scene(simulation, 2);
+          scene.stopStreamFrom("west");
+          for (SimMember at : List.of(scene.east, scene.west)) {
+            String key = scene.keyOf(scene.east);
+            scene.reply(scene.west, LOCAL, "SET " + key + " v");
+            assertThat(scene.reply(at, Level.Named.ALL, "GET " + key)).isEqualTo("v");
+          }
+        });
+  }
+
   @Test
   void readOfOneSlotAtEachQuorumDoesNotFollowLocalWrites() {
     scenes(
@@ -179,18 +210,7 @@ final class MixedLevelsSimulationTest {
         scene -> {
           String key = scene.keyOf(scene.east);
           scene.reply(scene.east, EACH, "SET " + key + " v");
-          // the western leaseholder gets neither the deletion at QUORUM nor its hint
-          SimMember holder =
-              scene.cluster.in("west").stream()
-                  .filter(
-                      node -> node.node().state().scopeOf(LOCAL).leads(CommitScene.key(key).slot()))
-                  .findAny()
-                  .orElseThrow();
-          scene.cluster.network.drop(
-              (from, to, message) ->
-                  to.equals(holder.machine)
-                      && (message instanceof WriteMessages.Batch
-                          || message instanceof WriteMessages.Write));
+          SimMember holder = scene.westernLeaseholderWithoutWrites(key);
           assertThat(scene.reply(scene.east, Level.Named.QUORUM, "DEL " + key)).isEqualTo("1");
           assertThat(scene.reply(holder, LOCAL, "GET " + key)).isEqualTo("v");
 
@@ -217,6 +237,26 @@ final class MixedLevelsSimulationTest {
           simulation.runFor(Duration.ofSeconds(7));
 
           assertThat(scene.reply(scene.east, EACH, "DEL " + key)).startsWith("CLUSTERDOWN");
+        });
+  }
+
+  @Test
+  void deletionIsNotAcknowledgedWithoutTheLeaseholderOfARegionThatIsCutOff() {
+    scenes(
+        scene -> {
+          String key = scene.keyOf(scene.east);
+          scene.reply(scene.east, EACH, "SET " + key + " v");
+          SimMember holder = scene.westernLeaseholderWithoutWrites(key);
+          SimMember other = holder == scene.west ? scene.cluster.in("west").get(1) : scene.west;
+          scene.stopStreamFrom("east");
+          Exchange deletion = scene.begin(scene.east, EACH, "DEL " + key);
+          scene.simulation.runFor(ONE_WAY.multipliedBy(5)); // the majorities have confirmed it
+          scene.cluster.network.isolate(List.of(holder.machine, other.machine));
+          scene.cluster.network.breakConnections(scene.east.machine, holder.machine);
+          scene.cluster.network.breakConnections(scene.east.machine, other.machine);
+
+          assertThat(scene.reply(deletion)).startsWith("TIMEOUT");
+          assertThat(scene.reply(holder, LOCAL, "GET " + key)).isEqualTo("v");
         });
   }
 
@@ -285,6 +325,29 @@ final class MixedLevelsSimulationTest {
           for (SimMember at : List.of(scene.east, scene.west)) {
             assertThat(scene.reply(at, LOCAL, "SCARD " + busy)).isEqualTo("" + (local.size() + 2));
             assertThat(scene.reply(at, LOCAL, "SMEMBERS " + other)).isEqualTo("g3");
+          }
+        });
+  }
+
+  /** The LOCAL write after the flush covers the version that the transaction has read before it. */
+  @Test
+  void transactionBringsNoFlushedValueBack() {
+    scenes(
+        scene -> {
+          for (int millis = 0; millis < 200; millis += 40) {
+            String source = scene.keyOf(scene.east);
+            String target = scene.keyOf(scene.otherEast);
+            scene.reply(scene.east, LOCAL, "SADD " + source + " flushed");
+            Exchange copy = scene.begin(scene.east, EACH, "COPY %s %s".formatted(source, target));
+            scene.simulation.runFor(Duration.ofMillis(millis));
+            Exchange flush = scene.begin(scene.east, EACH, "FLUSHALL");
+            while (!flush.hasEnded() || !copy.hasEnded()) {
+              scene.begin(scene.east, LOCAL, "SADD " + source + " later");
+              scene.simulation.runFor(Duration.ofMillis(10));
+            }
+            assertThat(flush.reply()).isEqualTo("OK");
+            assertThat(scene.reply(scene.east, EACH, "SMEMBERS " + target))
+                .doesNotContain("flushed");
           }
         });
   }
