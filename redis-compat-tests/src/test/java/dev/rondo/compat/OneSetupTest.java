@@ -8,6 +8,9 @@ import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -187,6 +190,28 @@ class OneSetupTest {
       call(client, "flushdb");
       assertThat(call(client, "exec").children()).containsExactly(Reply.line("+PONG"), OK);
       assertThat(call(client, "exists a b c").integer()).isZero();
+    }
+  }
+
+  @Test
+  void theAuditLogNamesTheDatabaseOfEachFlushInsideMulti() {
+    try (RawClient client = connect(cluster.node(0).port())) {
+      for (String line : "multi,select 4,flushdb,select 5,flushdb,select 6".split(",")) {
+        call(client, line);
+      }
+      assertThat(call(client, "exec").children()).containsOnly(OK);
+      assertThat(call(client, "client info").encode()).contains(" db=6 ");
+
+      Path log = cluster.node(0).dataDirectory().resolve("audit/actions.log");
+      String own = ":" + client.localPort() + '"';
+      List<String> lines =
+          await()
+              .ignoreException(NoSuchFileException.class)
+              .until(
+                  () -> Files.readAllLines(log).stream().filter(it -> it.contains(own)).toList(),
+                  found -> found.size() == 2);
+      assertThat(lines.get(0)).contains("(database 4)");
+      assertThat(lines.get(1)).contains("(database 5)");
     }
   }
 

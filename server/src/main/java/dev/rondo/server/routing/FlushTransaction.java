@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * The flushes of a transaction that has no other command on keys. No node can lock all keys of a
@@ -22,7 +23,10 @@ import java.util.TreeSet;
 final class FlushTransaction extends DelegatingKeyspace {
   private final RoutedCall exec;
   private final Set<Integer> databases = new TreeSet<>();
-  private final List<Completion<Done>> flushes = new ArrayList<>();
+  private final List<Flush> flushes = new ArrayList<>();
+
+  /** A command that waits, and the database that was selected at its place. */
+  private record Flush(int selected, Completion<Done> done) {}
 
   FlushTransaction(RoutedCall exec) {
     super(exec.dispatcher.keyspace());
@@ -50,7 +54,7 @@ final class FlushTransaction extends DelegatingKeyspace {
   @Override
   public void flush(List<Integer> named, Completion<Done> done) {
     databases.addAll(named);
-    flushes.add(done);
+    flushes.add(new Flush(exec.session.database(), done));
   }
 
   /** Runs the commands that it {@link #includes}, and passes on their encoded replies. */
@@ -67,14 +71,16 @@ final class FlushTransaction extends DelegatingKeyspace {
           exec.consistency,
           reply -> replies[at] = exec.encode(reply));
     }
+    int lastDatabase = exec.session.database();
     Completion<Done> flushed =
         Completions.of(
             result -> {
-              flushes.forEach(each -> each.success(result));
+              endFlushes(each -> each.success(result));
+              exec.session.database(lastDatabase);
               done.success(List.of(replies));
             },
             cause -> {
-              flushes.forEach(each -> each.failure(cause));
+              endFlushes(each -> each.failure(cause));
               exec.session.database(firstDatabase);
               done.failure(cause);
             });
@@ -82,6 +88,14 @@ final class FlushTransaction extends DelegatingKeyspace {
       flushed.success(Done.DONE); // each flush had a syntax error
     } else {
       exec.dispatcher.keyspace().flush(List.copyOf(databases), flushed);
+    }
+  }
+
+  /** The audit log and MONITOR name the database that is selected when a command ends. */
+  private void endFlushes(Consumer<Completion<Done>> end) {
+    for (Flush flush : flushes) {
+      exec.session.database(flush.selected());
+      end.accept(flush.done());
     }
   }
 }
