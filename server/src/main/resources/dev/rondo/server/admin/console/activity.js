@@ -41,7 +41,7 @@ export const eventsPage = {
 /** One line for each command, the most frequent first. */
 function summary(rows) {
   const kinds = [...new Set(rows.map((row) => row.command))].map((name) => rows.filter((row) => row.command === name));
-  return h('div.card.change', kinds.sort((a, b) => b.length - a.length).map((same) =>
+  return h('div.card.change.ruled', kinds.sort((a, b) => b.length - a.length).map((same) =>
     h('p', command(same[0].command), h('span', `${count(same.length, 'time')}, up to ${micros(Math.max(...same.map((row) => row.micros)))}`))));
 }
 

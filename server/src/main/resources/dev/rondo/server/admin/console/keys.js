@@ -41,7 +41,10 @@ function ranking(rows, field, merge) {
 function prefixes(verdict, {estimate: {groups, sampled, keys, bytes: size, unseenKeys, unseenBytes}, missing}) {
   const rows = groups.slice(0, MAX_ROWS);
   const hasLonger = (row) => groups.some((other) => other !== row && other.database === row.database && other.prefix.startsWith(row.prefix));
-  const isShort = unseenKeys > NOTABLE_SHARE * keys || unseenBytes > NOTABLE_SHARE * size;
+  const unseen = [
+    unseenKeys > NOTABLE_SHARE * keys && `${short(unseenKeys)} of ${short(keys)} keys`,
+    unseenBytes > NOTABLE_SHARE * size && `${bytes(unseenBytes)} of ${bytes(size)}`,
+  ].filter(Boolean);
   return section('Prefixes', [groups.length > rows.length && `The ${rows.length} largest. `, `Estimated from a sample of about ${count(sampled, 'key')}`],
     rows.length
       ? table([
@@ -53,7 +56,7 @@ function prefixes(verdict, {estimate: {groups, sampled, keys, bytes: size, unsee
         ['Size', (row) => measure(row.bytes / Math.max(1, rows[0].bytes), bytes(row.bytes))],
       ], rows)
       : empty(missing.length === verdict.nodes.length ? 'Sampling…' : 'The sample has no keys that you may read.'),
-    isShort && h('p.footnote', `The sample does not account for ${short(unseenKeys)} of ${short(keys)} keys, and ${bytes(unseenBytes)} of ${bytes(size)}. `,
+    unseen.length > 0 && h('p.footnote', `The sample does not account for ${unseen.join(', and ')}. `,
       'It can miss a few large keys, or many keys with the same hash tag.'));
 }
 
