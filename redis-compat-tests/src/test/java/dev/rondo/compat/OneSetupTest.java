@@ -196,9 +196,8 @@ class OneSetupTest {
   @Test
   void theAuditLogNamesTheDatabaseOfEachFlushInsideMulti() {
     try (RawClient client = connect(cluster.node(0).port())) {
-      for (String line : "multi,select 4,flushdb,select 5,flushdb,select 6".split(",")) {
-        call(client, line);
-      }
+      List.of("multi", "select 4", "flushdb", "select 5", "flushdb", "select 6")
+          .forEach(line -> call(client, line));
       assertThat(call(client, "exec").children()).containsOnly(OK);
       assertThat(call(client, "client info").encode()).contains(" db=6 ");
 
