@@ -254,6 +254,12 @@ class VerdictTest {
     assertThat(findingsWithDataIn(0, 5, "no")).doesNotContain("databases-hidden");
   }
 
+  @Test
+  void theSetupForAllClientsIsNotAdvisedBeforeTheUpgradeIsComplete() {
+    isUpgrading = true;
+    assertThat(findingsWithDataIn(10, 5, "no")).doesNotContain("databases-hidden");
+  }
+
   private Verdict withThirdNode(String phase) {
     String leases =
         """
