@@ -107,7 +107,8 @@ final class Gossiper {
     detector.check(nowNanos);
     forgetSilentStrangers();
     applyChanges(nowNanos);
-    List<NodeAddress> to = new ArrayList<>(isByRegion() ? peers.membersByRegion() : peers.members());
+    List<NodeAddress> to =
+        new ArrayList<>(isByRegion() ? peers.membersByRegion() : peers.members());
     to.addAll(peers.suspects(1));
     to.addAll(peers.seed());
     for (NodeAddress peer : to) {

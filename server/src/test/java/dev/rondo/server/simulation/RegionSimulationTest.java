@@ -32,7 +32,10 @@ final class RegionSimulationTest {
 
   private enum Disaster {
     STORM,
-    PARTITION,
+
+    /** A region is away until the hints for its nodes are given up. Two of three have a QUORUM. */
+    ABSENCE,
+
     LOSS,
     NEW_NODE,
     /** The majority of a region is cut off from its minority, and from the other regions. */
@@ -40,7 +43,10 @@ final class RegionSimulationTest {
     /** The majority of a region is down for long, and returns behind a slow WAN. */
     MAJORITY_RETURNS,
     /** A WAN of twice the needed bandwidth is cut. */
-    NARROW_WAN
+    NARROW_WAN,
+
+    /** Nodes fail on both sides of a partition. */
+    PARTITION
   }
 
   private static final class World {
@@ -125,17 +131,24 @@ final class RegionSimulationTest {
             simulation.runFor(Duration.ofMillis(200));
           }
         }
+        case ABSENCE -> {
+          cutOff(away);
+          simulation.runFor(ROUND);
+          for (SimMember holder : cluster.running()) {
+            cluster
+                .presentIn(away)
+                .forEach(
+                    node ->
+                        holder.hints.giveUp(node.node().state().self().actor(), Long.MAX_VALUE));
+          }
+          cluster.network.heal();
+          simulation.runFor(Duration.ofSeconds(3));
+        }
         case PARTITION -> {
           cutOff(away);
-          loadAtQuorum(survivor);
           operate(survivor, away);
           operate(away, away);
           simulation.runFor(ROUND);
-          if (regions.size() > 2) {
-            cluster.limitWan(2 * SLOW_WAN_BYTES_PER_SECOND);
-            cluster.network.heal();
-            simulation.runFor(ROUND);
-          }
         }
         case LOSS -> {
           cluster.presentIn(away).forEach(SimMember::vanish);
@@ -179,17 +192,6 @@ final class RegionSimulationTest {
           Duration.ofMillis(100),
           () -> cluster.present().stream().allMatch(SharedKeys::hasCaughtUp));
       regions.forEach(users::readAll);
-    }
-
-    /** Two of three regions are a majority, so later writes at QUORUM wait behind these. */
-    void loadAtQuorum(String region) {
-      simulation.runFor(Duration.ofSeconds(regions.size() > 2 ? 2 : 0));
-      for (int i = 0; regions.size() > 2 && i < 200; i++) {
-        String line = "SET page:%d %s".formatted(i, "p".repeat(8000));
-        SimClient.send(
-            cluster, anyOf(cluster.presentIn(region)), Level.Named.QUORUM, line, ended -> {});
-        simulation.runFor(Duration.ofMillis(20));
-      }
     }
 
     /** All nodes of a region but one. */
@@ -316,7 +318,7 @@ final class RegionSimulationTest {
 
   @Test
   void regionsKeepTheirPromisesThroughDisasters() {
-    Seeds.run(Seeds.count(7, 21), RegionSimulationTest::play);
+    Seeds.run(Seeds.count(8, 24), RegionSimulationTest::play);
   }
 
   private static void play(Simulation simulation) {

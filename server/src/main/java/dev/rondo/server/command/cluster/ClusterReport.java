@@ -159,8 +159,8 @@ public record ClusterReport(
 
   /**
    * The unreachable node of the ring whose place a node that waits to join could take; preferably
-   * one that had the same address. It is in the same data centre. Empty for any other node, and
-   * if that is another data centre of which the ring has no reachable node: those may all be healthy
+   * one that had the same address. It is in the same data centre. Empty for any other node, and if
+   * that is another data centre of which the ring has no reachable node: those may all be healthy
    * behind a network partition.
    */
   public Optional<NodeId> mayReplace(NodeId waiting) {

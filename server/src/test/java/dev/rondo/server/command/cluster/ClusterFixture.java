@@ -86,6 +86,7 @@ final class ClusterFixture {
   }
 
   ClusterReport report() {
-    return new ClusterReport(ONE, nodes, ranges.isEmpty() ? 0 : 5, ranges, dataCentres, 70, 80, 0, false);
+    return new ClusterReport(
+        ONE, nodes, ranges.isEmpty() ? 0 : 5, ranges, dataCentres, 70, 80, 0, false);
   }
 }
