@@ -85,6 +85,26 @@ final class RegionGossipSimulationTest {
         });
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"1+1+1", "3+3+3"})
+  void thirdRegionCarriesTheHeartbeatsAroundACutInOneDirection(String sizes) {
+    Seeds.run(
+        Seeds.count(1, 10),
+        simulation -> {
+          Cluster cluster = regions(simulation, sizes, ClusterVersion.CURRENT);
+          int size = cluster.peers.size() / 3;
+          for (Peer from : cluster.peers.subList(0, size)) {
+            for (Peer to : cluster.peers.subList(size, 2 * size)) {
+              cluster.network.cutOneWay(from.node, to.node);
+            }
+          }
+          simulation.always(
+              "nobody is suspected",
+              () -> cluster.peers.stream().allMatch(one -> cluster.allSee(one, Status.LIVE)));
+          simulation.runFor(Duration.ofSeconds(5));
+        });
+  }
+
   @Test
   void memberThatReachesOnlyAnotherRegionHearsOfItsOwnThroughIt() {
     Seeds.run(
