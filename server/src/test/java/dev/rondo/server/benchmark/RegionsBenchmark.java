@@ -25,6 +25,7 @@ final class RegionsBenchmark extends Benchmark {
           "local_quorum",
           "--consistency-write",
           "local_quorum");
+  private static final int IDLE_SECONDS = 5;
   private static final int SETS = 2000;
   private static final int SET_BYTES = 2000;
   private static final int LOW_RATE = 30;
@@ -69,6 +70,8 @@ final class RegionsBenchmark extends Benchmark {
     Servers near = region(all, 0);
     Table table = new Table("two regions, round trip of " + wanDelay + " ms", "result");
     compareLatency(testbed, near, table);
+    table.row(
+        "idle WAN bytes per second and pair of nodes", repeat(near, this::idleWanBytes).text(0));
     table.row(
         "WAN bytes for a SET of 2,000 incompressible bytes",
         repeat(near, this::wanBytesPerSet).text(0));
@@ -127,6 +130,12 @@ final class RegionsBenchmark extends Benchmark {
       busyCpus = side.cpu().compilerMicrosSince(before) / (seconds * 1e6);
       progress("%s, compilers use %.2f CPUs: %s".formatted(side, busyCpus, result));
     }
+  }
+
+  private double idleWanBytes(Servers near) throws Exception {
+    long before = wanBytes(near);
+    TimeUnit.SECONDS.sleep(IDLE_SECONDS);
+    return (double) (wanBytes(near) - before) / IDLE_SECONDS / (nodes * nodes);
   }
 
   /** Counts both directions, and subtracts what an idle cluster sends in the same time. */
