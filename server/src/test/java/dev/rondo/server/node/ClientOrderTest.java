@@ -12,12 +12,15 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
@@ -77,6 +80,22 @@ class ClientOrderTest {
         assertThat(reader.in.ready()).as("round %d", i).isTrue();
         reader.until("session");
       }
+    }
+  }
+
+  @ParameterizedTest(name = "{0}, reset: {1}")
+  @CsvSource({"WAIT 1 0, true", "WAIT 1 9999999, false", "WAITAOF 0 1 0, true"})
+  void aClientThatLeavesWhileItWaitsForAReplicaIsRemoved(String wait, boolean resets)
+      throws IOException {
+    try (LocalNode node = new LocalNode(directory).start();
+        Client other = new Client(node)) {
+      try (Client leaving = new Client(node)) {
+        leaving.ask("PING\r\n" + wait, "+PONG");
+        leaving.socket.setSoLinger(resets, 0);
+      }
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(30))
+          .until(() -> other.ask("INFO clients\r\nPING", "+PONG").contains("connected_clients:1"));
     }
   }
 

@@ -48,11 +48,7 @@ final class ReplicaWait {
     this.timer = timer;
     this.clock = clock;
     this.wanted = wanted;
-    long now = clock.millis();
-    this.endMillis =
-        timeoutMillis == 0 || timeoutMillis > Long.MAX_VALUE - now
-            ? Long.MAX_VALUE
-            : now + timeoutMillis;
+    this.endMillis = endOf(timeoutMillis, clock);
     this.write = call.session().lastWrite();
     // without a write there is nothing to wait for: every node that answers counts
     boolean nothing = write.keys().isEmpty();
@@ -98,13 +94,26 @@ final class ReplicaWait {
     long leftMillis = endMillis - clock.millis();
     if (replicas >= wanted || leftMillis <= 0) {
       call.reply(out -> out.integer(replicas));
-    } else if (call.session().closing() || call.session().connection().hasHungUp()) {
+    } else if (isAbandoned(call)) {
       call.session().connection().closeUnanswered();
     } else {
       long pause = Math.min(pauseMillis, leftMillis);
       pauseMillis = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);
       timer.after(pause, this::ask);
     }
+  }
+
+  /** When a timeout ends that begins now; never for 0. */
+  static long endOf(long timeoutMillis, InstantSource clock) {
+    long now = clock.millis();
+    return timeoutMillis == 0 || timeoutMillis > Long.MAX_VALUE - now
+        ? Long.MAX_VALUE
+        : now + timeoutMillis;
+  }
+
+  /** Whether the client of a call has left, or is being closed. */
+  static boolean isAbandoned(Invocation call) {
+    return call.session().closing() || call.session().connection().hasHungUp();
   }
 
   private void note(int key, Copies answer) {

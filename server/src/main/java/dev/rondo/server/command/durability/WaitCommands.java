@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class WaitCommands {
   private static final int REPLICAS_IN_STEP = 0;
+  private static final long WATCH_MILLIS = 250;
 
   private final InstantSource clock;
   private final Timer timer;
@@ -58,8 +59,23 @@ public final class WaitCommands {
     Runnable answer = () -> call.reply(out -> out.integer(REPLICAS_IN_STEP));
     if (replicas <= REPLICAS_IN_STEP || !call.mayWait()) {
       answer.run();
-    } else if (timeoutMillis > 0) {
-      timer.after(timeoutMillis, answer);
+    } else {
+      awaitTimeout(call, ReplicaWait.endOf(timeoutMillis, clock), answer);
+    }
+  }
+
+  /**
+   * Waits for replicas that will not come. A client that leaves meanwhile is closed, because its
+   * connection would otherwise stay until it is answered.
+   */
+  private void awaitTimeout(Invocation call, long endMillis, Runnable answer) {
+    long leftMillis = endMillis - clock.millis();
+    if (leftMillis <= 0) {
+      answer.run();
+    } else if (ReplicaWait.isAbandoned(call)) {
+      call.session().connection().closeUnanswered();
+    } else {
+      timer.after(Math.min(leftMillis, WATCH_MILLIS), () -> awaitTimeout(call, endMillis, answer));
     }
   }
 
@@ -79,7 +95,9 @@ public final class WaitCommands {
       return;
     }
     log.whenSynced(() -> wait.synced(replicas <= REPLICAS_IN_STEP));
-    if (timeoutMillis > 0) {
+    if (replicas > REPLICAS_IN_STEP) {
+      awaitTimeout(call, ReplicaWait.endOf(timeoutMillis, clock), wait::answer);
+    } else if (timeoutMillis > 0) {
       timer.after(timeoutMillis, wait::answer);
     }
   }
