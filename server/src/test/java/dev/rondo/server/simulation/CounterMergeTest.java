@@ -12,6 +12,7 @@ import dev.rondo.storage.version.Reset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -127,11 +128,57 @@ final class CounterMergeTest {
           HINCRBY @ a 10 | HINCRBY @ a 3 | HGETEX @ EX 9 FIELDS 1 a; HPERSIST @ FIELDS 1 a   | 13
           HSET @ b 1     | ''            | HINCRBY @ a 5; HPEXPIRE @ 9 FIELDS 1 a; WAIT 20; HINCRBY @ a 1 | 1
           HSET @ b 1; HINCRBY @ a 10; HPEXPIRE @ 50 FIELDS 1 a | HPEXPIRE @ 900 FIELDS 1 a | WAIT 100; HINCRBY @ a 1 | 11
-          HSET @ b 1; HINCRBY @ a 10; HPEXPIRE @ 50 FIELDS 1 a | HINCRBY @ a 2 | WAIT 100; HINCRBY @ a 1 | 3
+          HSET @ b 1; HINCRBY @ a 10; HPEXPIRE @ 50 FIELDS 1 a | HINCRBY @ a 2 | WAIT 100; HINCRBY @ a 1 | 1
           """)
   void fieldsAddUp(String first, String inEast, String inWest, String total) {
     play(first, inEast, inWest);
     assertBoth("HGET @ a", total);
+  }
+
+  /** {@code +3 50} adds 3 to a field, and then lets it live for 50 ms, as a rate limit does. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          +10 50             | +3 900                | WAIT 100; +1 900 | 14
+          +10 900            | +3 900                | +1 900           | 14
+          +10 50             | HINCRBY @ a 3         | WAIT 100; +1 900 | 1
+          ''                 | +10 50                | WAIT 100; +1 900 | 1
+          ''                 | +10 50; HINCRBY @ a 3 | WAIT 100; +1 900 | 1
+          ''                 | +10 50; +3 900        | WAIT 100; +1 900 | 14
+          ''                 | HSET @ a 100          | +1 900           | 101
+          HSET @ a 7; +3 50  | +3 900                | WAIT 100; +1 900 | 14
+          +10 900            | +3 900                | HSET @ a 0; +1 900 | 4
+          """)
+  void aFieldKeepsWhatWasRenewedAndLosesWhatHasExpired(
+      String first, String inEast, String inWest, int total) {
+    UnaryOperator<String> spelled =
+        steps -> steps.replaceAll("\\+(\\d+) (\\d+)", "HINCRBY @ a $1; HPEXPIRE @ $2 FIELDS 1 a");
+    // a hash without another field expires as a whole
+    for (String other : List.of("", "HSET @ b 1; ")) {
+      key += "+";
+      play(other + spelled.apply(first), spelled.apply(inEast), spelled.apply(inWest));
+      assertBoth("HGET @ a", "" + total);
+
+      play("", "HINCRBY @ a 100", "HINCRBY @ a 200");
+      assertBoth("HGET @ a", "" + (total + 300));
+      play("", spelled.apply("+100 900"), spelled.apply("+200 900"));
+      assertBoth("HGET @ a", "" + (total + 600));
+    }
+  }
+
+  @Test
+  void aFieldThatExpiresAgainAndAgainInOneRegionKeepsItsCountAndItsSize() {
+    for (int round = 1; round <= 12; round++) {
+      play(
+          "HINCRBY @ a 1; HPEXPIRE @ 50 FIELDS 1 a",
+          "HPEXPIRE @ 900 FIELDS 1 a",
+          "WAIT 100; HINCRBY @ a 1; HPEXPIRE @ 900 FIELDS 1 a");
+      play("", "", "HINCRBY @ a 1");
+      assertBoth("HGET @ a", "" + 3 * round);
+      assertThat(west.rowBytes()).isLessThan(800);
+    }
   }
 
   @ParameterizedTest

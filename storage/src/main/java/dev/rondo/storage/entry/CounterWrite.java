@@ -165,28 +165,44 @@ public final class CounterWrite {
       replaced.addAll(subtotalsOf(old));
       return put;
     }
-    Tally tally = Tally.of(old, isField);
-    if (increment.resets() || (increment.rewrites() && old.isEmpty())) {
-      replaced.addAll(subtotalsOf(old));
-      List<Base> bases = found == null ? List.of() : List.of(new Base(dot, found, List.of()));
-      tally = new Tally(isField, bases, List.of());
-    }
+    Tally tally = basisOf(increment, old, isField);
     long expiry = Tally.expiryOf(put.value(0), isField);
     BigDecimal amount = to.subtract(from);
-    if (!increment.rewrites() || amount.signum() != 0 || found == null) {
-      tally =
-          LeaseActors.isLease(dot.actor())
-              ? addedToSummand(tally, amount, isField && found == null ? nowMillis : 0, expiry)
-              : withBase(tally, amount, expiry, tally.included());
-    }
-    if (increment.rewrites()) {
-      if (tally.summands().isEmpty() && amount.signum() == 0) {
+    boolean isWeak = !LeaseActors.isLease(dot.actor());
+    boolean adds = !increment.rewrites() || amount.signum() != 0 || found == null;
+    Tally next =
+        isWeak || !adds
+            ? tally
+            : addedToSummand(tally, amount, isField && found == null ? nowMillis : 0, expiry);
+    // a total that was put stays only with all its parts
+    boolean losesParts = isWeak || next.summands().size() < tally.summands().size();
+    if (increment.rewrites() || (losesParts && tally.isRewritten())) {
+      if (next.summands().isEmpty() && amount.signum() == 0) {
         return put; // keeps the text of a number that is no counter, such as 007
       }
-      List<Subtotal> all = tally.summands().stream().map(Summand::subtotal).toList();
-      tally = withBase(tally, tally.increments(), expiry, all);
+      List<Subtotal> all = next.summands().stream().map(Summand::subtotal).toList();
+      next = withBase(next, tally.total(), amount, expiry, all);
+    } else if (isWeak) {
+      next = withBase(next, tally.baseNumber(), amount, expiry, List.of());
     }
-    return tally.toElement();
+    return next.toElement();
+  }
+
+  /** The parts of an element to which an increment adds. It replaces the others. */
+  private Tally basisOf(Increment increment, SingleElement old, boolean isField) {
+    Tally all = Tally.of(old, isField);
+    Tally kept = all.live();
+    if (increment.resets() || (increment.rewrites() && old.isEmpty())) {
+      byte[] found = increment.found();
+      List<Base> bases = found == null ? List.of() : List.of(new Base(dot, found, List.of()));
+      kept = new Tally(isField, bases, List.of());
+    }
+    for (Summand summand : all.summands()) {
+      if (!kept.summands().contains(summand)) {
+        replaced.add(summand.subtotal());
+      }
+    }
+    return kept;
   }
 
   private Tally addedToSummand(Tally tally, BigDecimal amount, long createdMillis, long expiry) {
@@ -210,15 +226,14 @@ public final class CounterWrite {
       summands.remove(last);
       summands.add(last.plus(added, tally.included(last), dot, expiry, history));
     }
-    return new Tally(tally.isField(), tally.bases().stream().limit(1).toList(), summands);
+    return tally.with(summands);
   }
 
   /**
    * Replaces the base by a higher one. Weak increments do so, because a summand for each node would
    * grow with the cluster.
    */
-  private Tally withBase(Tally tally, BigDecimal amount, long expiry, List<Subtotal> included) {
-    BigDecimal base = tally.baseNumber();
+  private Tally withBase(Tally tally, @Nullable BigDecimal base, BigDecimal amount, long expiry, List<Subtotal> included) {
     if (base == null) {
       return tally; // a transaction has not seen the concurrent write that put no number
     }

@@ -9,6 +9,7 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * the visible value, so readers need not know of this, and the tally as a second sibling.
  *
  * @param isField whether the values are those of a hash field, which begin with their TTL
- * @param bases the values that were put, the latest first; only that one counts
+ * @param bases the values that were put, the latest first; only one of them counts
  * @param summands in the order of their series
  */
 record Tally(boolean isField, List<Base> bases, List<Summand> summands) {
@@ -29,7 +30,15 @@ record Tally(boolean isField, List<Base> bases, List<Summand> summands) {
    * @param included the increments that the value has already, if a write has put the total
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Base(Dot dot, byte[] value, List<Subtotal> included) {}
+  record Base(Dot dot, byte[] value, List<Subtotal> included) {
+    /** The increments of a summand that the value has; null for none. */
+    @Nullable Subtotal partOf(Summand summand) {
+      return included.stream()
+          .filter(subtotal -> subtotal.series() == summand.series())
+          .findAny()
+          .orElse(null);
+    }
+  }
 
   Tally {
     summands = summands.stream().sorted(Comparator.comparingLong(Summand::series)).toList();
@@ -49,7 +58,7 @@ record Tally(boolean isField, List<Base> bases, List<Summand> summands) {
 
   /** The element that has these parts. Without increments it is an ordinary one. */
   SingleElement toElement() {
-    if (summands.isEmpty() && bases.stream().allMatch(base -> base.included.isEmpty())) {
+    if (summands.isEmpty() && !isRewritten()) {
       return ofBases();
     }
     Dot latest =
@@ -71,51 +80,112 @@ record Tally(boolean isField, List<Base> bases, List<Summand> summands) {
   // The total.
 
   private byte[] visibleValue() {
-    BigDecimal base = baseNumber();
-    return base == null ? bases.get(0).value : stored(base.add(increments()), expireAtMillis());
+    Tally live = live();
+    BigDecimal total = live.total();
+    return total == null
+        ? Objects.requireNonNull(live.base()).value
+        : stored(total, live.expireAtMillis());
+  }
+
+  /**
+   * The tally without the parts of a field that had expired before another region created it. The
+   * methods below are for such a tally.
+   */
+  Tally live() {
+    return new Tally(
+        isField,
+        bases.stream().filter(base -> !hasEnded(base)).toList(),
+        summands.stream().filter(summand -> !hasEnded(summand)).toList());
+  }
+
+  private boolean hasEnded(Base base) {
+    long end = expiryOf(base.value, isField);
+    return summands.stream()
+        .anyMatch(next -> end < next.createdMillis() && base.partOf(next) == null);
+  }
+
+  /** The latest creation stays even if the clocks differ. */
+  private boolean hasEnded(Summand summand) {
+    long end =
+        bases.stream()
+            .filter(base -> base.partOf(summand) != null)
+            .mapToLong(base -> expiryOf(base.value, isField))
+            .max()
+            .orElse(summand.expireAtMillis());
+    return summands.stream()
+        .anyMatch(next -> Math.max(end, summand.createdMillis()) < next.createdMillis());
+  }
+
+  /** The base to which the summands add; null for none. */
+  private @Nullable Base base() {
+    return bases.stream().filter(base -> !isOnlyTtl(base)).findFirst().orElse(null);
+  }
+
+  /**
+   * Whether a base only repeats the summands that have created its field. It then must not replace
+   * a concurrent value, which may be all that is left of a count that another region has renewed.
+   */
+  private boolean isOnlyTtl(Base base) {
+    BigDecimal rest = numberOf(base.value, isField);
+    boolean hasCreation = false;
+    for (Subtotal part : base.included) {
+      Summand summand = find(part.series());
+      if (rest == null
+          || summand == null
+          || summand.reset() != null
+          || summand.dot().counter() < part.counter()) {
+        return false;
+      }
+      rest = rest.subtract(part.sum());
+      hasCreation |= summand.createdMillis() != 0;
+    }
+    return hasCreation && rest != null && rest.signum() == 0;
   }
 
   /** The number to which the summands add; null if a concurrent write has put something else. */
   @Nullable BigDecimal baseNumber() {
-    return hasBase() ? numberOf(bases.get(0).value, isField) : BigDecimal.ZERO;
+    Base base = base();
+    return base == null ? BigDecimal.ZERO : numberOf(base.value, isField);
   }
 
-  /** What the summands add to the base. */
-  BigDecimal increments() {
-    return summands.stream()
-        .map(summand -> summand.beyond(included(summand)))
-        .reduce(BigDecimal.ZERO, BigDecimal::add);
+  /** Null if the base is no number. */
+  @Nullable BigDecimal total() {
+    BigDecimal base = baseNumber();
+    return base == null
+        ? null
+        : summands.stream()
+            .map(summand -> summand.beyond(included(summand)))
+            .reduce(base, BigDecimal::add);
   }
 
   /** The increments of a summand that the base has already; null for none. */
   @Nullable Subtotal included(Summand summand) {
-    return included().stream()
-        .filter(subtotal -> subtotal.series() == summand.series())
-        .findAny()
-        .orElse(null);
+    Base base = base();
+    return base == null ? null : base.partOf(summand);
   }
 
-  List<Subtotal> included() {
-    return bases.isEmpty() ? List.of() : bases.get(0).included;
+  /** Whether a write has put the total. */
+  boolean isRewritten() {
+    return bases.stream().anyMatch(base -> !base.included.isEmpty());
   }
 
-  /** A field that had expired before another region created it must not end the new one. */
-  private boolean hasBase() {
-    if (bases.isEmpty()) {
-      return false;
-    }
-    long end = expiryOf(bases.get(0).value, isField);
-    return summands.stream().noneMatch(summand -> end < summand.createdMillis());
+  /** The tally with other summands, and without the values that have lost to a later one. */
+  Tally with(List<Summand> others) {
+    Base counted = base();
+    return new Tally(
+        isField,
+        bases.stream().filter(base -> base.equals(counted) || !base.included.isEmpty()).toList(),
+        others);
   }
 
   /** Each command that changes the TTL of a field writes a base. */
   private long expireAtMillis() {
-    return hasBase()
-        ? expiryOf(bases.get(0).value, isField)
-        : summands.stream()
+    return bases.isEmpty()
+        ? summands.stream()
             .min(Comparator.comparing(Summand::dot, SingleElement.LATEST_FIRST))
             .orElseThrow()
-            .expireAtMillis();
+            .expireAtMillis()
+        : expiryOf(bases.get(0).value, isField);
   }
 
   /** The stored form of a number. */
