@@ -103,24 +103,23 @@ final class DirectWrites {
 
   /** Lets the writers of a key continue that was only read. */
   void release(Key key) {
-    LeaseholderRequest release =
-        new LeaseholderRequest.Write(lockOwner, key, VectorClock.EMPTY, List.of(), false);
+    UsedKey unchanged = new UsedKey(key, VectorClock.EMPTY, Entry.NO_EXPIRY, List.of());
+    LeaseholderRequest release = new LeaseholderRequest.Write(lockOwner, unchanged, false);
     send(key, release, deadlines.of(0, 0), Completions.always(() -> {}));
   }
 
   private void write(UsedKey used, ScratchView view, boolean isTarget, Completion<Done> done) {
     Key key = used.key();
     if (!(used.effects().get(used.effects().size() - 1) instanceof Change.Adopt adopt)) {
-      LeaseholderRequest write =
-          new LeaseholderRequest.Write(lockOwner, key, used.version(), used.effects(), isTarget);
+      LeaseholderRequest write = new LeaseholderRequest.Write(lockOwner, used, isTarget);
       send(key, write, deadlines.of(0, 0), done);
       return;
     }
     // the replicas fetch the elements, and a write of the coordinator confirms them
     Entry copy = Objects.requireNonNull(view.peek(key));
     List<Change.Effect> touch = List.of(new Change.Expire(copy.expireAtMillis()));
-    LeaseholderRequest confirm =
-        new LeaseholderRequest.Write(lockOwner, key, copy.version().changes(), touch, isTarget);
+    UsedKey touched = new UsedKey(key, copy.version().changes(), Entry.NO_EXPIRY, touch);
+    LeaseholderRequest confirm = new LeaseholderRequest.Write(lockOwner, touched, isTarget);
     clones.deliver(
         key,
         copy,

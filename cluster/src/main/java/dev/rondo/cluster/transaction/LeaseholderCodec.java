@@ -139,22 +139,25 @@ final class LeaseholderCodec {
   }
 
   private static void write(UsedKey used, FieldWriter out) {
-    out.key(used.key()).clock(used.version()).i64(used.validUntilMillis());
+    writeChanges(used, out.key(used.key()).clock(used.version()).i64(used.validUntilMillis()));
+  }
+
+  /** The effects of a used key, and the subtotals that these reset. */
+  static FieldWriter writeChanges(UsedKey used, FieldWriter out) {
     out.u8(used.effects().size() | (used.subtotals().isEmpty() ? 0 : HAS_SUBTOTALS));
     used.effects().forEach(effect -> write(effect, out));
     if (!used.subtotals().isEmpty()) {
       out.list(used.subtotals(), subtotal -> subtotal.write(out::varint));
     }
+    return out;
   }
 
   static List<UsedKey> used(FieldReader in) {
-    return in.list(MIN_USED_BYTES, Integer.MAX_VALUE, () -> usedKey(in));
+    return in.list(
+        MIN_USED_BYTES, Integer.MAX_VALUE, () -> withChanges(key(in), in.clock(), in.i64(), in));
   }
 
-  private static UsedKey usedKey(FieldReader in) {
-    Key key = key(in);
-    VectorClock version = in.clock();
-    long validUntilMillis = in.i64();
+  static UsedKey withChanges(Key key, VectorClock version, long validUntilMillis, FieldReader in) {
     int code = in.u8();
     int count = code & ~HAS_SUBTOTALS;
     if (count > MAX_EFFECTS) {

@@ -1,7 +1,6 @@
 package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.KeyLocks;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.UsedKey;
@@ -10,7 +9,6 @@ import dev.rondo.cluster.transport.Kind;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.RowVersion;
-import dev.rondo.storage.version.VectorClock;
 import dev.rondo.storage.version.WriteIntent;
 import java.util.List;
 
@@ -209,34 +207,29 @@ sealed interface LeaseholderRequest {
    * Changes one of several keys without intents, and releases it. Without effects it only releases
    * the key.
    *
-   * @param version that the key must still have
+   * @param used has the version that the key must still have. Its validity is not sent
    * @param isTarget whether another key changes afterwards, so that fallback nodes do not count
    */
-  record Write(
-      LockOwner lockOwner,
-      Key key,
-      VectorClock version,
-      List<Change.Effect> effects,
-      boolean isTarget)
-      implements LeaseholderRequest {
+  record Write(LockOwner lockOwner, UsedKey used, boolean isTarget) implements LeaseholderRequest {
     static final Kind<Write, Reader> KIND =
         new Kind<>(
             2,
             (m, out) ->
-                out.key(m.key)
-                    .clock(m.version)
-                    .list(m.effects, effect -> LeaseholderCodec.write(effect, out))
+                LeaseholderCodec.writeChanges(m.used, out.key(m.used.key()).clock(m.used.version()))
                     .flag(m.isTarget),
             in ->
                 new Write(
                     in.lockOwner,
-                    LeaseholderCodec.key(in),
-                    RowVersion.ofCounters(in.clock()).changes(), // release 0.3.0 sends notes, too
-                    in.list(1, Integer.MAX_VALUE, () -> LeaseholderCodec.effect(in)),
+                    LeaseholderCodec.withChanges(
+                        LeaseholderCodec.key(in),
+                        RowVersion.ofCounters(in.clock())
+                            .changes(), // release 0.3.0 sends notes, too
+                        Entry.NO_EXPIRY,
+                        in),
                     in.flag()));
 
-    UsedKey used() {
-      return new UsedKey(key, version, Entry.NO_EXPIRY, effects);
+    public Write {
+      used = used.withoutExpiry();
     }
   }
 

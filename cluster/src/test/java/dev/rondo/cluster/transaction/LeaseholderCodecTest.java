@@ -67,16 +67,21 @@ class LeaseholderCodecTest {
             new Change.Edit(DataType.HASH, edits),
             new Change.PutCollection(DataType.HASH, edits, 9),
             new Change.Expire(9));
+    String head = "02" + OF_KEY + "01 0000000000000007 08";
     assertBytes(
-        new LeaseholderRequest.Write(
-            LOCK_OWNER, KEY, VectorClock.EMPTY.advance(7, 8), effects, true),
-        "02"
-            + OF_KEY
-            + "01 0000000000000007 08 05"
-            + "01 02 0176 0000000000000009"
-            + ("03" + ofEdits)
-            + ("04" + ofEdits + "0000000000000009")
-            + "05 0000000000000009 01");
+        write(effects.subList(0, 3), List.of()),
+        head + "03 01 02 0176 0000000000000009" + ("03" + ofEdits) + "01");
+    assertBytes(
+        write(effects.subList(3, 5), List.of()),
+        head + "02" + ("04" + ofEdits + "0000000000000009") + "05 0000000000000009 01");
+    assertBytes(
+        write(effects.subList(0, 1), List.of(new Subtotal(7, 300, 5, BigDecimal.TEN))),
+        head + "41 01 01 07 ac02 05 02 3130 01");
+  }
+
+  private static LeaseholderRequest write(List<Change.Effect> effects, List<Subtotal> subtotals) {
+    UsedKey used = new UsedKey(KEY, VectorClock.EMPTY.advance(7, 8), 9, effects, subtotals);
+    return new LeaseholderRequest.Write(LOCK_OWNER, used, true);
   }
 
   @Test

@@ -6,15 +6,34 @@ import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Counters in whole clusters: {@code cluster/REGIONS.md}, "Counters". */
 final class CounterSimulationTest {
   private static final Duration STORM = Duration.ofSeconds(6);
   private static final Level LOCAL = Level.Named.LOCAL_QUORUM;
+
+  private static final int INCREMENTS = 70;
+
+  /** {@code #} is a counter, {@code #h} a hash with one, and {@code &} another key with a 0. */
+  private static final List<String> RESETS =
+      List.of(
+          "PEXPIRE # 0",
+          "SETEX # 99 0",
+          "DEL & &1 &2 &3 #h",
+          "MSET & 1 &1 1 &2 1 &3 1 # 0",
+          "RENAME & #",
+          "RENAME #h &",
+          "COPY & # REPLACE",
+          "MULTI; DEL #; INCRBY # 0; EXEC",
+          "HGETDEL #h FIELDS 1 a",
+          "HSETEX #h EX 99 FIELDS 1 a 0",
+          "HPEXPIRE #h 0 FIELDS 1 a");
 
   private static SimCluster twoRegions(Simulation simulation, int nodes, boolean isSloppy) {
     return SimCluster.of(simulation, nodes)
@@ -109,5 +128,96 @@ final class CounterSimulationTest {
                 .containsExactly("a, 3", "113", "110", "3", "11", "5");
           }
         });
+  }
+
+  @Test
+  void everyWriteResetsWhatItHasSeenWhileIncrementsArrive() {
+    Seeds.run(
+        Seeds.count(1, 4),
+        simulation -> {
+          SimCluster cluster = twoRegions(simulation, 6, false);
+          awaitCaughtUp(cluster);
+          int keys = 0;
+          for (Level level : List.of(LOCAL, Level.Named.ONE, Level.Named.QUORUM)) {
+            for (String line : RESETS) {
+              Race race = new Race(cluster, "@" + keys++, line);
+              race.run(level);
+              race.check();
+            }
+          }
+        });
+  }
+
+  /** Such a command writes its keys one by one. */
+  @Test
+  void aDeletionResetsWhatItHasSeenAlthoughAnotherKeyHasNoMajority() {
+    Seeds.run(
+        Seeds.count(1, 4),
+        simulation -> {
+          SimCluster cluster = twoRegions(simulation, 8, true);
+          awaitCaughtUp(cluster);
+          List<Race> races =
+              IntStream.range(0, 8)
+                  .mapToObj(i -> new Race(cluster, "@" + i, "DEL # &1 &2 &3 &4 &5"))
+                  .toList();
+          awaitCaughtUp(cluster);
+          cluster.network.isolate(
+              Stream.concat(
+                      cluster.in("west").stream().skip(2), cluster.in("east").stream().skip(3))
+                  .map(node -> node.machine)
+                  .toList());
+          simulation.runFor(Duration.ofSeconds(8));
+
+          races.forEach(race -> race.run(Level.Named.QUORUM));
+
+          cluster.heal();
+          awaitCaughtUp(cluster);
+          races.forEach(Race::check);
+        });
+  }
+
+  /** The west resets a counter that the east increments each millisecond. */
+  private static final class Race {
+    private final SimCluster cluster;
+    private final String add;
+    private final String read;
+    private final String reset;
+    private final List<Exchange> sent = new ArrayList<>();
+    private int unseen;
+
+    Race(SimCluster cluster, String key, String template) {
+      boolean isHash = template.contains("#h");
+      this.cluster = cluster;
+      this.add = (isHash ? "HINCRBY %sh a " : "INCRBY %s ").formatted(key);
+      this.read = (isHash ? "HGET %sh a" : "GET %s").formatted(key);
+      this.reset = template.replace("#", key).replace("&", "other" + key);
+      ask(cluster, "east", Level.Named.ALL, "SET other%s 0; %s1000000".formatted(key, add));
+      ask(cluster, "east", LOCAL, add + 1000);
+    }
+
+    void run(Level level) {
+      String one = (add + 1).replace("@", SimMember.COUNTER);
+      SimMember east = cluster.in("east").get(0);
+      SimClient client = new SimClient(cluster, node -> true);
+      for (int i = 0; i < INCREMENTS; i++) {
+        client.after(
+            Duration.ofMillis(40 + i),
+            () -> sent.add(SimClient.send(cluster, east, LOCAL, one, ended -> {})));
+      }
+      cluster.simulation.runFor(Duration.ofMillis(90));
+      ask(cluster, "west", level, reset);
+      unseen = INCREMENTS - sent.size();
+      cluster.simulation.runFor(Duration.ofMillis(400));
+    }
+
+    void check() {
+      assertThat(sent).allMatch(Exchange::isDone);
+      for (String region : cluster.centres()) {
+        String total = ask(cluster, region, LOCAL, read);
+        assertThat(total.equals(Answer.NIL) ? 0 : Long.parseLong(total))
+            .as("the total of %s after %s", region, reset)
+            .isBetween((long) unseen, (long) INCREMENTS);
+      }
+    }
   }
 }

@@ -233,7 +233,12 @@ public final class CounterWrite {
    * Replaces the base by a higher one. Weak increments do so, because a summand for each node would
    * grow with the cluster.
    */
-  private Tally withBase(Tally tally, @Nullable BigDecimal base, BigDecimal amount, long expiry, List<Subtotal> included) {
+  private Tally withBase(
+      Tally tally,
+      @Nullable BigDecimal base,
+      BigDecimal amount,
+      long expiry,
+      List<Subtotal> included) {
     if (base == null) {
       return tally; // a transaction has not seen the concurrent write that put no number
     }
