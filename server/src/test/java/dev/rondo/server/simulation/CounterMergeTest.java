@@ -109,6 +109,11 @@ final class CounterMergeTest {
           SET @ 9 PX 50      | INCR @; PEXPIRE @ 900     | WAIT 100               | 10
           INCREX @ PX 50     | PEXPIRE @ 900; INCRBY @ 2 | WAIT 100; INCRBY @ 4   | 7
           INCREX @ PX 50     | INCRBY @ 2                | WAIT 100; INCRBY @ 4   | 4
+          INCREX @ PX 50     | INCRBY @ 2                | WAIT 100; INCRBY @ 4; PEXPIRE @ 900 | 4
+          INCREX @ PX 50     | INCRBY @ 2                | WAIT 100; SET @ 0 NX PX 900; INCRBY @ 4 | 4
+          INCREX @ PX 50     | INCRBY @ 2; PEXPIRE @ 60  | WAIT 100; INCRBY @ 4; PEXPIRE @ 900 | 4
+          INCREX @ PX 50     | INCRBY @ 2; PEXPIRE @ 900 | WAIT 100; INCRBY @ 4; PEXPIRE @ 900 | 7
+          ''                 | INCRBY @ 2; PEXPIRE @ 50  | WAIT 100; INCRBY @ 4; PEXPIRE @ 900 | 4
           """)
   void stringsAddUp(String first, String inEast, String inWest, String total) {
     play(first, inEast, inWest);
@@ -208,6 +213,14 @@ final class CounterMergeTest {
     assertBoth("GET @", "3");
     east.run("INCR @");
     assertThat(((SingleElement) east.node.row(key).elements()).siblings()).isOne();
+  }
+
+  @Test
+  void theTtlOfANewKeyRenewsNothingOfTheExpiredOneAlsoWithoutTheRule() {
+    key = "plain";
+    play("HSET @ a 1; PEXPIRE @ 50", "HSET @ b 2", "WAIT 100; HSET @ c 3; PEXPIRE @ 900");
+
+    assertBoth("HKEYS @", "c");
   }
 
   @Test

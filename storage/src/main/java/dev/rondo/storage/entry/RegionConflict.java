@@ -220,11 +220,15 @@ final class RegionConflict implements Conflict {
         && one.row.createdMillis() != other.row.createdMillis()
         && !branchesOf(later.row, later.history).contains(branch)
         && stays(later, false)
-        && all.stream()
-            .noneMatch(
-                next ->
-                    BY_TTL_COMMAND.compare(next, branch) > 0
-                        && history.haveCommonWrite(next.firm(), branch.firm()));
+        && all.stream().noneMatch(next -> changesTtlOf(branch, next, later));
+  }
+
+  /** A side that has created the key after an expiry sets only the TTL of the new generation. */
+  private boolean changesTtlOf(Branch branch, Branch next, Side later) {
+    return BY_TTL_COMMAND.compare(next, branch) > 0
+        && history.haveCommonWrite(next.firm(), branch.firm())
+        && (!branchesOf(later.row, later.history).contains(next)
+            || later.history.haveCommonWrite(next.firm(), branch.firm()));
   }
 
   /** Whether a side contributes a generation: one with contents, or one that has lapsed. */
