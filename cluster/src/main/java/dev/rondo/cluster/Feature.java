@@ -12,7 +12,10 @@ public enum Feature {
   /** The error of a forwarded command says whether its write may have been applied. */
   WRITE_OUTCOMES(12),
 
-  /** Rows of regions have a history, which makes their merges independent of the order. */
+  /**
+   * Rows of regions have a history, which makes their merges independent of the order. Their
+   * counters can have tallies.
+   */
   CAUSAL_HISTORIES(12),
 
   /**
@@ -23,9 +26,6 @@ public enum Feature {
 
   /** A row crosses the WAN without the values that its receiver has. */
   KNOWN_VALUES(12),
-
-  /** The increments of regions can add up: rows have tallies, and effects their increments. */
-  COUNTERS(12),
 
   /** A request for leases leaves out slots and terms that have not changed. */
   LEASE_RENEWALS(12),

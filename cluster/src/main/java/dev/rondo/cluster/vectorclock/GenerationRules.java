@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 public final class GenerationRules {
   private volatile BooleanSupplier hasRegions = () -> false;
   private volatile BooleanSupplier keepsHistories = () -> false;
-  private volatile BooleanSupplier keepsTallies = () -> false;
   private volatile Predicate<Key> hasFinalDeletion = key -> false;
   private volatile Predicate<Key> hasCounterRule = key -> false;
 
@@ -60,12 +59,9 @@ public final class GenerationRules {
    * Sets the tests for when writes get notes.
    *
    * @param regions whether the cluster has several regions
-   * @param histories whether all nodes can read a {@link CausalHistory}
-   * @param tallies whether all nodes can read the parts of a counter
+   * @param histories whether all nodes can read a {@link CausalHistory}, and the tally of a counter
    */
-  public void applyWhile(
-      BooleanSupplier regions, BooleanSupplier histories, BooleanSupplier tallies) {
-    keepsTallies = tallies;
+  public void applyWhile(BooleanSupplier regions, BooleanSupplier histories) {
     hasRegions = regions;
     keepsHistories = histories;
   }
@@ -82,7 +78,7 @@ public final class GenerationRules {
 
   /** Whether the increments of a key merge as such. */
   public boolean sumsCounters(Key key) {
-    return hasCounterRule.test(key) && hasRegions.getAsBoolean() && keepsTallies.getAsBoolean();
+    return hasCounterRule.test(key) && hasRegions.getAsBoolean() && keepsHistories();
   }
 
   /** Whether the upgrade is complete after which rows get histories, and effects keep TTLs. */

@@ -73,14 +73,14 @@ final class RegionMergeModelTest {
 
     World(boolean isFinal, Form form) {
       rules = new GenerationRules();
-      rules.applyWhile(() -> true, () -> form == Form.HISTORY, () -> false);
+      rules.applyWhile(() -> true, () -> form == Form.HISTORY);
       rules.finalDeletionOf(key -> isFinal);
       write(
           0,
           Change.putCollection(
               true, DataType.HASH, fields(USER, "cart", "seen"), nowMillis + TTL_MILLIS));
       rows[1] = inFlight.remove(0).row();
-      rules.applyWhile(() -> true, () -> form != Form.FORMAT_10, () -> false);
+      rules.applyWhile(() -> true, () -> form != Form.FORMAT_10);
     }
 
     World(World before, String step) {

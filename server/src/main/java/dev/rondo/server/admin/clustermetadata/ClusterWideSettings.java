@@ -118,7 +118,7 @@ public final class ClusterWideSettings implements ConfigSetListener {
   private boolean needsUpgrade(List<ConsistencyRule> rules) {
     Topology topology = node.topology();
     return topology != null
-        && !Feature.COUNTERS.isIn(topology.identity().version())
+        && !Feature.CAUSAL_HISTORIES.isIn(topology.identity().version())
         && rules.stream().anyMatch(rule -> Boolean.TRUE.equals(rule.sumsCounters()));
   }
 
