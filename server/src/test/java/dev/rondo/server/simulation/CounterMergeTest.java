@@ -224,6 +224,36 @@ final class CounterMergeTest {
   }
 
   @Test
+  void incrementsFromJustBeforeAnExpiryDoNotBringTheOldCountBack() {
+    play("INCRBY @ 10; PEXPIRE @ 50", "", "");
+    east.run("INCR @");
+    west.run("INCRBY @ 20");
+    west.sendTo(east);
+    west.run("WAIT 100; INCREX @ BYINT 4 PX 900");
+    exchange();
+
+    assertBoth("GET @", "4");
+  }
+
+  @Test
+  void aRenewalFromOneRegionLeavesRoomForThatOfAnother() {
+    Region south = new Region(3);
+    try (south.node) {
+      east.run("INCRBY @ 10; PEXPIRE @ 50");
+      south.run("INCRBY @ 200; PEXPIRE @ 50");
+      east.sendTo(west);
+      south.sendTo(west);
+      east.run("PEXPIRE @ 900");
+      south.run("PEXPIRE @ 900");
+      west.run("WAIT 100; INCRBY @ 4");
+      east.sendTo(west);
+      south.sendTo(west);
+
+      assertThat(west.ask("GET @")).isEqualTo("214");
+    }
+  }
+
+  @Test
   void anOverflowingTotalIsExactAndTakesNoIncrementUntilItIsSet() {
     play("", "INCRBY @ " + Long.MAX_VALUE, "INCRBY @ 2");
     assertBoth("GET @", "9223372036854775809");

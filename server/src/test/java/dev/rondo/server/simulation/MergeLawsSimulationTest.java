@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
  */
 final class MergeLawsSimulationTest {
   private static final int HISTORIES = 150;
+  private static final int WINDOW_MILLIS = 50;
   private static final RangeLimits SMALL_RANGES = new RangeLimits(0, 4, 64, 1 << 20, 1 << 25);
 
   private record World(
@@ -126,6 +128,23 @@ final class MergeLawsSimulationTest {
   }
 
   @Test
+  void aRateLimitKeepsWhatItRenewsAndForgetsWhatHasExpired() {
+    Seeds.run(
+        Seeds.count(2, 40),
+        simulation ->
+            histories(
+                simulation,
+                SimMember.COUNTER,
+                history -> history.playLimit(WINDOW_MILLIS),
+                (world, history) -> {
+                  checkRegionsAgree(world, history);
+                  if (world.regions().size() == 2) { // three have a limit
+                    checkWindow(world, history);
+                  }
+                }));
+  }
+
+  @Test
   void regionsAgreeOnAnyCommandsUnderTheCounterRule() {
     Seeds.run(
         Seeds.count(4, 40),
@@ -142,12 +161,44 @@ final class MergeLawsSimulationTest {
         });
   }
 
-  /** A final deletion also ends increments that it has not seen, but only concurrent ones. */
-  private static void checkTotal(World world, RegionalHistory history) {
+  private static long totalOf(World world, RegionalHistory history) {
     boolean isHash = history.writes.stream().anyMatch(write -> write.command().startsWith("H"));
     String total =
         world.regions().get(0).ask((isHash ? "HGET %s a" : "GET %s").formatted(history.key));
-    long counted = total.equals(Answer.NIL) ? 0 : Long.parseLong(total);
+    return total.equals(Answer.NIL) ? 0 : Long.parseLong(total);
+  }
+
+  /** An increment must count if its own region has renewed it, and may if all together have. */
+  private static void checkWindow(World world, RegionalHistory history) {
+    long counted = totalOf(world, history);
+    long possible = renewed(world, history, write -> true);
+    assertThat(counted & ~possible).as("increments in %d that have expired", counted).isZero();
+    for (int i = 0; i < world.regions().size(); i++) {
+      int region = i;
+      long certain = renewed(world, history, write -> write.region() == region);
+      assertThat(certain & ~counted).as("increments that %d lacks", counted).isZero();
+    }
+  }
+
+  /** The sum of some increments since the last pause that was longer than the window. */
+  private static long renewed(World world, RegionalHistory history, Predicate<Write> wanted) {
+    long sum = 0;
+    long nextMillis = world.clock().millis();
+    for (int i = history.writes.size() - 1; i >= 0; i--) {
+      Write write = history.writes.get(i);
+      if (write.command().contains("INCR")
+          && wanted.test(write)
+          && nextMillis - write.atMillis() <= WINDOW_MILLIS) {
+        sum += 1L << i;
+        nextMillis = write.atMillis();
+      }
+    }
+    return sum;
+  }
+
+  /** A final deletion also ends increments that it has not seen, but only concurrent ones. */
+  private static void checkTotal(World world, RegionalHistory history) {
+    long counted = totalOf(world, history);
     long certain = 0;
     long possible = 0;
     for (int i = 0; i < history.writes.size(); i++) {

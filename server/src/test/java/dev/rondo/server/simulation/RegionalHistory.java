@@ -106,7 +106,13 @@ final class RegionalHistory {
    * @param creates whether it found no key, and left one
    */
   record Write(
-      int region, String command, Kind kind, @Nullable Entry before, boolean creates, Sent sent) {
+      int region,
+      String command,
+      Kind kind,
+      @Nullable Entry before,
+      boolean creates,
+      Sent sent,
+      long atMillis) {
     Entry row() {
       return sent.row();
     }
@@ -149,6 +155,33 @@ final class RegionalHistory {
   /** Plays increments and resets, in which each increment has a bit of its own. */
   void playCounter() {
     play(COUNTERS, random.nextInt(COUNTERS.size()), false, false);
+  }
+
+  /** Plays a rate limit, in which each increment renews a key or a field for some time. */
+  void playLimit(int ttlMillis) {
+    boolean isField = random.nextBoolean();
+    String renewal = (isField ? "HPEXPIRE @ %d FIELDS 1 a" : "PEXPIRE @ %d").formatted(ttlMillis);
+    List<Integer> renewals = new ArrayList<>();
+    if (isField && random.nextBoolean()) {
+      run(0, Kind.CONTENTS, "HSET @ b 1", true);
+    }
+    for (int steps = 2 + random.nextInt(8); steps > 0; steps--) {
+      clock.advanceMillis(
+          1 + random.nextInt(random.nextInt(5) == 0 ? 2 * ttlMillis : ttlMillis / 2));
+      int region = random.nextInt(regions.size());
+      if (random.nextBoolean()) {
+        story.append("\n  %d: swept in %d".formatted(clock.millis() % 100_000, region));
+        regions.get(region).sweep(key);
+      }
+      run(region, Kind.CONTENTS, isField ? "HINCRBY @ a ^" : "INCRBY @ ^", true);
+      run(region, Kind.TTL, renewal, true);
+      renewals.add(writes.size() - 1);
+      for (int i = random.nextInt(4); i > 0; i--) {
+        deliver(any(renewals), random.nextInt(regions.size()));
+      }
+    }
+    // an increment that arrived without its TTL would rightly get that of another region
+    renewals.forEach(write -> IntStream.range(0, regions.size()).forEach(to -> deliver(write, to)));
   }
 
   private void play(List<List<String>> types, int type, boolean mixesTypes, boolean expires) {
@@ -204,7 +237,7 @@ final class RegionalHistory {
       story.append(
           "\n  %d: write %d in %d: %.40s"
               .formatted(clock.millis() % 100_000, writes.size(), region, what));
-      writes.add(new Write(region, what, kind, before, creates, sent));
+      writes.add(new Write(region, what, kind, before, creates, sent, clock.millis()));
     }
   }
 

@@ -261,11 +261,17 @@ final class RegionConflict implements Conflict {
       return new CausalContext(
           side.contributes() ? version : RowVersion.EMPTY, VectorClock.EMPTY, voided, List.of());
     }
-    List<Reset> resets = side.history.resets();
+    return new CausalContext(
+        side.row.version(),
+        mayBeRenewed(side) ? side.lapsed() : VectorClock.EMPTY,
+        side.role == Role.LAPSED ? voided.merge(side.history.deleted()) : voided,
+        side.history.resets());
+  }
+
+  /** What had expired before a side created the key returns only with a branch of the other. */
+  private boolean mayBeRenewed(Side side) {
     return side.role == Role.LAPSED
-        ? new CausalContext(
-            side.row.version(), side.lapsed(), voided.merge(side.history.deleted()), resets)
-        : new CausalContext(side.row.version(), VectorClock.EMPTY, voided, resets);
+        && (side.row.isTombstone() || !branchesOf(side.row, side.history).containsAll(branches));
   }
 
   /** Each side has applied its own deletions, so it takes those of both to void what both have. */
@@ -322,18 +328,12 @@ final class RegionConflict implements Conflict {
 
   /** What the result lacks because it had expired on a side. */
   private VectorClock stillLapsed(Side side) {
-    return isRevived(side)
-        ? VectorClock.EMPTY
-        : side.role == Role.LAPSED ? side.lapsed() : side.history.lapsed();
-  }
-
-  /** Whether the other side has renewed in time what had expired on a side. */
-  private boolean isRevived(Side side) {
+    if (side.role != Role.LAPSED) {
+      return side.history.lapsed();
+    }
     Side opposite = side.row.version().equals(one.row.version()) ? other : one;
-    return side.role == Role.LAPSED
-        && expired.size() == 0
-        && !opposite.row.isTombstone()
-        && opposite.history.continuesAnyOf(side.lapsed());
+    boolean revives = mayBeRenewed(side) && expired.size() == 0 && !opposite.row.isTombstone();
+    return revives ? opposite.history.notContinued(side.lapsed()) : side.lapsed();
   }
 
   /**

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -115,6 +116,14 @@ public record CausalHistory(
   /** Whether the present generation of the key includes one of some writes. */
   public boolean continuesAnyOf(VectorClock writes) {
     return haveCommonWrite(firm, writes);
+  }
+
+  /** Some writes without those of the actors that the present generation continues. */
+  public VectorClock notContinued(VectorClock writes) {
+    return IntStream.range(0, writes.size())
+        .mapToObj(i -> VectorClock.EMPTY.advance(writes.actor(i), writes.counter(i)))
+        .filter(ofActor -> !continuesAnyOf(ofActor))
+        .reduce(VectorClock.EMPTY, VectorClock::merge);
   }
 
   /** Whether two clocks include the same write of a generation that has not ended. */
