@@ -99,6 +99,10 @@ public final class RegionProgress {
   private volatile long beganMillis;
   private boolean hasBegun;
   private long askedMillis;
+  private long outvotedMillis;
+
+  /** Since when this node may lack writes of its own region; null while it has them. */
+  private volatile @Nullable Long minoritySinceMillis;
 
   public RegionProgress(Dependencies uses) {
     this.uses = uses;
@@ -129,6 +133,28 @@ public final class RegionProgress {
   /** One for each other region; none in a cluster without regions. */
   public List<RegionLag> lags() {
     return state.regions().others().stream().map(this::lagOf).toList();
+  }
+
+  /**
+   * For how long this node may have missed the writes of its own region, because a majority there
+   * has done without it; usually 0.
+   */
+  public long minorityMillis() {
+    Long since = minoritySinceMillis;
+    return since == null ? 0 : Math.max(1, now() - since);
+  }
+
+  /** A node sees the majority again a moment before it learns that it has to catch up. */
+  private void noteMinority() {
+    Region own = hasBegun ? state.regions().own() : null;
+    if (own != null && !own.placements().stream().allMatch(state::hasMajority)) {
+      outvotedMillis = now();
+      if (minoritySinceMillis == null) {
+        minoritySinceMillis = outvotedMillis;
+      }
+    } else if (state.isCaughtUp(state.self()) && now() - outvotedMillis >= HEALTHY_LAG_MILLIS) {
+      minoritySinceMillis = null;
+    }
   }
 
   /** The longest lag that a live node of any region has reported, as it may be by now. */
@@ -178,6 +204,7 @@ public final class RegionProgress {
     hasBegun = state.regions().exist();
     recoveringSinceMillis.keySet().removeIf(node -> !hasBegun || !state.isLive(node));
     noteRecovering(state.self(), hasBegun && uses.isRecovering().getAsBoolean());
+    noteMinority();
     List<NodeId> members = hasBegun ? uses.members().get() : List.of();
     RegionComparison comparison = decide(members);
     if (comparison != null) {

@@ -63,6 +63,9 @@ final class ExpiryEvents {
     }
   }
 
+  /** Also those that others have written. */
+  final Set<String> publishedKeys = new HashSet<>();
+
   private final SimCluster cluster;
   private final Simulation simulation;
   private final SimClient client;
@@ -114,6 +117,7 @@ final class ExpiryEvents {
   }
 
   private void published(SimMember member, Key key) {
+    publishedKeys.add(SimCommand.text(key.bytes()));
     Session session = sessions.get(SimCommand.text(key.bytes()));
     if (session != null) {
       session.events.add("%s at %.1f ms".formatted(member, simulation.nowNanos() / 1e6));
@@ -217,7 +221,8 @@ final class ExpiryEvents {
   }
 
   private static boolean lags(Node node) {
-    return node.regionProgress().lags().stream().anyMatch(lag -> lag.exceeds(HEALTHY_LAG_MILLIS));
+    return node.regionProgress().minorityMillis() > 0
+        || node.regionProgress().lags().stream().anyMatch(lag -> lag.exceeds(HEALTHY_LAG_MILLIS));
   }
 
   private boolean isLive(String name) {

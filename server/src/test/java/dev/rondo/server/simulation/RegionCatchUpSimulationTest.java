@@ -13,6 +13,7 @@ import dev.rondo.cluster.transport.RelayMessages;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** How soon, and for how many bytes, a region gets the writes that no stream brings. */
@@ -21,16 +22,19 @@ final class RegionCatchUpSimulationTest {
   private static final long BODIES_BYTES =
       (long) RenewedSessions.COUNT * RenewedSessions.BODY_BYTES;
 
+  private static SimCluster unformed(Simulation simulation, String... names) {
+    return SimCluster.of(simulation, 3 * names.length)
+        .seeds(3 * names.length)
+        .centres(List.of(names))
+        .wanDelay(Duration.ofMillis(35))
+        .repair(FaultInjector.REPAIR)
+        .sloppy(false)
+        .fixedShares()
+        .build();
+  }
+
   private static SimCluster regions(Simulation simulation, String... names) {
-    SimCluster cluster =
-        SimCluster.of(simulation, 3 * names.length)
-            .seeds(3 * names.length)
-            .centres(List.of(names))
-            .wanDelay(Duration.ofMillis(35))
-            .repair(FaultInjector.REPAIR)
-            .sloppy(false)
-            .fixedShares()
-            .formed();
+    SimCluster cluster = FormedRings.formed(unformed(simulation, names));
     awaitLag(cluster, cluster.present(), 60);
     return cluster;
   }
@@ -102,6 +106,37 @@ final class RegionCatchUpSimulationTest {
           for (int i = 0; i < RenewedSessions.COUNT; i += 10) {
             assertThat(ask(cluster, "west", "HLEN " + missing.key(i))).isEqualTo("2");
           }
+        });
+  }
+
+  @Test
+  void minorityOfARegionAnnouncesNoExpiryOfWhatItsMajorityHasRenewed() {
+    Seeds.run(
+        Seeds.count(1, 5),
+        simulation -> {
+          SimCluster cluster = unformed(simulation, "east", "west");
+          ExpiryEvents events = new ExpiryEvents(cluster);
+          FormedRings.formed(cluster);
+          awaitLag(cluster, cluster.present(), 30);
+          List<String> idle = IntStream.range(0, 30).mapToObj(i -> "idle" + i).toList();
+          List<String> active = IntStream.range(0, 30).mapToObj(i -> "active" + i).toList();
+          idle.forEach(key -> ask(cluster, "east", "SET " + key + " v EX 8"));
+          active.forEach(key -> ask(cluster, "east", "SET " + key + " v EX 8"));
+          simulation.runFor(Duration.ofSeconds(1));
+
+          List<SimMember> majority = cluster.in("east").subList(0, 2);
+          cluster.network.isolate(majority.stream().map(node -> node.machine).toList());
+          simulation.runFor(Duration.ofSeconds(4));
+          for (String key : active) {
+            List<String> renewal = List.of("EXPIRE " + key + " 1800");
+            assertThat(cluster.ask(majority.get(0), Level.Named.LOCAL_QUORUM, renewal).text())
+                .isEqualTo("1");
+          }
+          simulation.runFor(Duration.ofSeconds(8));
+          cluster.network.heal();
+          simulation.runFor(Duration.ofSeconds(10));
+
+          assertThat(events.publishedKeys).containsExactlyInAnyOrderElementsOf(idle);
         });
   }
 

@@ -50,10 +50,10 @@ public final class MemberExpiries implements ExpiryPublisher {
   }
 
   private long certainUpToMillis() {
+    long minorityMillis = node.regionProgress().minorityMillis();
     return node.regionProgress().lags().stream()
         .mapToLong(lag -> lag.isKnown() ? certainUpToMillis(lag.millis()) : 0)
-        .min()
-        .orElse(Long.MAX_VALUE);
+        .reduce(minorityMillis == 0 ? Long.MAX_VALUE : clock.millis() - minorityMillis, Math::min);
   }
 
   private long certainUpToMillis(long lagMillis) {
