@@ -22,6 +22,9 @@ final class DelayLine implements AutoCloseable {
   /** The programs this needs; Debian has them in the packages vde-switch and vde-wirefilter. */
   static final List<String> PROGRAMS = List.of("vde_switch", "wirefilter");
 
+  /** Creates the ends of the line. Some containers reserve it for root. */
+  static final Path DEVICE = Path.of("/dev/net/tun");
+
   private static final String FAR_END = "line-far";
   private static final String NEAR_END = "line-near";
   private static final Duration LIMIT = Duration.ofSeconds(10);

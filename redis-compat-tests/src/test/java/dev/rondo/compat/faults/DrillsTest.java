@@ -29,6 +29,8 @@ class DrillsTest {
   @Test
   void twoDataCentresServeOnTheirOwn() throws IOException {
     DelayLine.PROGRAMS.forEach(Prerequisites::requireProgram);
+    Prerequisites.require(
+        Files.isWritable(DelayLine.DEVICE), "this user may not open " + DelayLine.DEVICE);
     PROCESS.run(Drill.CENTRES);
   }
 
