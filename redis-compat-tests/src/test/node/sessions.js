@@ -34,7 +34,7 @@ const clients = {
     return client.on("error", report).on("end", () => client.connect().catch(report));
   },
   "node-redis": () => {
-    const options = { pingInterval: 500, socket: { connectTimeout: 500, socketTimeout: 1000 } };
+    const options = { pingInterval: 500, socket: { connectTimeout: 500, socketTimeout: 1000, reconnectStrategy: false } };
     return createSentinel({
       name: "mymaster",
       sentinelRootNodes: nodes,
