@@ -90,6 +90,12 @@ class TrackingTest extends AgainstEachServer {
     }
   }
 
+  /** A smaller table drops keys in the background, each a moment after its invalidation. */
+  private static void awaitTrackedKeys(RawClient admin, int count) {
+    Awaitility.await()
+        .untilAsserted(() -> assertThat(info(admin)).contains("tracking_total_keys:" + count));
+  }
+
   private static String withNames(String shown, Map<String, String> ids) {
     String named = shown;
     for (Map.Entry<String, String> id : ids.entrySet()) {
@@ -165,7 +171,7 @@ class TrackingTest extends AgainstEachServer {
         for (int i = 0; i < 3; i++) {
           assertThat(reader.read().encode()).startsWith(">2\r\n$10\r\ninvalidate\r\n*1\r\n");
         }
-        assertThat(admin.call("INFO", "stats").string()).contains("tracking_total_keys:2");
+        awaitTrackedKeys(admin, 2);
       } finally {
         admin.call("CONFIG", "SET", "tracking-table-max-keys", "1000000");
       }
@@ -190,7 +196,7 @@ class TrackingTest extends AgainstEachServer {
         told.add(next.type() == '>' ? "invalidate" : "reply");
       }
       assertThat(told).containsExactlyInAnyOrder("reply", "invalidate", "invalidate");
-      assertThat(info(admin)).contains("tracking_total_keys:2");
+      awaitTrackedKeys(admin, 2);
       admin.call("CONFIG", "SET", "tracking-table-max-keys", "1000000");
       reader.call("CLIENT", "TRACKING", "OFF");
       reader.call("CLIENT", "TRACKING", "ON", "BCAST", "PREFIX", "x", "PREFIX", "y");
