@@ -207,7 +207,7 @@ final class SlotFetch {
     later(0, () -> fetched.success(Done.DONE));
   }
 
-  /** Saves a step once its rows are on the disk. One that is not saved is repeated by a restart. */
+  /** Saves a step once its rows are on the disk. An unsaved one is retried after a restart. */
   private void remember(UnaryOperator<FetchedSlots> step) {
     dependencies.store().whenSynced(() -> dependencies.fileThread().execute(() -> save(step)));
   }

@@ -147,7 +147,7 @@ public final class RegionProgress {
   /** A node sees the majority again a moment before it learns that it has to catch up. */
   private void noteMinority() {
     Region own = hasBegun ? state.regions().own() : null;
-    if (own != null && !own.placements().stream().allMatch(state::hasMajority)) {
+    if (own != null && !hasLiveMajorities(own)) {
       outvotedMillis = now();
       if (minoritySinceMillis == null) {
         minoritySinceMillis = outvotedMillis;
@@ -155,6 +155,11 @@ public final class RegionProgress {
     } else if (state.isCaughtUp(state.self()) && now() - outvotedMillis >= HEALTHY_LAG_MILLIS) {
       minoritySinceMillis = null;
     }
+  }
+
+  /** Whether most of a region's replicas of every slot are live. */
+  private boolean hasLiveMajorities(Region region) {
+    return region.placements().stream().allMatch(state::hasMajority);
   }
 
   /** The longest lag that a live node of any region has reported, as it may be by now. */
@@ -300,8 +305,7 @@ public final class RegionProgress {
         Lists.filter(state.regions().all(), each -> !state.live(each.nodes()).isEmpty());
     // without a majority, the lags grow although nothing is being sent
     hasLaggingRegions =
-        live.stream().anyMatch(this::isAheadOfAnother)
-            && Lists.all(live, each -> each.placements().stream().allMatch(state::hasMajority));
+        live.stream().anyMatch(this::isAheadOfAnother) && Lists.all(live, this::hasLiveMajorities);
     return gaps.comparison();
   }
 

@@ -215,7 +215,7 @@ public interface RegionMessages {
   }
 
   /**
-   * Asks a node of the same region to merge into the region what some members have. It is repeated
+   * Asks a node of the same region to merge into the region what some members have. It is retried
    * until the slots are done.
    *
    * @param comparison differs for each comparison that the sender leads
