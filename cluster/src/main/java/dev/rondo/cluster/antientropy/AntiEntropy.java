@@ -11,6 +11,7 @@ import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
+import dev.rondo.storage.background.BackgroundJob;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.Store;
@@ -35,19 +36,12 @@ public final class AntiEntropy {
   private static final Logger LOG = LoggerFactory.getLogger(AntiEntropy.class);
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  /** While more requests than this are open to other nodes, repair pauses... */
-  private static final int BUSY_REQUESTS = 2000;
-
-  /** ... for so many ticks at most before each range. */
-  private static final int MAX_BUSY_TURNS = 40;
-
   /** How often dropped hints start a pass, at most. */
   private static final long BEHIND_MILLIS = 60_000;
 
   private static final int BURST_MILLIS = 1000;
 
   private final ClusterState state;
-  private final Requests requests;
   private final Scheduler scheduler;
   private final LongSupplier nanoClock;
   private final RepairSettings settings;
@@ -75,9 +69,6 @@ public final class AntiEntropy {
 
   @GuardedBy("this")
   private boolean roundInProgress;
-
-  @GuardedBy("this")
-  private int busyTurns;
 
   @GuardedBy("this")
   private long nextPassNanos;
@@ -144,13 +135,18 @@ public final class AntiEntropy {
       Consumer<Key> onIntent) {
     Store store = local.store();
     this.state = state;
-    this.requests = requests;
     this.scheduler = scheduler;
     this.nanoClock = timers::nowNanos;
     this.settings = settings;
     this.local = local;
     this.sources = sources;
-    this.bandwidth = new Bandwidth(settings.bytesPerSecond(), BURST_MILLIS, nanoClock, scheduler);
+    this.bandwidth =
+        new Bandwidth(
+            settings.bytesPerSecond(),
+            BURST_MILLIS,
+            nanoClock,
+            scheduler,
+            local.store().budget().of(BackgroundJob.REPAIR));
     RepairClient client =
         new RepairClient(
             state,
@@ -212,7 +208,7 @@ public final class AntiEntropy {
   private synchronized @Nullable Runnable nextRound(long now) {
     Pass current = currentPass(now);
     boolean isPassDue = current != null && isDue(current);
-    if (roundInProgress || !(isPassDue || purgeSchedule.isDue(now)) || waitsForClients()) {
+    if (roundInProgress || !(isPassDue || purgeSchedule.isDue(now))) {
       return null;
     }
     if (current != null && isPassDue) {
@@ -268,16 +264,6 @@ public final class AntiEntropy {
   private boolean isDue(Pass current) {
     long dueNanos = settings.passMillis() * NANOS_PER_MILLI / current.plan.size() * current.next;
     return current.urgent || nanoClock.getAsLong() - current.beganNanos >= dueNanos;
-  }
-
-  @GuardedBy("this")
-  private boolean waitsForClients() {
-    if (requests.inFlight() > BUSY_REQUESTS && busyTurns < MAX_BUSY_TURNS) {
-      busyTurns++;
-      return true;
-    }
-    busyTurns = 0;
-    return false;
   }
 
   private void round(Pass current, SlotRange range) {

@@ -2,12 +2,15 @@ package dev.rondo.cluster.antientropy;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.peer.MessageCost;
+import dev.rondo.storage.background.JobAccount;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
  * Limits the bandwidth of repair or of a plan with a token bucket: traffic is subtracted
- * afterwards, and new requests wait until the balance is positive. Thread-safe.
+ * afterwards, and new requests wait until the balance is positive. That is the operator's ceiling;
+ * below it, they wait for the budget of their job. Thread-safe.
  */
 public final class Bandwidth {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
@@ -20,6 +23,7 @@ public final class Bandwidth {
   private final double burstSeconds;
   private final LongSupplier nanoClock;
   private final Scheduler scheduler;
+  private final JobAccount account;
 
   @GuardedBy("this")
   private double bytes;
@@ -34,7 +38,12 @@ public final class Bandwidth {
    * @param burstMillis the bucket holds the allowance of this time at most
    */
   public Bandwidth(
-      LongSupplier bytesPerSecond, int burstMillis, LongSupplier nanoClock, Scheduler scheduler) {
+      LongSupplier bytesPerSecond,
+      int burstMillis,
+      LongSupplier nanoClock,
+      Scheduler scheduler,
+      JobAccount account) {
+    this.account = account;
     this.burstSeconds = burstMillis / 1000.0;
     this.bytesPerSecond = bytesPerSecond;
     this.nanoClock = nanoClock;
@@ -42,15 +51,23 @@ public final class Bandwidth {
     this.lastRefillNanos = nanoClock.getAsLong();
   }
 
-  static Bandwidth unlimited(LongSupplier nanoClock, Scheduler scheduler) {
-    return new Bandwidth(() -> Long.MAX_VALUE, 1000, nanoClock, scheduler);
+  static Bandwidth withoutCeiling(LongSupplier nanoClock, Scheduler scheduler, JobAccount account) {
+    return new Bandwidth(() -> Long.MAX_VALUE, 1000, nanoClock, scheduler, account);
   }
 
-  /** Counts bytes that were sent or received. */
-  public synchronized void spend(long moved) {
-    fill();
-    bytes -= moved;
-    spentBytes += moved;
+  /** Counts a message that was sent or received, with at most one row. */
+  public void spend(long moved) {
+    spend(moved, 1);
+  }
+
+  /** Counts a message with some rows. */
+  public void spend(long moved, int rows) {
+    account.spend(MessageCost.nanosOf(moved, rows));
+    synchronized (this) {
+      fill();
+      bytes -= moved;
+      spentBytes += moved;
+    }
   }
 
   /** The number of bytes since the start. */
@@ -85,8 +102,13 @@ public final class Bandwidth {
   /** Runs a task when bandwidth is free, or as soon as the task is urgent. */
   void whenFree(Runnable task, BooleanSupplier isUrgent) {
     long wait = waitMillis();
-    if (wait == 0 || isUrgent.getAsBoolean()) {
+    if ((wait == 0 && account.isDue()) || isUrgent.getAsBoolean()) {
       task.run();
+    } else if (wait == 0) {
+      account.whenDue(
+          () -> {
+            var unused = scheduler.schedule(0, task);
+          });
     } else {
       var unused =
           scheduler.schedule(Math.min(wait, RECHECK_MILLIS), () -> whenFree(task, isUrgent));

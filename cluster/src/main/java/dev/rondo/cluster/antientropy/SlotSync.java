@@ -8,12 +8,12 @@ import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.antientropy.RepairClient.Purpose;
 import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.peer.Pacing;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.RegionMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
+import dev.rondo.storage.background.BackgroundJob;
 import dev.rondo.storage.key.Key;
 import java.util.BitSet;
 import java.util.List;
@@ -108,7 +108,9 @@ public final class SlotSync {
 
   /** Syncs for a recovery, without a limit on its bandwidth. */
   public void forRecovery(NodeId peer, BitSet slots, PullRule rule, Consumer<Result> done) {
-    Bandwidth unlimited = Bandwidth.unlimited(timers::nowNanos, scheduler);
+    Bandwidth unlimited =
+        Bandwidth.withoutCeiling(
+            timers::nowNanos, scheduler, local.store().budget().of(BackgroundJob.CATCH_UP));
     new Run(peer, Purpose.RECOVERY, rule::of, unlimited, RECOVERY_SLOTS_AT_ONCE).start(slots, done);
   }
 
@@ -117,7 +119,6 @@ public final class SlotSync {
     private final NodeId peer;
     private final RepairParts parts;
     private final int slotsAtOnce;
-    private final boolean isRecovery;
     private final long epoch = state.epoch();
 
     @GuardedBy("this")
@@ -132,7 +133,6 @@ public final class SlotSync {
               state, local, requests, timers, bandwidth, settings.timeoutMillis(), purpose);
       this.peer = peer;
       this.slotsAtOnce = slotsAtOnce;
-      this.isRecovery = purpose == Purpose.RECOVERY;
       this.parts =
           new RepairParts(
               local.store(),
@@ -172,7 +172,6 @@ public final class SlotSync {
         return;
       }
       RepairCounts tally = new RepairCounts();
-      long beganMillis = timers.monotonicMillis();
       SlotComparison.run(
           parts,
           slot,
@@ -181,11 +180,7 @@ public final class SlotSync {
           tally,
           () -> {
             noteCompared(slot, tally);
-            if (isRecovery) {
-              new Pacing(state, timers, peer).next(beganMillis, () -> done.success(Done.DONE));
-            } else {
-              done.success(Done.DONE);
-            }
+            done.success(Done.DONE);
           });
     }
 

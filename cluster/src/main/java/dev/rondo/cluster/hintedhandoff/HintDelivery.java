@@ -5,7 +5,7 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.peer.Pacing;
+import dev.rondo.cluster.peer.MessageCost;
 import dev.rondo.cluster.peer.Placement;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Replica;
@@ -17,6 +17,9 @@ import dev.rondo.cluster.transport.RegionMessages;
 import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
+import dev.rondo.storage.background.BackgroundBudget;
+import dev.rondo.storage.background.BackgroundJob;
+import dev.rondo.storage.background.JobAccount;
 import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Hint;
@@ -35,9 +38,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Delivers hints to nodes that are live again, one chunk at a time for each node. The next chunk
- * follows when all of the chunk is acknowledged, as {@link Pacing} allows; hints are removed up to
- * the first one that failed. For a hint without contents this node sends its present row, or only
- * the latest changes if the target misses no others. Thread-safe.
+ * follows when all of the chunk is acknowledged, as the budget allows; hints are removed up to the
+ * first one that failed. For a hint without contents this node sends its present row, or only the
+ * latest changes if the target misses no others. Thread-safe.
  *
  * <p>A hint that its target refuses must not block later ones forever. After {@value #MAX_REFUSALS}
  * attempts with growing pauses it is dropped, and the target is flagged as needing repair.
@@ -46,12 +49,14 @@ public final class HintDelivery {
   static final int MAX_REFUSALS = 10;
 
   private static final Logger LOG = LoggerFactory.getLogger(HintDelivery.class);
-  private static final int CHUNK_HINTS = 256;
 
-  /** A chunk occupies an event loop of its target, which a congested one notices. */
-  private static final int SMALL_CHUNK_HINTS = 64;
+  /** A chunk occupies an event loop of its target for about a millisecond. */
+  private static final int CHUNK_HINTS = 64;
 
-  private static final int CHUNK_BYTES = 1 << 20;
+  /** Each chunk takes a round trip across the WAN. */
+  private static final int FAR_CHUNK_HINTS = 256;
+
+  private static final int CHUNK_BYTES = 256 << 10;
   private static final long FIRST_WAIT_MILLIS = 250;
   private static final long MAX_WAIT_MILLIS = 8000;
 
@@ -118,15 +123,11 @@ public final class HintDelivery {
     }
   }
 
-  private Pacing pacing(NodeId target) {
-    return new Pacing(state, timers, target);
-  }
-
   private void chunk(NodeId target) {
     hints.next(
         target.actor(),
         0,
-        pacing(target).yields() ? SMALL_CHUNK_HINTS : CHUNK_HINTS,
+        state.isNear(target) ? CHUNK_HINTS : FAR_CHUNK_HINTS,
         CHUNK_BYTES,
         Completions.of(
             chunk -> {
@@ -158,7 +159,13 @@ public final class HintDelivery {
   }
 
   private void deliver(NodeId target, List<Hint> chunk) {
-    long beganMillis = timers.monotonicMillis();
+    BackgroundBudget budget = local.store().budget();
+    JobAccount account = budget.of(BackgroundJob.HINTS);
+    long bytes = chunk.stream().map(Hint::row).mapToLong(row -> row == null ? 0 : row.length).sum();
+    account.spend(MessageCost.nanosOf(bytes, chunk.size()));
+    if (state.isCongested(target)) {
+      budget.delaysOthers();
+    }
     Map<Long, Outcome> failures = new ConcurrentHashMap<>();
     AllOf.each(
         chunk,
@@ -172,8 +179,7 @@ public final class HintDelivery {
                   }
                   ended.success(Done.DONE);
                 }),
-        Completions.always(
-            () -> pacing(target).next(beganMillis, () -> delivered(target, chunk, failures))));
+        Completions.always(() -> account.whenDue(() -> delivered(target, chunk, failures))));
   }
 
   /**

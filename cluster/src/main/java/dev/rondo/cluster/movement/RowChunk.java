@@ -17,8 +17,8 @@ import java.util.function.Function;
  * it. Release 0.1.0 also requests chunks of versions alone.
  */
 final class RowChunk {
-  /** About how long a chunk gets. */
-  static final int BYTES = 1 << 20;
+  /** About how long a chunk gets: a few milliseconds of work on each side. */
+  static final int BYTES = 256 << 10;
 
   private final List<KeyedRow> rows = new ArrayList<>();
   private int size;
@@ -35,6 +35,10 @@ final class RowChunk {
     KeyedRow row = new KeyedRow(key, encoder.apply(entry));
     size = Math.toIntExact(size + row.size());
     rows.add(row);
+  }
+
+  int rows() {
+    return rows.size();
   }
 
   int size() {

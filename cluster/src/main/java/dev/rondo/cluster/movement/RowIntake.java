@@ -13,6 +13,7 @@ import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
+import dev.rondo.storage.background.BackgroundJob;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.util.BitSet;
@@ -39,7 +40,11 @@ final class RowIntake {
     this.startedMillis = node.timers().monotonicMillis();
     this.bandwidth =
         new Bandwidth(
-            node::bytesPerSecond, BURST_MILLIS, node.timers()::nowNanos, node.scheduler());
+            node::bytesPerSecond,
+            BURST_MILLIS,
+            node.timers()::nowNanos,
+            node.scheduler(),
+            node.store().budget().of(BackgroundJob.MOVES));
   }
 
   MoveProgress progress(int slotsDone, int slotsInAll) {
@@ -61,7 +66,7 @@ final class RowIntake {
 
   /** Counts what has arrived. */
   void count(long bytes, int rows) {
-    bandwidth.spend(bytes);
+    bandwidth.spend(bytes, rows);
     rowsTaken.add(rows);
   }
 

@@ -3,7 +3,6 @@ package dev.rondo.cluster.movement;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Scheduler;
-import dev.rondo.cluster.peer.Pacing;
 import dev.rondo.cluster.ring.SlotRun;
 import dev.rondo.storage.store.Store;
 import java.util.ArrayDeque;
@@ -19,15 +18,8 @@ final class SlotClearing {
   private static final Logger LOG = LoggerFactory.getLogger(SlotClearing.class);
   private static final int RETRY_MILLIS = 1000;
 
-  /** Fewer rows are dropped without a pause, because a new node waits for its empty slots. */
-  private static final int MANY_ROWS = 10_000;
-
-  /** The slots between two pauses. */
-  private static final int SMALL_STEP_SLOTS = 8;
-
   private final Store store;
   private final Scheduler scheduler;
-  private final Pacing pacing;
 
   /** The runs to drop; the first one is being dropped. */
   @GuardedBy("this")
@@ -40,8 +32,7 @@ final class SlotClearing {
   /** Whether the queue is empty; read with every write. */
   private volatile boolean done = true;
 
-  SlotClearing(Store store, Scheduler scheduler, Pacing pacing) {
-    this.pacing = pacing;
+  SlotClearing(Store store, Scheduler scheduler) {
     this.store = store;
     this.scheduler = scheduler;
   }
@@ -82,16 +73,9 @@ final class SlotClearing {
     return runs.getFirst();
   }
 
-  private synchronized boolean hasDroppedMany() {
-    return droppedRows >= MANY_ROWS;
-  }
-
   /** Returns whether slots are left. */
-  private synchronized boolean dropped(int lastSlot, long rows) {
-    SlotRun run = runs.remove();
-    if (lastSlot < run.last()) {
-      runs.addFirst(new SlotRun(lastSlot + 1, run.last()));
-    }
+  private synchronized boolean dropped(long rows) {
+    runs.remove();
     droppedRows += rows;
     if (runs.isEmpty()) {
       if (droppedRows > 0) {
@@ -106,20 +90,12 @@ final class SlotClearing {
   private void dropFirst() {
     SlotRun run = first();
 
-    boolean yields = hasDroppedMany() && pacing.yields();
-    int lastSlot = yields ? Math.min(run.last(), run.first() + SMALL_STEP_SLOTS - 1) : run.last();
-    long beganMillis = pacing.timers().monotonicMillis();
     store.dropSlots(
         run.first(),
-        lastSlot,
+        run.last(),
         Completions.of(
             rows -> {
-              if (!dropped(lastSlot, rows)) {
-                return;
-              }
-              if (yields) {
-                pacing.next(beganMillis, this::dropFirst);
-              } else {
+              if (dropped(rows)) {
                 dropFirst();
               }
             },

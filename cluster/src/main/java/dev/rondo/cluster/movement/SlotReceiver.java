@@ -7,7 +7,6 @@ import dev.rondo.cluster.StateFile;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.antientropy.SlotSync;
 import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.peer.Pacing;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.ring.Movement;
@@ -92,9 +91,7 @@ public final class SlotReceiver {
 
   public SlotReceiver(Dependencies dependencies) {
     this.dependencies = dependencies;
-    Pacing pacing =
-        new Pacing(dependencies.state(), dependencies.timers(), dependencies.state().self());
-    this.clearing = new SlotClearing(dependencies.store(), dependencies.scheduler(), pacing);
+    this.clearing = new SlotClearing(dependencies.store(), dependencies.scheduler());
     this.leftovers = new Leftovers(dependencies.state().self(), dependencies.leftoversFile());
     this.earlyWrites = new EarlyWrites(dependencies.state().self());
   }

@@ -4,6 +4,7 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.MessageCost;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.ReadService;
 import dev.rondo.cluster.transport.Handlers;
@@ -14,6 +15,8 @@ import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.RingMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
+import dev.rondo.storage.background.BackgroundJob;
+import dev.rondo.storage.background.JobAccount;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.BulkReads;
@@ -40,15 +43,17 @@ public final class SlotSender {
   private final ClusterState state;
   private final Store store;
   private final Replica local;
+  private final JobAccount account;
 
   public SlotSender(ClusterState state, Replica local) {
     this.state = state;
     this.store = local.store();
     this.local = local;
+    this.account = store.budget().of(BackgroundJob.MOVES);
   }
 
   /** Answers a request for a chunk in the order of the body log. */
-  public void pullBodies(RingMessages.FetchBodies pull, ReplyTo replyTo) {
+  private void pullBodies(RingMessages.FetchBodies pull, ReplyTo replyTo) {
     store.execute(
         () -> bodies(pull),
         Completions.of(
@@ -69,6 +74,7 @@ public final class SlotSender {
     long next = reads.scanBodies(slots, pull.cursor(), RowChunk.BYTES, chunk::add);
     long left = next == ScanChunk.END ? 0 : reads.bodyBytesFrom(next);
     long read = Math.max(0, reads.bodyBytesFrom(pull.cursor()) - left);
+    account.spend(MessageCost.nanosOf(read, chunk.rows()));
     return new RingMessages.FetchBodiesReply(
         pull.id(), Status.OK, next, read, left, chunk.toBytes());
   }
@@ -196,6 +202,7 @@ public final class SlotSender {
     }
 
     private void send(long cursor) {
+      account.spend(MessageCost.nanosOf(filled.size(), at));
       replyTo.send(new RingMessages.FetchRowsReply(pull.id(), Status.OK, cursor, filled.toBytes()));
     }
   }
@@ -203,10 +210,15 @@ public final class SlotSender {
   /** Registers the messages that this class handles. */
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
     table
-        .on(RingMessages.FetchRows.class, (from, pull, replyTo) -> pull(pull, row -> true, replyTo))
+        .on(
+            RingMessages.FetchRows.class,
+            (from, pull, replyTo) -> account.whenDue(() -> pull(pull, row -> true, replyTo)))
         .on(
             RingMessages.FetchUnloggedRows.class,
-            (from, pull, replyTo) -> pull(pull.rows(), row -> !row.isLogged(), replyTo))
-        .on(RingMessages.FetchBodies.class, (from, pull, replyTo) -> pullBodies(pull, replyTo));
+            (from, pull, replyTo) ->
+                account.whenDue(() -> pull(pull.rows(), row -> !row.isLogged(), replyTo)))
+        .on(
+            RingMessages.FetchBodies.class,
+            (from, pull, replyTo) -> account.whenDue(() -> pullBodies(pull, replyTo)));
   }
 }

@@ -11,6 +11,7 @@ import dev.rondo.cluster.region.RegionSync;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
+import dev.rondo.storage.background.BackgroundJob;
 import java.util.function.BooleanSupplier;
 
 /** The parts of a node that find and fetch the writes that a replica lacks. */
@@ -47,7 +48,11 @@ final class RepairPart {
     state.ofRegion().isRecovering(recovery::isRecoveringInRegion);
     Bandwidth bandwidth =
         new Bandwidth(
-            settings::moveBytesPerSecond, Node.TICK_MILLIS, world.nanoClock(), world.scheduler());
+            settings::moveBytesPerSecond,
+            Node.TICK_MILLIS,
+            world.nanoClock(),
+            world.scheduler(),
+            world.store().budget().of(BackgroundJob.CATCH_UP));
     this.takeover =
         new TakeoverSync(
             state, data.cluster.leases, data.cluster.leases::notUpToDate, node.sync, bandwidth);

@@ -8,9 +8,11 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.TestPeers;
 import dev.rondo.cluster.coordinator.TestPeers.Sent;
 import dev.rondo.cluster.peer.InFlightLimits;
+import dev.rondo.cluster.peer.MessageCost;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.ReadMessages;
 import dev.rondo.cluster.transport.WriteMessages;
+import dev.rondo.storage.background.BackgroundJob;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
@@ -20,7 +22,6 @@ import dev.rondo.storage.store.HintStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -130,15 +131,14 @@ class HintDeliveryTest {
   }
 
   @Test
-  void congestedTargetGetsSmallChunksWithPauses() {
-    peers.congested = Set.of(TARGET);
+  void hintsLeaveInChunksThatAreChargedToTheBudget() {
     IntStream.range(0, 65).forEach(i -> add("k" + i));
     round(64, Status.OK);
     assertThat(arrived).hasSize(64);
-    assertThat(hints.count(TARGET.actor())).as("the chunk ends after the pause").isEqualTo(65);
-    peers.pass(1);
     round(1, Status.OK);
     assertThat(arrived).hasSize(65);
+    assertThat(peers.store.budget().of(BackgroundJob.HINTS).usage().spentNanos())
+        .isGreaterThan(MessageCost.nanosOf(0, 65));
   }
 
   @Test

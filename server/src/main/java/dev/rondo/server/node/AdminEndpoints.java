@@ -6,6 +6,7 @@ import dev.rondo.server.admin.console.ConsoleAccess;
 import dev.rondo.server.admin.console.ConsoleApi;
 import dev.rondo.server.admin.doctor.HealthMeters;
 import dev.rondo.server.admin.metrics.AdminServer;
+import dev.rondo.server.admin.metrics.BackgroundMeters;
 import dev.rondo.server.admin.metrics.NodeMetrics;
 import dev.rondo.server.admin.metrics.StoredDataMeters;
 import dev.rondo.server.admin.metrics.TlsMeters;
@@ -119,6 +120,7 @@ final class AdminEndpoints {
     NodeMetrics meters =
         base.resources().add(new NodeMetrics(sources, Version.TEXT), NodeMetrics::close);
     StoredDataMeters.bind(meters.registry(), parts.dataLimits()::stats);
+    BackgroundMeters.bind(meters.registry(), base.store().budget());
     parts.others().bindMeters(meters.registry());
     Tls tls = base.tls();
     if (tls != null) {

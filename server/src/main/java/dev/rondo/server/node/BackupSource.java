@@ -12,6 +12,8 @@ import dev.rondo.server.command.scripting.functions.Library;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.redis.rdb.FunctionPayload;
+import dev.rondo.storage.background.BackgroundJob;
+import dev.rondo.storage.background.JobSteps;
 import dev.rondo.storage.engine.CheckpointMoment;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -25,6 +27,11 @@ record BackupSource(NodeBase base, OtherNodes others, Users users, NodeMetadata 
   public void checkpoint(Path target, CheckpointMoment moment) {
     OwnedSlots.addedTo(directory -> base.store().checkpoint(directory, moment), others::ownedSlots)
         .accept(target);
+  }
+
+  @Override
+  public JobSteps steps() {
+    return base.store().budget().of(BackgroundJob.BACKUP).steps();
   }
 
   @Override

@@ -192,7 +192,6 @@ final class ClusterMember implements OtherNodes {
             forwardedShare,
             clock,
             System::nanoTime);
-    base.data().warmer().pauseWhile(() -> state.isCongested(self));
     tracked.others(remoteTracking::begin);
     clients.pause().awaitStart(true);
     clients.pause().awaitUsers(true);

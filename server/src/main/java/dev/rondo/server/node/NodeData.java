@@ -34,15 +34,9 @@ import java.util.function.Consumer;
  * @param replica the keys in the store, with their versions
  * @param expired reports the keys that the store's sweeper removes
  * @param libraries the Lua functions
- * @param warmer loads the keys that were in memory before the start
  */
 record NodeData(
-    DiskStore store,
-    Replica replica,
-    ExpiredKeys expired,
-    Metadata metadata,
-    Libraries libraries,
-    CacheWarmer warmer) {
+    DiskStore store, Replica replica, ExpiredKeys expired, Metadata metadata, Libraries libraries) {
   /**
    * Opens the directory.
    *
@@ -74,10 +68,8 @@ record NodeData(
     Metadata metadata = new Metadata(files, replica::nextHybridTime, store.actor());
     Libraries libraries = new Libraries(metadata);
 
-    CacheWarmer warmer =
-        resources.add(
-            CacheWarmer.start(store, config.get(StorageSettings.DIR)), CacheWarmer::close);
-    return new NodeData(store, replica, expired, metadata, libraries, warmer);
+    resources.add(CacheWarmer.start(store, config.get(StorageSettings.DIR)), CacheWarmer::close);
+    return new NodeData(store, replica, expired, metadata, libraries);
   }
 
   /** From now on, flushes can be undone for the configured time. */

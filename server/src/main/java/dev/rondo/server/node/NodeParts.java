@@ -28,6 +28,7 @@ import dev.rondo.server.keyspace.eviction.MaxMemory;
 import dev.rondo.server.keyspace.expiry.ExpiredFields;
 import dev.rondo.server.process.WholeFile;
 import dev.rondo.server.session.ClientPause;
+import dev.rondo.storage.background.BackgroundBudget;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.expiry.ExpiryRules.ExpiryListener;
 import dev.rondo.storage.key.Key;
@@ -58,6 +59,8 @@ record NodeParts(
     Clients clients = Clients.open(base);
     OtherNodes others = OtherNodes.open(base, clients);
     CommandMetrics metrics = CommandMetrics.of(base.config(), base.clock(), System::nanoTime);
+    BackgroundBudget budget = base.resources().add(base.store().budget(), BackgroundBudget::lift);
+    budget.follow(base.loops().forRequests(), metrics.server()::commandsProcessed);
     MaxMemoryConfig dataLimits =
         new MaxMemoryConfig(
             base.config(),

@@ -189,7 +189,8 @@ final class SimDisk {
   /** What a process would find if the running one were killed now. */
   StoreProbe committed() {
     if (copy == null || copiedAt != log.end()) {
-      SimThreads idle = new SimThreads((millis, task) -> () -> {}, new SplittableRandom(0));
+      SimThreads idle =
+          new SimThreads((millis, task) -> () -> {}, () -> 0, new SplittableRandom(0));
       InstantSource epoch = InstantSource.fixed(Instant.EPOCH);
       DiskStore store =
           open(

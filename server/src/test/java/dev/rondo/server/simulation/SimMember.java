@@ -297,9 +297,12 @@ final class SimMember implements Inbox {
     machine.start(
         self -> {
           ClusterClock time = new ClusterClock(self.wallClock(), self.nanoClock());
-          SimThreads threads = new SimThreads(self.scheduler(), simulation.newRandom());
+          SimThreads threads =
+              new SimThreads(self.scheduler(), self.nanoClock(), simulation.newRandom());
           DiskStore real = disk.open(time, threads);
           real.flushedRows().retainFor(undoMillis);
+          // as if there were always clients; the budget's own thread shows their delay
+          real.budget().follow(List.of(), self.nanoClock());
           probe = new StoreProbe(real, threads);
           WatchedStore opened =
               new WatchedStore(probe, disk, simulation, self.scheduler(), slowPercent, watcher());

@@ -5,6 +5,7 @@ import dev.rondo.storage.threads.StoreThreads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,7 @@ final class SimThreads implements StoreThreads {
   private static final int MAX_DELAY_MILLIS = 3;
 
   private final Scheduler scheduler;
+  private final LongSupplier nanoClock;
   private final RandomGenerator random;
   private final List<Runnable> afterTask = new ArrayList<>();
   private final List<SimSerial> serials = new ArrayList<>();
@@ -24,7 +26,8 @@ final class SimThreads implements StoreThreads {
   /** What a slow disk adds to each task. */
   long diskMillis;
 
-  SimThreads(Scheduler scheduler, RandomGenerator random) {
+  SimThreads(Scheduler scheduler, LongSupplier nanoClock, RandomGenerator random) {
+    this.nanoClock = nanoClock;
     this.scheduler = scheduler;
     this.random = random;
   }
@@ -97,6 +100,22 @@ final class SimThreads implements StoreThreads {
     SimSerial serial = new SimSerial();
     serials.add(serial);
     return serial;
+  }
+
+  @Override
+  public int cpus() {
+    return 2;
+  }
+
+  @Override
+  public long nanoTime() {
+    return nanoClock.getAsLong();
+  }
+
+  /** A task takes no time, so the budget charges only the estimated work of messages. */
+  @Override
+  public long cpuNanosOfThread() {
+    return 0;
   }
 
   /** The store gives such a thread its next task when the last one has begun. */

@@ -29,7 +29,7 @@ final class SingleNodeRun {
       boolean wasFlushed) {
     Scheduler scheduler =
         (millis, task) -> aside.after(Duration.ofMillis(millis).toNanos(), "alone", task)::cancel;
-    SimThreads threads = new SimThreads(scheduler, aside.newRandom());
+    SimThreads threads = new SimThreads(scheduler, aside::nowNanos, aside.newRandom());
     InstantSource time = member.machine.wallClock();
     DiskStore opened = member.disk.open(time, threads);
     Replica replica = new Replica(opened, time, new HybridClock(time), Deletions.PURGE);

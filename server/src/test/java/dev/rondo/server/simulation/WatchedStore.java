@@ -3,6 +3,7 @@ package dev.rondo.server.simulation;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.background.BackgroundBudget;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -345,6 +346,11 @@ final class WatchedStore implements Store {
   @Override
   public void scan(int database, long cursor, int maxRows, Completion<ScanChunk> done) {
     real.scan(database, cursor, maxRows, loud(done));
+  }
+
+  @Override
+  public BackgroundBudget budget() {
+    return real.budget();
   }
 
   @Override

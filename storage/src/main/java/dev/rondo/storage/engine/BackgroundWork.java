@@ -1,5 +1,7 @@
 package dev.rondo.storage.engine;
 
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.background.BackgroundJob;
 import dev.rondo.storage.bodies.BodyUsage;
 import dev.rondo.storage.change.DatabaseMap;
 import dev.rondo.storage.commit.CommitQueue;
@@ -11,6 +13,7 @@ import dev.rondo.storage.table.Table;
 import dev.rondo.storage.threads.StoreThreads;
 import dev.rondo.storage.writebehind.DictionaryLearner;
 import dev.rondo.storage.writebehind.SpaceReclaimer;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 
 /** The regular background work of a store, and its statistics. */
@@ -27,6 +30,7 @@ final class BackgroundWork {
   private static final long MIN_FREED_LOG_BYTES = 8 << 20;
 
   private final StoreParts parts;
+  private final AtomicBoolean isSweeping = new AtomicBoolean();
   private long tableErrors;
 
   BackgroundWork(StoreParts parts) {
@@ -56,9 +60,36 @@ final class BackgroundWork {
     }
     parts.shares.share(parts.memory);
     try {
-      parts.sweeper.tick();
+      if (isSweeping.compareAndSet(false, true)) {
+        parts.budget.of(BackgroundJob.SWEEPING).charge(this::sweep);
+      }
     } finally {
       parts.slotCounter.tick();
+    }
+  }
+
+  /** Further steps leave the timer's thread, so that they do not delay the table writer's tick. */
+  private void sweep() {
+    boolean hasMore = false;
+    try {
+      hasMore = parts.sweeper.stepUnlessPaused();
+    } finally {
+      isSweeping.set(hasMore);
+    }
+    if (hasMore) {
+      StoreThreads.Task next =
+          new StoreThreads.Task() {
+            @Override
+            public void run() {
+              sweep();
+            }
+
+            @Override
+            public void fail(StoreException noThread) {
+              isSweeping.set(false); // the next tick tries again
+            }
+          };
+      parts.budget.of(BackgroundJob.SWEEPING).submit(parts.threads::executeScan, next);
     }
   }
 
@@ -120,7 +151,7 @@ final class BackgroundWork {
     trimRetained();
     DatabaseMap map = parts.databases.current();
     if (map.unused().cardinality() < map.databases()) {
-      parts.purger.purge();
+      parts.purger.purgeForClient();
     }
   }
 

@@ -1,6 +1,8 @@
 package dev.rondo.storage.engine;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.background.BackgroundJob;
+import dev.rondo.storage.background.JobAccount;
 import dev.rondo.storage.files.DurableFiles;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.RowKey;
@@ -10,7 +12,8 @@ import dev.rondo.storage.threads.StoreThreads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.function.BooleanSupplier;
+import java.time.Duration;
+import java.time.Instant;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,10 +27,12 @@ public final class CacheWarmer implements AutoCloseable {
 
   static final String FILE = "RECENT";
   static final int STEP_ROWS = 128;
-  private static final long STEP_MILLIS = 20;
 
-  /** After 15 minutes, clients have loaded what they use, and the list is stale. */
-  static final int MAX_STEPS = 45_000;
+  /** The pause while a client reads from the disk. */
+  private static final long PAUSE_MILLIS = 20;
+
+  /** After this time, clients have loaded what they use, and the list is stale. */
+  static final Duration MAX_TIME = Duration.ofMinutes(15);
 
   private static final long SAVE_MILLIS = 60_000;
   private static final int MAX_ROWS = 1 << 21;
@@ -47,11 +52,10 @@ public final class CacheWarmer implements AutoCloseable {
    */
   private final StoreThreads.Serial saver;
 
-  private volatile BooleanSupplier isPaused = () -> false;
+  private final Instant staleAt;
 
   // Used by the loader, then by the saver, and after their end.
   private int next;
-  private int steps;
   private boolean hasLoaded;
   private long savedActivity = -1;
 
@@ -61,6 +65,7 @@ public final class CacheWarmer implements AutoCloseable {
     this.file = directory.resolve(FILE);
     this.loader = loader;
     this.saver = saver;
+    this.staleAt = parts.clock.instant().plus(MAX_TIME);
   }
 
   /** Starts on threads of its own, with the list in a data directory. */
@@ -77,11 +82,6 @@ public final class CacheWarmer implements AutoCloseable {
     return this;
   }
 
-  /** Loading waits while a condition holds; the warmer's thread asks every 20 ms. */
-  public void pauseWhile(BooleanSupplier condition) {
-    isPaused = condition;
-  }
-
   private RecentRows readList() {
     try {
       if (Files.exists(file)) {
@@ -95,13 +95,14 @@ public final class CacheWarmer implements AutoCloseable {
 
   private void load(RecentRows list) {
     try {
-      if (mayContinue(list) && steps++ < MAX_STEPS) {
-        if (!isPaused.getAsBoolean()) {
-          var unused =
-              parts.table.walk(
-                  Family.ROWS, rows -> step(list, new RowWalk(rows, parts.unreadable)));
-        }
-        loader.executeAfter(STEP_MILLIS, () -> load(list));
+      if (mayContinue(list) && parts.clock.instant().isBefore(staleAt)) {
+        JobAccount account = parts.budget.of(BackgroundJob.WARMING);
+        account.charge(
+            () ->
+                parts.table.walk(
+                    Family.ROWS, rows -> step(list, new RowWalk(rows, parts.unreadable))));
+        long pauseMillis = parts.lookup.isReadingDisk() ? PAUSE_MILLIS : 0;
+        account.whenDue(() -> loader.executeAfter(pauseMillis, () -> load(list)));
         return;
       }
     } catch (StoreException e) {

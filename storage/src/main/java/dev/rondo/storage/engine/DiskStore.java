@@ -3,6 +3,8 @@ package dev.rondo.storage.engine;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.background.BackgroundBudget;
+import dev.rondo.storage.background.BackgroundJob;
 import dev.rondo.storage.bodies.BodyDirectory;
 import dev.rondo.storage.change.BatchOperation;
 import dev.rondo.storage.commit.Backpressure;
@@ -294,10 +296,19 @@ public final class DiskStore implements Store {
       BiPredicate<Key, Entry> mayGo,
       Completion<PurgedChunk> done) {
     if (!failsClosed(done)) {
-      threads.executeLong(
-          tasks.change(
-              done, () -> parts.tombstonePurger.purge(firstSlot, lastSlot, cursor, mayGo)));
+      parts
+          .budget
+          .of(BackgroundJob.PURGE)
+          .submit(
+              threads::executeLong,
+              tasks.change(
+                  done, () -> parts.tombstonePurger.purge(firstSlot, lastSlot, cursor, mayGo)));
     }
+  }
+
+  @Override
+  public BackgroundBudget budget() {
+    return parts.budget;
   }
 
   @Override
@@ -336,8 +347,12 @@ public final class DiskStore implements Store {
             done.failure(cause);
           }
         };
-    threads.executeScan(
-        tasks.of(next, () -> parts.slotDropper.step(firstSlot, lastSlot, before.nextCursor())));
+    parts
+        .budget
+        .of(BackgroundJob.PURGE)
+        .submit(
+            threads::executeScan,
+            tasks.of(next, () -> parts.slotDropper.step(firstSlot, lastSlot, before.nextCursor())));
   }
 
   @Override

@@ -2,6 +2,8 @@ package dev.rondo.storage.engine;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.background.BackgroundBudget;
+import dev.rondo.storage.background.BackgroundJob;
 import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.change.BatchOperation;
 import dev.rondo.storage.change.DatabaseMap;
@@ -77,6 +79,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
   final Table table;
   final DiskFormat format;
   final StoreThreads threads;
+  final BackgroundBudget budget;
   final DiskGuard guard;
   final RowCounts counts = new RowCounts();
   final MerkleLeaves leaves = new MerkleLeaves();
@@ -131,6 +134,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
     table = resources.table();
     format = new DiskFormat(table, resources.format());
     threads = resources.threads();
+    budget = new BackgroundBudget(threads);
     guard = resources.guard();
     meta = new MetaChanges(table);
     databases = new PhysicalDatabases(MetaRows.readDatabases(table, settings.databases()));
@@ -200,14 +204,24 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
             databases,
             unreadable,
             slotDropper,
-            rules.purge()::mayPurge);
+            rules.purge()::mayPurge,
+            budget.of(BackgroundJob.PURGE));
     retained =
         new RetainedDatabases(
             databases, locks, publisher, lookup, scans, pages, counts, guard, clock);
     BodyMover mover = new BodyMover(bodies, memory, lookup, publisher, databases);
     collector =
         new BodyCollector(
-            bodies, writer, table, unreadable, mover, commits, guard, counts, bodyFileBytes);
+            bodies,
+            writer,
+            table,
+            unreadable,
+            mover,
+            commits,
+            guard,
+            counts,
+            budget,
+            bodyFileBytes);
     reclaimer =
         new SpaceReclaimer(writer, table, bodies, collector, memory, commits, guard, counts);
     learner =
@@ -217,6 +231,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
             collector,
             writer,
             clock,
+            budget.of(BackgroundJob.COMPRESSION),
             () -> !guard.isFull(),
             resources.limits().minSamples());
     hints = new HintLog(table, meta, open, commits, threads, guard, settings.hintLimits(), opens);
@@ -401,6 +416,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
   public void close() {
     table.cancelCompaction();
     collector.cancel();
+    budget.close();
     threads.close();
     backpressure.fail(StoreException.closed());
     writer.close();

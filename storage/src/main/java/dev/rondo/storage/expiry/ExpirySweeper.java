@@ -38,17 +38,14 @@ import org.slf4j.LoggerFactory;
  * again. Expired fields of a hash, and an expired row with a write intent, are reported to the
  * listener. If the row is gone, its stale index row is removed.
  *
- * <p>A tick ends when nothing is due, or after a number of rows that grows with the backlog. The
- * next scan resumes there, to skip RocksDB's deletion markers of purged rows. Periodically it
- * restarts from the beginning, so that no row is missed for ever.
+ * <p>A step sweeps one batch from each index. The next scan resumes there, to skip RocksDB's
+ * deletion markers of purged rows. Periodically it restarts from the beginning, so that no row is
+ * missed for ever.
  */
 public final class ExpirySweeper {
   /** Rows a batch: as many as are committed together. */
-  static final int BATCH_ROWS = 512;
+  static final int BATCH_ROWS = 128;
 
-  private static final int MIN_TICK_ROWS = 8 * BATCH_ROWS;
-  private static final int MAX_TICK_ROWS = 256 * BATCH_ROWS;
-  private static final long MAX_TICK_MILLIS = 250;
   private static final long RESTART_MILLIS = 60_000;
 
   /** How far ahead the sweeper looks for the next due row; it need not scan again before then. */
@@ -86,9 +83,6 @@ public final class ExpirySweeper {
   /** Up to this time nothing is due in the table's index, unless the horizon says so. */
   @GuardedBy("this")
   private long quietUntilMillis;
-
-  @GuardedBy("this")
-  private int tickRows = MIN_TICK_ROWS;
 
   private volatile boolean paused;
 
@@ -130,22 +124,20 @@ public final class ExpirySweeper {
     return purgedRows.sum();
   }
 
-  /** Sweeps unless it is paused; called some times a second. */
-  public void tick() {
-    if (!paused) {
-      sweep();
-    }
+  /** As {@link #step}, but nothing while it is paused. */
+  public boolean stepUnlessPaused() {
+    return !paused && step();
   }
 
-  /** Sweeps once. */
-  public synchronized void sweep() {
+  /** Sweeps about a millisecond's worth of rows, and returns whether more may be due. */
+  public synchronized boolean step() {
     if (commits.failure() != null) {
-      return;
+      return false;
     }
     long now = clock.millis();
-    sweepChanged(now);
+    boolean hasMoreChanged = sweepChanged(now);
     if (isQuiet(now)) {
-      return;
+      return hasMoreChanged;
     }
     quietUntilMillis = 0;
     long behind = horizon.scanUntil(now + LOOK_AHEAD_MILLIS);
@@ -155,15 +147,9 @@ public final class ExpirySweeper {
     } else if (position.length > 0 && behind <= ExpiryIndex.millis(position)) {
       position = ExpiryIndex.before(behind);
     }
-    int rows = 0;
-    boolean more = true;
-    while (more && rows < tickRows && clock.millis() - now < MAX_TICK_MILLIS) {
-      List<byte[]> due = due(now);
-      sweep(due, now);
-      rows += due.size();
-      more = due.size() == BATCH_ROWS;
-    }
-    tickRows = more ? Math.min(2 * tickRows, MAX_TICK_ROWS) : MIN_TICK_ROWS;
+    List<byte[]> due = due(now);
+    sweep(due, now);
+    return hasMoreChanged || due.size() == BATCH_ROWS;
   }
 
   @GuardedBy("this")
@@ -175,19 +161,17 @@ public final class ExpirySweeper {
 
   /** Rows whose places in the index are not in the table. */
   @GuardedBy("this")
-  private void sweepChanged(long now) {
-    List<PendingExpiries.Due> due;
-    do {
-      due = memory.expiries().takeDue(now, BATCH_ROWS);
-      List<Expired> expired = new ArrayList<>();
-      for (PendingExpiries.Due place : due) {
-        Expired purged = sweepRow(place.key(), place.millis(), now);
-        if (purged != null) {
-          expired.add(purged);
-        }
+  private boolean sweepChanged(long now) {
+    List<PendingExpiries.Due> due = memory.expiries().takeDue(now, BATCH_ROWS);
+    List<Expired> expired = new ArrayList<>();
+    for (PendingExpiries.Due place : due) {
+      Expired purged = sweepRow(place.key(), place.millis(), now);
+      if (purged != null) {
+        expired.add(purged);
       }
-      announce(expired);
-    } while (due.size() >= BATCH_ROWS && clock.millis() - now < MAX_TICK_MILLIS);
+    }
+    announce(expired);
+    return due.size() >= BATCH_ROWS;
   }
 
   /** The next index rows that are due; expired means that the time has passed. */

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  */
 public final class SlotDropper {
   /** Rows in a step, which are committed together. */
-  public static final int STEP_ROWS = 1024;
+  public static final int STEP_ROWS = 256;
 
   private final ChunkScanner scanner;
   private final RowLookup lookup;

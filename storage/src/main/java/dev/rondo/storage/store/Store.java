@@ -2,6 +2,7 @@ package dev.rondo.storage.store;
 
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.background.BackgroundBudget;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.nio.file.Path;
@@ -109,6 +110,9 @@ public interface Store extends MerkleStore, AutoCloseable {
 
   /** Reads the rows of slots that move. */
   BulkReads bulkReads();
+
+  /** The budget of all background work on this node, also of that outside the store. */
+  BackgroundBudget budget();
 
   /**
    * Deletes all rows of some slots, also tombstones. Runs in steps, between which others read and

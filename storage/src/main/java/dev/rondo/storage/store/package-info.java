@@ -6,7 +6,8 @@
  * durable after the next commit, which every event loop requests once in an iteration, before it
  * sends replies.
  *
- * <p>In this module it may use {@code bytes}, {@code entry}, {@code key} and {@code version}.
+ * <p>In this module it may use {@code background}, {@code bytes}, {@code entry}, {@code key} and
+ * {@code version}.
  */
 @NullMarked
 package dev.rondo.storage.store;

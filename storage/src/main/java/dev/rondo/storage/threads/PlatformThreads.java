@@ -1,6 +1,7 @@
 package dev.rondo.storage.threads;
 
 import dev.rondo.storage.StoreException;
+import java.lang.management.ManagementFactory;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -137,6 +138,22 @@ public final class PlatformThreads implements StoreThreads {
         awaitEnd(thread);
       }
     };
+  }
+
+  @Override
+  public int cpus() {
+    return Runtime.getRuntime().availableProcessors();
+  }
+
+  @Override
+  public long nanoTime() {
+    return System.nanoTime();
+  }
+
+  @Override
+  public long cpuNanosOfThread() {
+    long nanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+    return nanos < 0 ? System.nanoTime() : nanos; // the JVM may not measure it
   }
 
   /** Waits until a thread has ended, even if the calling one is interrupted meanwhile. */

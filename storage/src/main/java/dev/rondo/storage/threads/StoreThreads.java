@@ -48,6 +48,15 @@ public interface StoreThreads extends AutoCloseable {
   /** A new thread. */
   Serial serial(String name);
 
+  /** The number of CPUs that the process may use. */
+  int cpus();
+
+  /** The monotonic clock that pauses follow. */
+  long nanoTime();
+
+  /** The CPU time that the calling thread has used. */
+  long cpuNanosOfThread();
+
   /** Accepts no new work, and waits for the work in progress. */
   @Override
   void close();

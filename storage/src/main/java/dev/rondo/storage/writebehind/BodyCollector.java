@@ -1,6 +1,9 @@
 package dev.rondo.storage.writebehind;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.rondo.storage.background.BackgroundBudget;
+import dev.rondo.storage.background.BackgroundJob;
+import dev.rondo.storage.background.JobSteps;
 import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.commit.CommitQueue;
 import dev.rondo.storage.commit.DiskGuard;
@@ -61,7 +64,7 @@ public final class BodyCollector {
   private static final double IDLE_SHARE = 0.9;
 
   /** Moves that are committed together. */
-  private static final int STEP_BODIES = 128;
+  private static final int STEP_BODIES = 64;
 
   /**
    * Positions of the body log; the end is not included.
@@ -89,6 +92,7 @@ public final class BodyCollector {
   private final CommitQueue commits;
   private final DiskGuard guard;
   private final RowCounts counts;
+  private final BackgroundBudget budget;
   private final long fileBytes;
   private final DictionaryCollector dictionaries;
 
@@ -98,6 +102,10 @@ public final class BodyCollector {
   /** The files of the round in progress. */
   @GuardedBy("this")
   private @Nullable List<SparseFiles.Sparse> round;
+
+  /** Of the present call. */
+  @GuardedBy("this")
+  private JobSteps steps = JobSteps.UNLIMITED;
 
   /** Whether an ordinary round has moved bodies, which may keep a retired dictionary. */
   @GuardedBy("this")
@@ -133,7 +141,9 @@ public final class BodyCollector {
       CommitQueue commits,
       DiskGuard guard,
       RowCounts counts,
+      BackgroundBudget budget,
       long fileBytes) {
+    this.budget = budget;
     this.bodies = bodies;
     this.writer = writer;
     this.table = table;
@@ -148,11 +158,18 @@ public final class BodyCollector {
 
   /** Begins a round or ends one: two calls, so that the simulator lets rows change between. */
   public synchronized void tick() {
+    workAs(BackgroundJob.COLLECTION);
     if (round != null) {
       finish();
     } else if (commits.failure() == null && !writer.isFailing()) {
       beginIfDue();
     }
+  }
+
+  /** When the disk is nearly full, failing writes would harm clients more than a delay. */
+  @GuardedBy("this")
+  private void workAs(BackgroundJob job) {
+    steps = budget.of(job).steps(() -> guard.roomBytes() < bodies.diskBytes() / 16);
   }
 
   @GuardedBy("this")
@@ -164,6 +181,7 @@ public final class BodyCollector {
       double average = 1 - (double) garbageBytes() / Math.max(1, bodies.diskBytes());
       begin(average + (1 - average) / 16);
     } else if (range != null) {
+      workAs(BackgroundJob.COMPRESSION);
       rewriteSome(range);
     } else if (dictionaries.isDue() && knowsAllHeads()) {
       var unused = free(choose(survey(0, file -> false), 0));
@@ -220,6 +238,7 @@ public final class BodyCollector {
 
   /** Frees nearly all garbage. */
   public synchronized void collectAll() {
+    workAs(BackgroundJob.COLLECTION);
     begin(IDLE_SHARE);
     finish();
   }
@@ -302,6 +321,7 @@ public final class BodyCollector {
           files.add(body, rowHash);
           census.add(body);
         }
+        steps.pause();
       }
     }
     correctionBytes = files.garbageBytes() - released;
@@ -374,6 +394,7 @@ public final class BodyCollector {
         if (writer.isBehind()) {
           writer.writeAll();
         }
+        steps.pause();
       }
     }
     return isEmpty && !isCancelled;

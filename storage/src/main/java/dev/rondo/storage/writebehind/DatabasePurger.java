@@ -1,5 +1,7 @@
 package dev.rondo.storage.writebehind;
 
+import dev.rondo.storage.background.JobAccount;
+import dev.rondo.storage.background.JobSteps;
 import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.change.BatchOperation;
 import dev.rondo.storage.change.DatabaseMap;
@@ -20,6 +22,7 @@ import dev.rondo.storage.table.UnreadableRows;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 
 /**
@@ -31,7 +34,7 @@ import java.util.function.BiPredicate;
  * pass purges them afterwards.
  */
 public final class DatabasePurger {
-  private static final int STEP_ROWS = 2048;
+  private static final int STEP_ROWS = 1024;
   private static final byte[] END = {};
 
   private final TableWriter writer;
@@ -45,6 +48,10 @@ public final class DatabasePurger {
   private final UnreadableRows unreadable;
   private final SlotDropper dropper;
   private final BiPredicate<Key, Entry> mayPurge;
+  private final JobAccount account;
+
+  /** The number of clients that wait for a purge. */
+  private final AtomicInteger waiting = new AtomicInteger();
 
   /**
    * @param mayPurge whether no other replica needs a tombstone
@@ -60,7 +67,9 @@ public final class DatabasePurger {
       PhysicalDatabases databases,
       UnreadableRows unreadable,
       SlotDropper dropper,
-      BiPredicate<Key, Entry> mayPurge) {
+      BiPredicate<Key, Entry> mayPurge,
+      JobAccount account) {
+    this.account = account;
     this.dropper = dropper;
     this.mayPurge = mayPurge;
     this.writer = writer;
@@ -74,6 +83,16 @@ public final class DatabasePurger {
     this.unreadable = unreadable;
   }
 
+  /** As {@link #purge}, without waiting for the budget, also in a purge that is in progress. */
+  public void purgeForClient() {
+    waiting.incrementAndGet();
+    try {
+      purge();
+    } finally {
+      waiting.decrementAndGet();
+    }
+  }
+
   /** Purges the dropped databases that are not retained; for a thread that may wait long. */
   public synchronized void purge() {
     long removals = databases.removals();
@@ -83,6 +102,7 @@ public final class DatabasePurger {
     }
     // from here on only the table has rows of these databases
     writer.writeAll();
+    JobSteps steps = account.steps(() -> waiting.get() > 0);
     byte[] next = RowKey.firstAt(0);
     while (next.length > 0 && removals == databases.removals()) {
       byte[] from = next;
@@ -94,6 +114,7 @@ public final class DatabasePurger {
                       ? deleteSome(batch, from, ids, tombstones)
                       : END);
       purgeTombstones(tombstones);
+      steps.pause();
     }
     // the ids may be used at once, so the old rows must not return after a crash
     table.flush();

@@ -1,6 +1,8 @@
 package dev.rondo.storage.writebehind;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.rondo.storage.background.JobAccount;
+import dev.rondo.storage.background.JobSteps;
 import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.bodies.BodyRecord;
 import dev.rondo.storage.bodies.BodyUsage;
@@ -54,6 +56,7 @@ public final class DictionaryLearner implements Compression {
   private final BodyCollector collector;
   private final TableWriter writer;
   private final InstantSource clock;
+  private final JobAccount account;
   private final BooleanSupplier isAllowed;
   private final int minSamples;
 
@@ -93,8 +96,10 @@ public final class DictionaryLearner implements Compression {
       BodyCollector collector,
       TableWriter writer,
       InstantSource clock,
+      JobAccount account,
       BooleanSupplier isAllowed,
       int minSamples) {
+    this.account = account;
     this.bodies = bodies;
     this.dictionaries = bodies.dictionaries();
     this.sampler = sampler;
@@ -217,6 +222,7 @@ public final class DictionaryLearner implements Compression {
     ticksSinceAttempt = 0;
     pauseTicks = Math.min(MAX_PAUSE_TICKS, 2 * pauseTicks);
     boolean hadNone = !dictionaries.hasCurrent();
+    JobSteps steps = account.steps();
     boolean isLearned =
         dictionaries.count() < MAX_DICTIONARIES && dictionaries.learn(this::sample, mustImprove);
     writesAtAttempt = bodies.recent().count();
@@ -231,6 +237,7 @@ public final class DictionaryLearner implements Compression {
     if (isLearned || dictionaries.count() >= MAX_DICTIONARIES) {
       limitDictionaries();
     }
+    steps.pause(); // the training cannot be divided
     return isLearned;
   }
 

@@ -11,8 +11,10 @@ import dev.rondo.storage.threads.StoreThreads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Queue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -81,12 +83,8 @@ class CacheWarmerTest {
   @Test
   void loadsInStepsWithRecentSessionsFirstAndKeepsIdleTimes() {
     useSessions();
-    try (TestStore store = open(64);
-        CacheWarmer warmer = warmer(store)) {
-      warmer.pauseWhile(() -> true);
-      run(5);
-      assertThat(cached(store, SESSIONS)).isZero();
-      warmer.pauseWhile(() -> false);
+    try (TestStore store = open(64)) {
+      var unused = warmer(store);
       run(1);
       assertThat(cached(store, RECENT)).isEqualTo(RECENT);
       assertThat(cached(store, SESSIONS)).isEqualTo(CacheWarmer.STEP_ROWS);
@@ -126,14 +124,14 @@ class CacheWarmerTest {
   void keepsTheListUntilItIsLoadedOrStale() throws IOException {
     useSessions();
     try (TestStore store = open(64)) {
-      for (int steps : new int[] {1, CacheWarmer.MAX_STEPS + 1}) {
+      for (Duration passed : List.of(Duration.ZERO, CacheWarmer.MAX_TIME)) {
         assertThat(saved().size()).isEqualTo(SESSIONS);
-        try (CacheWarmer warmer = warmer(store)) {
-          warmer.pauseWhile(() -> true);
-          run(steps);
-        }
+        CacheWarmer warmer = warmer(store);
+        store.clock.advance(passed.toMillis());
+        run(1);
+        warmer.close();
       }
-      assertThat(saved().size()).isZero();
+      assertThat(saved().size()).isEqualTo(CacheWarmer.STEP_ROWS);
     }
   }
 

@@ -116,10 +116,10 @@ class ExpirySweeperTest {
     assertThat(indexTimes()).containsExactly(SECOND, SECOND, SECOND, SECOND);
     assertThat(store.store.sizeWithExpiry(0)).as("keys with an expiry of their own").isZero();
     store.clock.advance(2 * SECOND);
-    sweeper.sweep();
+    store.sweep();
     assertThat(expired).isEmpty();
     store.clock.advance(1);
-    sweeper.sweep();
+    store.sweep();
     assertThat(expired).containsExactly(key("over"));
     assertThat(store.read(key("lasting"))).isNotNull();
     assertThat(indexTimes())
@@ -134,10 +134,10 @@ class ExpirySweeperTest {
     set("long", 10 * SECOND);
     store.set("forever", "v");
     store.clock.advance(SECOND);
-    sweeper.sweep();
+    store.sweep();
     assertThat(store.get("short")).as("the very millisecond is alive").isEqualTo("v");
     store.clock.advance(1);
-    sweeper.sweep();
+    store.sweep();
     assertThat(store.read(key("short"))).isNull();
     assertThat(store.get("long")).isEqualTo("v");
     assertThat(store.get("forever")).isEqualTo("v");
@@ -160,11 +160,11 @@ class ExpirySweeperTest {
     }
     assertThat(indexTimes()).containsExactly(SECOND);
     store.clock.advance(501);
-    sweeper.sweep();
+    store.sweep();
     assertThat(store.get("session")).isEqualTo("v");
     assertThat(indexTimes()).containsExactly(SECOND + 500);
     store.clock.advance(1000);
-    sweeper.sweep();
+    store.sweep();
     assertThat(store.read(key("session"))).isNull();
     assertThat(indexTimes()).isEmpty();
   }
@@ -179,7 +179,7 @@ class ExpirySweeperTest {
     expireAt("k", START_MILLIS + 400);
     assertThat(indexTimes()).containsExactly(400L);
     store.clock.advance(401);
-    sweeper.sweep();
+    store.sweep();
     assertThat(store.read(key("k"))).isNull();
     assertThat(indexTimes()).isEmpty();
   }
@@ -196,7 +196,7 @@ class ExpirySweeperTest {
     assertThat(indexTimes()).isEmpty();
     assertThat(store.store.sizeWithExpiry(0)).isZero();
     store.clock.advance(2 * SECOND);
-    sweeper.sweep();
+    store.sweep();
     assertThat(store.get("persisted")).isEqualTo("v");
     assertThat(Objects.requireNonNull(store.read(key("buried"))).isTombstone()).isTrue();
   }
@@ -208,7 +208,7 @@ class ExpirySweeperTest {
     set("gone", SECOND + 1);
     Entry before = Objects.requireNonNull(store.read(key("kept")));
     store.clock.advance(2 * SECOND);
-    sweeper.sweep();
+    store.sweep();
     assertThat(expired).containsExactly(key("kept"), key("gone"));
     Entry after = Objects.requireNonNull(store.read(key("kept")));
     assertThat(after.isTombstone()).isTrue();
@@ -218,7 +218,7 @@ class ExpirySweeperTest {
     assertThat(indexTimes()).isEmpty();
     assertThat(store.store.size(0)).isZero();
     store.clock.advance(120 * SECOND);
-    sweeper.sweep();
+    store.sweep();
     assertThat(expired).hasSize(2);
   }
 
@@ -234,7 +234,7 @@ class ExpirySweeperTest {
         Family.EXPIRY, ExpiryIndex.encode(START_MILLIS + 2, RowKey.encode(key("k"))), new byte[0]);
     assertThat(indexTimes()).containsExactly(1L, 2L, 5 * SECOND);
     store.clock.advance(SECOND);
-    sweeper.sweep();
+    store.sweep();
     assertThat(indexTimes()).containsExactly(5 * SECOND);
     assertThat(store.get("k")).isEqualTo("v");
     assertThat(expired).isEmpty();
@@ -244,11 +244,11 @@ class ExpirySweeperTest {
   void beginsAgainWhenTheClockGoesBack() {
     set("late", 100 * SECOND);
     store.clock.advance(101 * SECOND);
-    sweeper.sweep();
+    store.sweep();
     store.clock.set(START_MILLIS);
     set("early", SECOND);
     store.clock.advance(2 * SECOND);
-    sweeper.sweep();
+    store.sweep();
     assertThat(expired).containsExactly(key("late"), key("early"));
   }
 
@@ -256,9 +256,9 @@ class ExpirySweeperTest {
   void sweeperFindsNewRowsInNextTick() {
     set("first", SECOND);
     store.clock.advance(10 * SECOND);
-    sweeper.sweep();
+    store.sweep();
     store.set(key("past"), "v", START_MILLIS + 500);
-    sweeper.sweep();
+    store.sweep();
     assertThat(expired).containsExactly(key("first"), key("past"));
     assertThat(indexTimes()).isEmpty();
   }
@@ -278,7 +278,7 @@ class ExpirySweeperTest {
     store.clock.advance(2 * SECOND);
     int ticks = 0;
     while (sweeper.purgedRows() < keys && ticks < 1000) {
-      sweeper.sweep();
+      store.sweep();
       ticks++;
     }
     assertThat(ticks).isLessThan(Effort.of(10, 30));
@@ -296,7 +296,7 @@ class ExpirySweeperTest {
     store.set(key(1, "stays"), "v");
     store.flush(0);
     store.clock.advance(2 * SECOND);
-    sweeper.sweep();
+    store.sweep();
     assertThat(expired).isEmpty();
   }
 
@@ -309,7 +309,7 @@ class ExpirySweeperTest {
           return true;
         });
     store.clock.advance(2 * SECOND);
-    sweeper.sweep();
+    store.sweep();
     assertThat(expired).containsExactly(key(5, "k"));
   }
 
@@ -318,10 +318,10 @@ class ExpirySweeperTest {
     set("k", SECOND);
     store.clock.advance(2 * SECOND);
     sweeper.pause(true);
-    sweeper.tick();
+    assertThat(sweeper.stepUnlessPaused()).isFalse();
     assertThat(store.read(key("k"))).isNotNull();
     sweeper.pause(false);
-    sweeper.sweep();
+    store.sweep();
     assertThat(store.read(key("k"))).isNull();
   }
 }

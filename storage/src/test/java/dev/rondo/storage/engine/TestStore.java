@@ -467,7 +467,9 @@ public final class TestStore implements AutoCloseable {
 
   /** Sweeps once, although the sweeper is paused. */
   void sweep() {
-    store.parts().sweeper.sweep();
+    while (store.parts().sweeper.step()) {
+      // until nothing is due
+    }
   }
 
   void commit() {

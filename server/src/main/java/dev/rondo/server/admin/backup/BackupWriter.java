@@ -2,6 +2,7 @@ package dev.rondo.server.admin.backup;
 
 import dev.rondo.server.admin.backup.Manifest.FileEntry;
 import dev.rondo.server.admin.backup.Manifest.Origin;
+import dev.rondo.storage.background.JobSteps;
 import dev.rondo.storage.engine.CheckpointMoment;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.files.Directories;
@@ -49,6 +50,11 @@ public final class BackupWriter {
 
     /** Whether its disk may have gone back in time, so that its rows count for no quorum. */
     boolean isRecovering();
+
+    /** Begins the copying on the calling thread. */
+    default JobSteps steps() {
+      return JobSteps.UNLIMITED;
+    }
   }
 
   /**
@@ -108,7 +114,8 @@ public final class BackupWriter {
         throw new BackupException("there is a backup in " + location + " already");
       }
       try (Repository.NewPart part = repository.create(name, origin.node(), full)) {
-        Copying copying = new Copying(part, full ? null : last(repository, earlier).orElse(null));
+        Copying copying =
+            new Copying(part, full ? null : last(repository, earlier).orElse(null), source.steps());
         copying.all(staging);
         Manifest manifest = new Manifest(name, origin, startedMillis, copying.files);
         part.finish(manifest);
@@ -143,11 +150,13 @@ public final class BackupWriter {
   private static final class Copying {
     private final Repository.NewPart target;
     private final BackupSet.@Nullable Part previous;
+    private final JobSteps steps;
     private final Map<String, FileEntry> files = new TreeMap<>();
     private int copiedFiles;
     private long copiedBytes;
 
-    Copying(Repository.NewPart target, BackupSet.@Nullable Part previous) {
+    Copying(Repository.NewPart target, BackupSet.@Nullable Part previous, JobSteps steps) {
+      this.steps = steps;
       this.target = target;
       this.previous = previous;
     }
@@ -178,7 +187,8 @@ public final class BackupWriter {
       }
       copiedFiles++;
       copiedBytes += bytes;
-      return new FileEntry(bytes, modifiedNanos, target.copy(file, path, bytes));
+      return new FileEntry(
+          bytes, modifiedNanos, target.copy(new FilePrefix(file, bytes, steps), path));
     }
   }
 }

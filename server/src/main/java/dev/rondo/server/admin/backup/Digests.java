@@ -23,9 +23,8 @@ public final class Digests {
     return HexFormat.of().formatHex(digest(SHA_256).digest(bytes));
   }
 
-  /** Of the first bytes of a file. */
-  public static String sha256(Path file, long bytes) throws IOException {
-    return HexFormat.of().formatHex(read(file, bytes, SHA_256, OutputStream.nullOutputStream()));
+  public static String sha256(FilePrefix file) throws IOException {
+    return HexFormat.of().formatHex(read(file, SHA_256, OutputStream.nullOutputStream()));
   }
 
   /** The header {@code Content-MD5}. */
@@ -34,25 +33,24 @@ public final class Digests {
   }
 
   /** The header {@code Content-MD5} for the first bytes of a file. */
-  static String contentMd5(Path file, long bytes) throws IOException {
-    return Base64.getEncoder()
-        .encodeToString(read(file, bytes, "MD5", OutputStream.nullOutputStream()));
+  static String contentMd5(FilePrefix file) throws IOException {
+    return Base64.getEncoder().encodeToString(read(file, "MD5", OutputStream.nullOutputStream()));
   }
 
   /** Copies the first bytes of a file to a new one, fsyncs that, and returns their SHA-256. */
-  static String copy(Path from, Path to, long bytes) throws IOException {
+  static String copy(FilePrefix from, Path to) throws IOException {
     try (FileChannel out =
         FileChannel.open(to, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      byte[] digest = read(from, bytes, SHA_256, Channels.newOutputStream(out));
+      byte[] digest = read(from, SHA_256, Channels.newOutputStream(out));
       out.force(true);
       return HexFormat.of().formatHex(digest);
     }
   }
 
-  private static byte[] read(Path file, long bytes, String algorithm, OutputStream copy)
+  private static byte[] read(FilePrefix file, String algorithm, OutputStream copy)
       throws IOException {
     MessageDigest digest = digest(algorithm);
-    try (InputStream in = ExactInput.of(file, bytes)) {
+    try (InputStream in = file.open()) {
       byte[] buffer = new byte[BUFFER_BYTES];
       for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
         digest.update(buffer, 0, read);

@@ -175,8 +175,8 @@ final class DirectoryRepository implements Repository {
     }
 
     @Override
-    public String copy(Path from, String path, long bytes) throws IOException {
-      return Digests.copy(from, placeOf(path), bytes);
+    public String copy(FilePrefix from, String path) throws IOException {
+      return Digests.copy(from, placeOf(path));
     }
 
     private Path placeOf(String path) throws IOException {

@@ -2,8 +2,6 @@ package dev.rondo.server.admin.backup;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 
 /** A given number of bytes of a stream. It ignores more, and fails if there are fewer. */
 final class ExactInput extends InputStream {
@@ -13,11 +11,6 @@ final class ExactInput extends InputStream {
   ExactInput(InputStream in, long bytes) {
     this.in = in;
     this.remaining = bytes;
-  }
-
-  /** The first bytes of a file. The last file of the body log grows while it is backed up. */
-  static ExactInput of(Path file, long bytes) throws IOException {
-    return new ExactInput(Files.newInputStream(file), bytes);
   }
 
   @Override

@@ -34,10 +34,8 @@ public interface Repository extends AutoCloseable {
     /** Takes over an unchanged file of the node's previous part; false if that is not possible. */
     boolean reuse(BackupSet.Part previous, String path, FileEntry file) throws IOException;
 
-    /**
-     * Stores the beginning of a file, which may still grow, and returns the SHA-256 of these bytes.
-     */
-    String copy(Path from, String path, long bytes) throws IOException;
+    /** Stores the bytes, and returns their SHA-256. */
+    String copy(FilePrefix from, String path) throws IOException;
 
     void finish(Manifest manifest) throws IOException;
 

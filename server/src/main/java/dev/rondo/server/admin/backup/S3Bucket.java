@@ -157,20 +157,20 @@ final class S3Bucket implements AutoCloseable {
   }
 
   /** Uploads the first bytes of a file. */
-  void upload(String key, Path file, long bytes) throws IOException {
+  void upload(String key, FilePrefix file) throws IOException {
     ContentStreamProvider content =
         ContentStreamProvider.fromInputStreamSupplier(
             () -> {
               try {
-                return ExactInput.of(file, bytes);
+                return file.open();
               } catch (IOException e) {
                 throw new UncheckedIOException(e);
               }
             });
     put(
         key,
-        RequestBody.fromContentProvider(content, bytes, "application/octet-stream"),
-        Digests.contentMd5(file, bytes));
+        RequestBody.fromContentProvider(content, file.bytes(), "application/octet-stream"),
+        Digests.contentMd5(file));
   }
 
   /** The checksum lets the server refuse a truncated or corrupt upload. */

@@ -145,10 +145,10 @@ final class S3Repository implements Repository {
     }
 
     @Override
-    public String copy(Path from, String path, long bytes) throws IOException {
-      String sha256 = Digests.sha256(from, bytes);
-      if (!has(sha256, bytes)) {
-        bucket.upload(filesOf(node) + sha256, from, bytes);
+    public String copy(FilePrefix from, String path) throws IOException {
+      String sha256 = Digests.sha256(from);
+      if (!has(sha256, from.bytes())) {
+        bucket.upload(filesOf(node) + sha256, from);
       }
       return sha256;
     }

@@ -66,7 +66,8 @@ public final class ConsoleApi {
       List<Facts.Hints> hints,
       Facts.@Nullable Leases leases,
       Facts.@Nullable Repair repair,
-      Facts.@Nullable Move move) {}
+      Facts.@Nullable Move move,
+      Facts.@Nullable Background background) {}
 
   /**
    * The answers of several nodes.
@@ -123,7 +124,8 @@ public final class ConsoleApi {
                         its.hints(),
                         its.leases(),
                         its.repair(),
-                        its.move())));
+                        its.move(),
+                        its.background())));
     Layout.Change change = survey.layout().change();
     return new Overview(
         Verdict.of(survey),

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param openTransaction null unless it has recently failed to end one
  * @param spreadScript the busiest script with keys of several slots; null for none
  * @param flushes what it retains of each flush; null for nothing
+ * @param background null from a node of release 0.3.0
  * @param secrets a short hash of its users and passwords, which no finding shows; null during a
  *     rotation of the cluster secret
  * @param settings those that should be equal on all nodes
@@ -57,6 +58,7 @@ public record Facts(
     @Nullable OpenTransaction openTransaction,
     @Nullable SpreadScript spreadScript,
     @Nullable List<FlushReport> flushes,
+    @Nullable Background background,
     @Nullable String secrets,
     Map<String, String> settings) {
 
@@ -101,6 +103,18 @@ public record Facts(
       long reads,
       long diskReads,
       @Nullable Long fullDatabases) {}
+
+  /**
+   * The budget of background work.
+   *
+   * @param cpuPercent its rate, in hundredths of a CPU
+   * @param jobs in the order of their priority
+   */
+  public record Background(long cpuPercent, List<JobUsage> jobs) {}
+
+  /** What a background job has got since the start, and how long it has waited for that. */
+  public record JobUsage(
+      String name, long spentMillis, long waitedMillis, boolean isWaiting, boolean isStarved) {}
 
   /**
    * A limit of the stored data, whatever the eviction policy.

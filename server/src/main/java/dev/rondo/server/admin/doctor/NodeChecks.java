@@ -10,6 +10,7 @@ import dev.rondo.cluster.share.Delay;
 import dev.rondo.cluster.time.ClockComparison;
 import dev.rondo.server.admin.doctor.Layout.Node;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -61,6 +62,7 @@ final class NodeChecks {
       Optional.ofNullable(facts.openTransaction()).ifPresent(checks::transaction);
       Optional.ofNullable(facts.spreadScript()).ifPresent(checks::script);
       facts.hints().forEach(checks::hints);
+      Optional.ofNullable(facts.background()).ifPresent(checks::background);
       Optional.ofNullable(facts.repair()).ifPresent(checks::repair);
       Optional.ofNullable(facts.certificateExpiresMillis()).ifPresent(checks::certificate);
     }
@@ -309,6 +311,22 @@ final class NodeChecks {
           "%s ran the script %s %d times in a minute with keys of several slots."
               .formatted(name, script.name(), script.runs()),
           "A common hash tag in its keys makes it faster; for BullMQ, set the prefix to {bull}.",
+          "");
+    }
+  }
+
+  private void background(Facts.Background background) {
+    List<String> starved =
+        background.jobs().stream()
+            .filter(Facts.JobUsage::isStarved)
+            .map(Facts.JobUsage::name)
+            .toList();
+    if (!starved.isEmpty()) {
+      found(
+          Check.JOB_STARVED,
+          "%s has had almost no CPU time for minutes for this background work: %s."
+              .formatted(name, String.join(", ", starved)),
+          "The work goes on slowly, so that clients do not wait. Reduce the load, or add CPUs or nodes.",
           "");
     }
   }

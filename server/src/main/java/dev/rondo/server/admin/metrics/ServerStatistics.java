@@ -90,6 +90,11 @@ public final class ServerStatistics {
     commands.increment();
   }
 
+  /** The number of commands since the start. */
+  public long commandsProcessed() {
+    return commands.total();
+  }
+
   /** An error was answered. */
   public void errorReplied() {
     errors.increment();

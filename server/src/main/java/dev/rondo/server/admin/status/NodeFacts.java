@@ -24,6 +24,8 @@ import dev.rondo.server.edge.tls.Tls;
 import dev.rondo.server.edge.tls.TlsReport;
 import dev.rondo.server.keyspace.eviction.MaxMemory;
 import dev.rondo.server.session.Sessions;
+import dev.rondo.storage.background.BackgroundJob;
+import dev.rondo.storage.background.JobAccount;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.store.StoreStatistics;
 import java.util.ArrayList;
@@ -133,6 +135,7 @@ public final class NodeFacts implements Supplier<Facts> {
             .map(most -> new Facts.SpreadScript(most.name(), most.inAMinute()))
             .orElse(null),
         flushes(),
+        background(),
         isRotatingSecret() ? null : secrets(), // the nodes salt it with different secrets
         settings());
   }
@@ -140,6 +143,21 @@ public final class NodeFacts implements Supplier<Facts> {
   private @Nullable List<FlushReport> flushes() {
     List<FlushReport> all = RetainedFlush.in(store).stream().map(parts.flushes()::report).toList();
     return all.isEmpty() ? null : all;
+  }
+
+  private Facts.Background background() {
+    List<Facts.JobUsage> jobs = new ArrayList<>();
+    for (BackgroundJob job : BackgroundJob.values()) {
+      JobAccount.Usage usage = store.budget().of(job).usage();
+      jobs.add(
+          new Facts.JobUsage(
+              job.label(),
+              TimeUnit.NANOSECONDS.toMillis(usage.spentNanos()),
+              TimeUnit.NANOSECONDS.toMillis(usage.waitedNanos()),
+              usage.waitingSteps() > 0,
+              usage.isStarved()));
+    }
+    return new Facts.Background(Math.round(100 * store.budget().cpus()), jobs);
   }
 
   private Facts.Disk disk() {

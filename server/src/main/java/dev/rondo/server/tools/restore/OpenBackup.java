@@ -4,8 +4,10 @@ import dev.rondo.server.admin.backup.BackupException;
 import dev.rondo.server.admin.backup.BackupSet;
 import dev.rondo.server.admin.backup.BackupWriter;
 import dev.rondo.server.admin.backup.Digests;
+import dev.rondo.server.admin.backup.FilePrefix;
 import dev.rondo.server.admin.backup.Manifest.FileEntry;
 import dev.rondo.server.admin.backup.SavedSettings;
+import dev.rondo.storage.background.JobSteps;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -107,7 +109,8 @@ public final class OpenBackup implements AutoCloseable {
 
   private static boolean matches(Path path, FileEntry file) throws IOException {
     return Files.size(path) == file.bytes()
-        && Digests.sha256(path, file.bytes()).equals(file.sha256());
+        && Digests.sha256(new FilePrefix(path, file.bytes(), JobSteps.UNLIMITED))
+            .equals(file.sha256());
   }
 
   public String name() {

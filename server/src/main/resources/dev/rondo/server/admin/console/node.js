@@ -37,10 +37,21 @@ export const nodePage = {
       card(overview, node, true),
       findings.length > 0 && section('Findings that name this node', '', h('ul.card.findings', findings.map((each) => finding(verdict, each)))),
       graphSections(verdict, [node]),
+      figures[id]?.background && background(figures[id].background),
       figures[id]?.leases && verdict.nodes.length > 1 && section('Peers', 'As this node sees them', peers(verdict, node, figures[id])),
     ];
   },
 };
+
+function background({cpuPercent, jobs}) {
+  const seconds = (all) => `${(all / 1000).toFixed(1)} s`;
+  return section('Background work', `By priority, since the start. It may use ${cpuPercent} % of a CPU`, table([
+    ['Job', (job) => job.name, 'main'],
+    ['State', (job) => (job.isStarved ? badge('warning', 'Starved') : job.isWaiting ? badge('advice', 'Waiting') : '–')],
+    ['CPU time', (job) => seconds(job.spentMillis), 'number'],
+    ['Waited', (job) => seconds(job.waitedMillis), 'number'],
+  ], jobs));
+}
 
 function peers(verdict, node, {hints, leases: {roundTripMicros}}) {
   const hintsFor = (peer) => hints.find((each) => each.target === peer.id) ?? {count: 0, bytes: 0};

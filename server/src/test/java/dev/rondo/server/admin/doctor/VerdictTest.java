@@ -255,6 +255,22 @@ class VerdictTest {
   }
 
   @Test
+  void starvedJobsAreNamed() {
+    String fields =
+        """
+        "background":{"cpu-percent":0,"jobs":[\
+        {"name":"moves","spent-millis":9,"waited-millis":9,"is-waiting":true,"is-starved":false},\
+        {"name":"backup","spent-millis":9,"waited-millis":9,"is-waiting":true,"is-starved":true}]},\
+        "limits":[]""";
+    facts =
+        Map.of(new NodeId(3), JsonReader.read(FACTS.replace("\"limits\":[]", fields), Facts.class));
+    assertThat(verdict("uuu", "123").findings())
+        .filteredOn(finding -> finding.finding().equals("job-starved"))
+        .singleElement()
+        .satisfies(finding -> assertThat(finding.text()).endsWith("work: backup."));
+  }
+
+  @Test
   void theSetupForAllClientsIsNotAdvisedBeforeTheUpgradeIsComplete() {
     isUpgrading = true;
     assertThat(findingsWithDataIn(10, 5, "no")).doesNotContain("databases-hidden");

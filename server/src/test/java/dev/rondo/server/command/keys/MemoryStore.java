@@ -2,6 +2,7 @@ package dev.rondo.server.command.keys;
 
 import dev.rondo.server.command.CommandHarness;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.background.BackgroundBudget;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.BulkReads;
@@ -195,6 +196,11 @@ final class MemoryStore implements Store, StoreTransaction.Rows {
       BiPredicate<Key, Entry> mayGo,
       Completion<PurgedChunk> done) {
     throw new UnsupportedOperationException("no test needs it");
+  }
+
+  @Override
+  public BackgroundBudget budget() {
+    throw new UnsupportedOperationException();
   }
 
   @Override

@@ -31,6 +31,7 @@ import dev.rondo.server.session.Sessions;
 import dev.rondo.server.session.Subscriptions;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.background.BackgroundBudget;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
@@ -401,6 +402,11 @@ final class NetFixture implements AutoCloseable {
         long cursor,
         BiPredicate<Key, Entry> mayGo,
         Completion<PurgedChunk> done) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public BackgroundBudget budget() {
       throw new UnsupportedOperationException();
     }
 

@@ -1,0 +1,18 @@
+package dev.rondo.cluster.peer;
+
+/**
+ * Estimates the CPU time of background messages, which several threads share with the requests of
+ * clients. The budget's rate follows the measured delay, so an error changes only the minimums and
+ * the shares of the jobs.
+ */
+public final class MessageCost {
+  private static final long NANOS_PER_ROW = 10_000;
+  private static final long NANOS_PER_BYTE = 5;
+
+  private MessageCost() {}
+
+  /** Of sending or receiving a message; one without rows counts as one row. */
+  public static long nanosOf(long bytes, int rows) {
+    return Math.max(1, rows) * NANOS_PER_ROW + bytes * NANOS_PER_BYTE;
+  }
+}
