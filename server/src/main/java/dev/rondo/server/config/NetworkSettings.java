@@ -75,6 +75,14 @@ public final class NetworkSettings {
               + " all commands take effect in order, as in Redis, and pipelines in a cluster are"
               + " slower.");
 
+  public static final Setting<Integer> MAX_REQUEST_WAIT =
+      changeable(
+          "max-request-wait",
+          integer(0, Integer.MAX_VALUE),
+          0,
+          "Time in milliseconds that a command on keys may wait for an overloaded node before it"
+              + " starts. After that it fails with BUSY, and has had no effect. 0 is no limit.");
+
   public static final Setting<Integer> TIMEOUT =
       changeable(
           "timeout",
@@ -206,6 +214,7 @@ public final class NetworkSettings {
           TCP_KEEPALIVE,
           TIMEOUT,
           PIPELINE_OVERLAP,
+          MAX_REQUEST_WAIT,
           MAXCLIENTS,
           PROTO_MAX_BULK_LEN,
           CLIENT_QUERY_BUFFER_LIMIT,

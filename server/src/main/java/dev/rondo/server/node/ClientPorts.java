@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** The ports and the Unix socket on which a node accepts clients. */
@@ -41,7 +42,10 @@ final class ClientPorts {
     this.config = base.config();
     Users users = clients.users().users();
     NetworkConfig limits = new NetworkConfig(config);
-    this.openRequests = new OpenRequests(base.loops().forRequests());
+    AtomicInteger maxWaitMillis = new AtomicInteger(config.get(NetworkSettings.MAX_REQUEST_WAIT));
+    config.onChange(NetworkSettings.MAX_REQUEST_WAIT, maxWaitMillis::set);
+    this.openRequests =
+        new OpenRequests(base.loops().forRequests(), System::nanoTime, maxWaitMillis::get);
     NetworkContext network =
         new NetworkContext(
             dispatcher,
@@ -57,6 +61,7 @@ final class ClientPorts {
             clients.waiting(),
             openRequests,
             new UnsentInvalidations(),
+            maxWaitMillis::get,
             () -> pipelineMode(config),
             limits.requestLimits(),
             limits::pushLimit,

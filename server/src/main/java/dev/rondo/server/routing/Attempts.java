@@ -256,6 +256,11 @@ final class Attempts implements ReplyTarget {
   }
 
   @Override
+  public boolean isOverdue() {
+    return client.isOverdue();
+  }
+
+  @Override
   public boolean writesAtOnce() {
     return executor == null && client.writesAtOnce();
   }

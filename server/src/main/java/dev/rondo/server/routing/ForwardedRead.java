@@ -5,6 +5,8 @@ import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.TooLongException;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.replies.StreamTarget;
@@ -69,8 +71,17 @@ final class ForwardedRead implements Completion<byte[]> {
           synchronized (this) {
             hasFirstFailed = true;
           }
-          askSecond(router.insteadOf(first, call));
+          call.session.connection().execute(this::fallBack);
         });
+  }
+
+  /** A read that is overdue at a live node adds to an overload, so its repetition has a budget. */
+  private void fallBack() {
+    if (!target.isOverdue() || !peers.state().isLive(first) || peers.budget().tryTake()) {
+      askSecond(router.insteadOf(first, call));
+    } else if (takeAnswer()) {
+      call.refuse(new CommandException(Dispatcher.OVERDUE), target);
+    }
   }
 
   /** A node without a copy fetches a long reply in parts, and not the whole collection. */

@@ -14,6 +14,8 @@ import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
+import dev.rondo.server.command.table.CommandFlag;
+import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.command.waiting.Waiting;
@@ -36,6 +38,10 @@ import org.jspecify.annotations.Nullable;
  * All connections share one instance; each request is dispatched on its connection's event loop.
  */
 public final class Dispatcher implements CommandContext {
+  /** The error of a request that {@link ReplyTarget#isOverdue is overdue}. */
+  public static final String OVERDUE =
+      "BUSY the request has waited longer than max-request-wait, nothing was done";
+
   private final CommandTable table;
   private final Keyspace keyspace;
   private final CommandChecks checks;
@@ -156,6 +162,9 @@ public final class Dispatcher implements CommandContext {
     if (checks.isHeldBack(session, command, routes())) {
       return RequestOutcome.HELD_BACK;
     }
+    if (target.isOverdue() && mayBeShed(spec)) {
+      return refuse(session, spec, OVERDUE, target);
+    }
     if (transaction != null && !spec.is(CONTROLS_TRANSACTION)) {
       // in a cluster the node that runs the transaction decides
       if (!routes() && checks.refusesData(session)) {
@@ -168,6 +177,22 @@ public final class Dispatcher implements CommandContext {
     }
     start(session, command, asked.orElse(session.levels().ownConsistency()), target, queue);
     return RequestOutcome.ACCEPTED;
+  }
+
+  /** Later commands rely on the state of their connection, and operators need their commands. */
+  private static boolean mayBeShed(CommandSpec spec) {
+    return spec.is(ENDS_TRANSACTION)
+        || spec.publishes()
+        || (spec.needsKeyspace()
+            && !spec.is(CONTROLS_TRANSACTION)
+            && !spec.is(CommandFlag.ADMIN)
+            && spec.group() != CommandGroup.PUBSUB);
+  }
+
+  /** Refuses a queued command that is overdue. */
+  public void shed(CheckedCommand queued) {
+    String error = queued.transaction() == null ? OVERDUE : ErrorReplies.execAbort(OVERDUE);
+    refuse(queued.command(), new CommandException(error), queued.target());
   }
 
   /**

@@ -49,6 +49,11 @@ record StaleRead(
   }
 
   @Override
+  public boolean isOverdue() {
+    return client.isOverdue();
+  }
+
+  @Override
   public boolean writesAtOnce() {
     return client.writesAtOnce();
   }

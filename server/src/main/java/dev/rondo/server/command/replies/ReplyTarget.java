@@ -23,6 +23,11 @@ public interface ReplyTarget {
     return false;
   }
 
+  /** Whether the request has waited for longer than {@code max-request-wait}; on its event loop. */
+  default boolean isOverdue() {
+    return false;
+  }
+
   /** The same target if it takes a reply in parts; otherwise null. */
   default @Nullable StreamTarget stream() {
     return null;

@@ -3,4 +3,5 @@ package dev.rondo.server.edge.net;
 import dev.rondo.cluster.netty.CommitGate;
 
 /** What the connections of an event loop share. */
-record ClientLoop(int number, Lookahead lookahead, CommitGate gate, Coalescing coalescing) {}
+record ClientLoop(
+    int number, Lookahead lookahead, CommitGate gate, Coalescing coalescing, RequestWaits waits) {}

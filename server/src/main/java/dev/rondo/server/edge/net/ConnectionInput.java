@@ -44,12 +44,17 @@ final class ConnectionInput implements RequestSink {
   private final ConnectionOutput output;
   private final Lookahead lookahead;
   private final Coalescing coalescing;
+  private final RequestWaits waits;
+  private final Arrivals arrivals;
   private final RequestDecoder decoder;
   private final PipelineOrder order;
   private final Lanes.Gate gate = this::admits;
 
   /** The requests that were decoded and have not started. */
-  private final Deque<Command> decoded = new ArrayDeque<>(2);
+  private final Deque<PendingReply> decoded = new ArrayDeque<>(2);
+
+  /** Whether they wait for the client: for its blocking command, or for it to read. */
+  private boolean waitsForClient;
 
   /** What is wrong with the input that follows them. */
   private @Nullable ProtocolException violation;
@@ -78,6 +83,8 @@ final class ConnectionInput implements RequestSink {
       ClientLoop loop) {
     this.lookahead = loop.lookahead();
     this.coalescing = loop.coalescing();
+    this.waits = loop.waits();
+    this.arrivals = new Arrivals(waits);
     this.connection = connection;
     this.context = context;
     this.channel = channel;
@@ -95,6 +102,7 @@ final class ConnectionInput implements RequestSink {
   /** Takes bytes from the socket, and runs the requests that they complete. */
   void receive(ByteBuf bytes) {
     output.requestsArrive();
+    arrivals.add(bytes.readableBytes());
     if (session.closing()) {
       bytes.release();
     } else if (decoding || stopped || !flow.mayRunMore()) {
@@ -145,7 +153,8 @@ final class ConnectionInput implements RequestSink {
   /** Continues or stops reading from the socket. */
   void readOn() {
     if (!ended) {
-      flow.readOn(stopped);
+      waitsForClient = stopped && flow.waitsForClient();
+      flow.readOn(stopped, waits.areLimited());
     }
   }
 
@@ -156,7 +165,7 @@ final class ConnectionInput implements RequestSink {
       return false;
     }
     Command command = context.dispatcher().table().command(arguments);
-    decoded.add(command);
+    decoded.add(new PendingReply(command, arrivals.ofRequest(received.readableBytes())));
     Key key = mayBeDeferred(command) ? command.firstKey(session.database()) : null;
     if (key == null || !lookahead.add(this, key, command)) {
       lookahead.run();
@@ -197,8 +206,8 @@ final class ConnectionInput implements RequestSink {
   /** Starts the decoded requests, until one must wait. */
   private void startDecoded() {
     session.stopwatch().series(true);
-    for (Command next = decoded.peek(); next != null && mayStart(next); next = decoded.peek()) {
-      start(next);
+    for (Command next = nextCommand(); next != null && mayStart(next); next = nextCommand()) {
+      start(decoded.remove());
     }
     session.stopwatch().series(false);
     if (violation != null && decoded.isEmpty() && !session.closing()) {
@@ -209,6 +218,9 @@ final class ConnectionInput implements RequestSink {
 
   /** Continues if requests wait, or the socket is not read. */
   void resumeIfStopped() {
+    if (waitsForClient) {
+      arrivals.excuse();
+    }
     startQueued();
     if (stopped || !channel.config().isAutoRead()) {
       resume();
@@ -243,7 +255,7 @@ final class ConnectionInput implements RequestSink {
     if (decoding) {
       return;
     }
-    Command next = decoded.peek();
+    Command next = nextCommand();
     if (flow.mayRunMore() && (next == null || mayStart(next))) {
       decode();
     } else {
@@ -260,15 +272,18 @@ final class ConnectionInput implements RequestSink {
             || (flow.mayOverlap(command.spec()) && order.mayOverlap(command)));
   }
 
-  private void start(Command command) {
+  private @Nullable Command nextCommand() {
+    PendingReply next = decoded.peek();
+    return next == null ? null : next.command;
+  }
+
+  private void start(PendingReply reply) {
+    Command command = reply.command;
     ReplyMode replyMode = session.replyMode();
     session.nextReply();
-    PendingReply reply = new PendingReply(command);
-    decoded.remove();
-    if (order.dispatch(
-            command, decoded.peek(), ConsistencyChoice.NONE, reply, replies.pending() > 0)
+    if (order.dispatch(command, nextCommand(), ConsistencyChoice.NONE, reply, replies.pending() > 0)
         == RequestOutcome.HELD_BACK) {
-      decoded.addFirst(command);
+      decoded.addFirst(reply);
       session.replyMode(replyMode);
       holdBack();
       return;
@@ -283,6 +298,7 @@ final class ConnectionInput implements RequestSink {
 
   private void resumeAfterPause() {
     heldBack = false;
+    arrivals.excuse();
     startQueued();
     resume();
   }
@@ -372,6 +388,7 @@ final class ConnectionInput implements RequestSink {
   /** The reply of one request, given now or later, on any thread. */
   private final class PendingReply implements StreamTarget {
     private final Command command;
+    private final long arrivedNanos;
     private boolean delivered;
     private boolean always;
     private ReplyQueue.@Nullable Place place;
@@ -381,7 +398,8 @@ final class ConnectionInput implements RequestSink {
     /** See {@link CommitGate#failures}. */
     private long failedCommits = Long.MAX_VALUE;
 
-    PendingReply(Command command) {
+    PendingReply(Command command, long arrivedNanos) {
+      this.arrivedNanos = arrivedNanos;
       this.command = command;
     }
 
@@ -410,6 +428,11 @@ final class ConnectionInput implements RequestSink {
     @Override
     public boolean writesAtOnce() {
       return channel.eventLoop().inEventLoop();
+    }
+
+    @Override
+    public boolean isOverdue() {
+      return arrivals.isOverdue(arrivedNanos);
     }
 
     @Override
@@ -450,6 +473,9 @@ final class ConnectionInput implements RequestSink {
         } else {
           session.activity().active(context.clock().millis());
           flow.answered(weight);
+          if (command.is(CommandFlag.BLOCKING)) {
+            arrivals.excuse();
+          }
           if (always) {
             place.unmute();
           }

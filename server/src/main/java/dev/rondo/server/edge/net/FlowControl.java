@@ -56,6 +56,7 @@ final class FlowControl {
   private final ReplyQueue replies;
   private final ReplySender sender;
   private final Runnable resume;
+  private final OpenRequests.ClientWork work = new OpenRequests.ClientWork();
 
   /** The memory of this connection that {@link NetworkMemory} counts. */
   private long accountedBytes;
@@ -102,7 +103,7 @@ final class FlowControl {
   /** Whether a command may start beside the client's open requests. */
   boolean mayOverlap(CommandSpec spec) {
     return (spec.transactionRunner() == null || replies.pending() < MAX_PENDING_BEFORE_SCRIPT)
-        && context.openRequests().hasRoom(replies.pending(), openBytes);
+        && context.openRequests().hasRoom(work, replies.pending(), openBytes);
   }
 
   /**
@@ -116,7 +117,7 @@ final class FlowControl {
 
   /** A request has started and is not answered yet; returns what {@link #answered} needs. */
   long opened(Command command) {
-    long weight = isClosed ? 0 : OpenRequests.weigh(command, replies.pending());
+    long weight = isClosed ? 0 : context.openRequests().weigh(work, command, replies.pending());
     countOpen(weight);
     return weight;
   }
@@ -152,13 +153,14 @@ final class FlowControl {
    * Continues or stops reading.
    *
    * @param requestsWait whether there are received requests that may not run yet
+   * @param isTimed whether their waiting time is limited, which cannot be measured in the socket
    */
-  void readOn(boolean requestsWait) {
+  void readOn(boolean requestsWait, boolean isTimed) {
     // The input of a closing client is discarded: it may not read before it has sent everything.
     boolean reads =
         session.closing()
             || (!requestsWait && mayRunMore())
-            || (waitsForClient() && context.waitingMemory().hasRoom());
+            || ((isTimed || waitsForClient()) && context.waitingMemory().hasRoom());
     channel.config().setAutoRead(reads);
     if (reads) {
       stalledChecks = 0;
@@ -172,7 +174,7 @@ final class FlowControl {
   }
 
   /** Whether requests wait for the client, not for this node. */
-  private boolean waitsForClient() {
+  boolean waitsForClient() {
     return session.blocked() || isStreamDelayed() || !hasRoomForReplies();
   }
 

@@ -241,6 +241,13 @@ public final class Lanes {
   }
 
   private void startBatch(Lane lane) {
+    CheckedCommand head = lane.queue.element().command();
+    if (head.target().isOverdue()) {
+      queuedCount--;
+      run(lane, lane.queue.remove(), 1);
+      head.dispatcher().shed(head);
+      return;
+    }
     List<CheckedCommand> candidates = candidates(lane);
     long nowNanos = nanoClock.getAsLong();
     int length =

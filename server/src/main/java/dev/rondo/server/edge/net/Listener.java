@@ -83,9 +83,12 @@ public final class Listener implements AutoCloseable {
               EventLoop eventLoop = (EventLoop) loop;
               CommitGate gate = eventLoops.gates().of(eventLoop);
               Lookahead lookahead = new Lookahead(context.dispatcher().keyspace(), eventLoop);
+              RequestWaits waits =
+                  new RequestWaits(context.maxWaitMillis(), System::nanoTime, eventLoop);
               loops.put(
                   eventLoop,
-                  new ClientLoop(loops.size(), lookahead, gate, eventLoops.coalescing(eventLoop)));
+                  new ClientLoop(
+                      loops.size(), lookahead, gate, eventLoops.coalescing(eventLoop), waits));
             });
   }
 

@@ -14,12 +14,14 @@ import java.time.InstantSource;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
  * What all connections share.
  *
  * @param whenClosed is notified of each client that has disconnected
+ * @param maxWaitMillis see {@link RequestWaits}
  * @param pipelineMode see {@link PipelineOrder}
  * @param defaultAccount the user of clients that have not logged in
  * @param certified logs a client in as the user that its certificate names
@@ -37,6 +39,7 @@ public record NetworkContext(
     WaitingMemory waitingMemory,
     OpenRequests openRequests,
     UnsentInvalidations invalidations,
+    LongSupplier maxWaitMillis,
     Supplier<PipelineOrder.Mode> pipelineMode,
     Supplier<RequestLimits> requestLimits,
     Function<Session, PushLimit> pushLimits,

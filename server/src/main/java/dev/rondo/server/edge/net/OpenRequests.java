@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 
 /**
  * Bounds the work that pipelines have started on this node and that is not answered yet.
@@ -17,11 +19,24 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>A forwarded write passes the event loops up to six times, so it misses its deadline long
  * before the average request does. The bound therefore also falls, without a minimum, while an
- * iteration of a loop takes longer than a tick. Thread-safe.
+ * iteration of a loop takes longer than a tick.
+ *
+ * <p>A <i>light</i> client causes less than half the work of the busiest one. Its requests wait
+ * behind all open ones, here and on other nodes. So while there are light clients, or requests have
+ * a limited wait, the bound falls as soon as the loops are late by milliseconds. Thread-safe.
  */
 public final class OpenRequests {
   /** A client's first open requests do not count. */
   static final int FREE_REQUESTS = 4;
+
+  /** The same for a light client, whose web request may have a pipeline. */
+  static final int FREE_LIGHT_REQUESTS = 16;
+
+  /** Health checks and monitoring alone make fewer requests in a tick. */
+  private static final int MIN_LIGHT_REQUESTS = 3;
+
+  /** An iteration that takes longer delays light clients. */
+  static final long LATE_NANOS = 2_000_000;
 
   /** A request takes about as long as so many bytes of its arguments. */
   static final long REQUEST_BYTES = 1 << 10;
@@ -44,48 +59,123 @@ public final class OpenRequests {
    */
   static final int SHARE_FACTOR = 8;
 
+  /** The recent work of one client. Used only on its event loop. */
+  static final class ClientWork {
+    private long tick;
+    private long bytes;
+    private boolean isLight;
+
+    private int freeRequests() {
+      return isLight ? FREE_LIGHT_REQUESTS : FREE_REQUESTS;
+    }
+  }
+
   private final List<? extends Executor> loops;
+  private final LongSupplier nanoClock;
+  private final LongSupplier maxWaitMillis;
   private final AtomicInteger waitingProbes = new AtomicInteger();
   private final long maxBytes;
   private final AtomicLong openedBytes = new AtomicLong();
   private final AtomicLong endedBytes = new AtomicLong();
   private volatile long limitBytes = MIN_BYTES;
   private long endedAtTick;
+  private volatile long ticks;
 
-  public OpenRequests(List<? extends Executor> loops) {
+  /** The work of the busiest client in the last tick. */
+  private volatile long busiestBytes;
+
+  // Of the present tick. Estimates: threads may overwrite each other's updates.
+  private volatile long mostBytes;
+  private volatile boolean hasRefused;
+  private volatile boolean isLate;
+  private final LongAdder lightRequests = new LongAdder();
+
+  /**
+   * @param maxWaitMillis see {@link RequestWaits}
+   */
+  public OpenRequests(
+      List<? extends Executor> loops, LongSupplier nanoClock, LongSupplier maxWaitMillis) {
+    this.nanoClock = nanoClock;
+    this.maxWaitMillis = maxWaitMillis;
     this.loops = loops;
     this.maxBytes = loops.size() * BYTES_PER_LOOP;
   }
 
   /** Adapts the bound; to be called ten times a second, by one thread. */
+  @SuppressWarnings("NonAtomicVolatileUpdate") // only this thread changes the ticks
   public void tick() {
-    long bound = limitBytes;
     long ended = endedBytes.get();
-    long wanted = Math.max(TICKS_OF_WORK * (ended - endedAtTick), bound / 2);
+    boolean keepsDelayShort =
+        lightRequests.sumThenReset() >= MIN_LIGHT_REQUESTS || maxWaitMillis.getAsLong() > 0;
+    limitBytes = nextLimit(ended - endedAtTick, keepsDelayShort && hasRefused);
     endedAtTick = ended;
-    if (waitingProbes.get() > 0) {
-      limitBytes = bound / 4;
-      return;
+    busiestBytes = mostBytes;
+    mostBytes = 0;
+    hasRefused = false;
+    ticks++;
+    if (waitingProbes.get() == 0 && (openedBytes.get() > ended || limitBytes < MIN_BYTES)) {
+      probe();
     }
-    limitBytes =
-        bound < MIN_BYTES
-            ? Math.min(MIN_BYTES, bound + STEP_BYTES)
-            : Math.max(MIN_BYTES, Math.min(maxBytes, wanted));
-    if (openedBytes.get() > ended || bound < MIN_BYTES) {
-      waitingProbes.set(loops.size());
-      loops.forEach(loop -> loop.execute(waitingProbes::decrementAndGet));
+  }
+
+  private long nextLimit(long answeredBytes, boolean keepsDelayShort) {
+    long bound = limitBytes;
+    if (waitingProbes.get() > 0) {
+      return bound / 4;
+    } else if (keepsDelayShort) {
+      return isLate
+          ? bound * 2 / 3
+          : Math.min(maxBytes, bound + Math.max(STEP_BYTES / 4, bound / 16));
+    } else if (bound < MIN_BYTES) {
+      return Math.min(MIN_BYTES, bound + STEP_BYTES);
+    }
+    long wanted = Math.max(TICKS_OF_WORK * answeredBytes, bound / 2);
+    return Math.max(MIN_BYTES, Math.min(maxBytes, wanted));
+  }
+
+  private void probe() {
+    long sentNanos = nanoClock.getAsLong();
+    isLate = false;
+    waitingProbes.set(loops.size());
+    for (Executor loop : loops) {
+      loop.execute(
+          () -> {
+            if (nanoClock.getAsLong() - sentNanos > LATE_NANOS) {
+              isLate = true;
+            }
+            waitingProbes.decrementAndGet();
+          });
     }
   }
 
   /** Whether a client may start another request beside so many, which count so many bytes. */
-  boolean hasRoom(int openOfClient, long bytesOfClient) {
-    return openOfClient < FREE_REQUESTS
-        || bytesOfClient < SHARE_FACTOR * (limitBytes - (openedBytes.get() - endedBytes.get()));
+  boolean hasRoom(ClientWork client, int openOfClient, long bytesOfClient) {
+    boolean hasRoom =
+        openOfClient < client.freeRequests()
+            || bytesOfClient < SHARE_FACTOR * (limitBytes - (openedBytes.get() - endedBytes.get()));
+    if (!hasRoom && !hasRefused) {
+      hasRefused = true;
+    }
+    return hasRoom;
   }
 
-  /** How much another request of a client with so many open ones counts, in bytes. */
-  static long weigh(Command command, int openOfClient) {
-    return openOfClient < FREE_REQUESTS ? 0 : REQUEST_BYTES + command.sizeBytes();
+  /** Notes another request of a client with so many open ones; returns how many bytes it counts. */
+  long weigh(ClientWork client, Command command, int openOfClient) {
+    long bytes = REQUEST_BYTES + command.sizeBytes();
+    long now = ticks;
+    if (client.tick != now) {
+      client.isLight = (client.tick == now - 1 ? 2 * client.bytes : 0) < busiestBytes;
+      client.tick = now;
+      client.bytes = 0;
+    }
+    client.bytes += bytes;
+    if (client.isLight) {
+      lightRequests.increment();
+    }
+    if (client.bytes > mostBytes) {
+      mostBytes = client.bytes;
+    }
+    return openOfClient < client.freeRequests() ? 0 : bytes;
   }
 
   /** Requests have started, or with a negative number ended. */

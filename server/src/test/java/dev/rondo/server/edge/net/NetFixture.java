@@ -89,7 +89,10 @@ final class NetFixture implements AutoCloseable {
   final WaitingMemory waitingMemory;
   final List<String> audited = new ArrayList<>();
   final Sessions sessions = new Sessions();
-  final OpenRequests openRequests = new OpenRequests(List.<Executor>of(Runnable::run));
+  final OpenRequests openRequests =
+      new OpenRequests(List.<Executor>of(Runnable::run), () -> 0, () -> 0);
+  long maxWaitMillis;
+  long nowMillis;
 
   boolean pipelineOverlap = true;
 
@@ -175,6 +178,7 @@ final class NetFixture implements AutoCloseable {
             waitingMemory,
             openRequests,
             new UnsentInvalidations(),
+            () -> maxWaitMillis,
             () -> pipelineOverlap ? PipelineOrder.Mode.CONNECTION : PipelineOrder.Mode.STRICT,
             () -> RequestLimits.DEFAULT,
             session -> new PushLimit(1 << 20, SOFT_PUSH_BYTES, SOFT_PUSH_SECONDS),
@@ -269,7 +273,13 @@ final class NetFixture implements AutoCloseable {
           new Connection(
               context,
               channel,
-              new ClientLoop(0, lookahead, gate, new Coalescing(() -> 0, 0)),
+              new ClientLoop(
+                  0,
+                  lookahead,
+                  gate,
+                  new Coalescing(() -> 0, 0),
+                  new RequestWaits(
+                      () -> maxWaitMillis, () -> nowMillis * 1_000_000, channel.eventLoop())),
               false);
       channel.pipeline().addLast(connection);
       channels.add(channel);

@@ -2,6 +2,8 @@ package dev.rondo.server.edge.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.server.command.table.Command;
+import dev.rondo.server.command.table.CommandTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -12,12 +14,15 @@ class OpenRequestsTest {
   private static final long REQUEST = OpenRequests.REQUEST_BYTES;
 
   private final List<Runnable> tasksOfLoop = new ArrayList<>();
-  private final OpenRequests open = new OpenRequests(List.<Executor>of(tasksOfLoop::add));
+  private final OpenRequests open =
+      new OpenRequests(List.<Executor>of(tasksOfLoop::add), () -> this.nowNanos, () -> 0);
+  private final OpenRequests.ClientWork busy = new OpenRequests.ClientWork();
+  private long nowNanos;
   private long openRequests;
 
   /** Starts as many requests as are admitted; returns how many are open then. */
   private long fill() {
-    for (; open.hasRoom(OpenRequests.FREE_REQUESTS, 0); openRequests++) {
+    for (; open.hasRoom(busy, OpenRequests.FREE_REQUESTS, 0); openRequests++) {
       open.changed(REQUEST);
     }
     return openRequests;
@@ -66,11 +71,44 @@ class OpenRequestsTest {
         bytes[client] -= REQUEST;
         open.changed(-REQUEST);
       }
-      for (; open.hasRoom(OpenRequests.FREE_REQUESTS, bytes[client]); bytes[client] += REQUEST) {
+      for (;
+          open.hasRoom(busy, OpenRequests.FREE_REQUESTS, bytes[client]);
+          bytes[client] += REQUEST) {
         open.changed(REQUEST);
       }
     }
     assertThat(bytes[1]).isBetween(bytes[0] * 9 / 10, bytes[0] * 11 / 10);
+  }
+
+  /** The busy client fills the bound, and each iteration of the loop takes 5 ms. */
+  private long openAfterLateTicks(int lightRequests) {
+    Command get = new CommandTable(List.of()).command(new byte[][] {{'x'}});
+    OpenRequests.ClientWork light = new OpenRequests.ClientWork();
+    for (int tick = 0; tick < 20; tick++) {
+      long admitted = fill();
+      for (int i = 0; i < 1000; i++) {
+        var unused = open.weigh(busy, get, OpenRequests.FREE_REQUESTS);
+      }
+      for (int i = 0; i < lightRequests; i++) {
+        assertThat(open.weigh(light, get, tick == 0 ? 0 : OpenRequests.FREE_REQUESTS)).isZero();
+      }
+      open.tick();
+      nowNanos += 5_000_000;
+      endIteration();
+      open.changed(-admitted * REQUEST);
+      openRequests = 0;
+    }
+    return fill();
+  }
+
+  @Test
+  void busyClientYieldsToALightOneWhileTheLoopIsLate() {
+    assertThat(openAfterLateTicks(10)).isLessThan(5);
+  }
+
+  @Test
+  void busyClientDoesNotYieldToAHealthCheck() {
+    assertThat(openAfterLateTicks(1)).isGreaterThanOrEqualTo(OpenRequests.MIN_BYTES / REQUEST);
   }
 
   @Test
