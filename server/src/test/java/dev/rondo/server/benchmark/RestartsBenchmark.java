@@ -25,6 +25,9 @@ import picocli.CommandLine.Option;
     description = {
       "Plots what clients see of restarts and other events, in about eight minutes.",
       "cold: the warm-up of a new cluster of three nodes. steady: no event.",
+      "backup: a full backup of all nodes. bulk: one client loads 200,000 sessions.",
+      "surge: other clients offer --surge-rate for 20 s. Their requests are not counted.",
+      "join: a fourth node joins. leave: it leaves; needs join.",
       "paused: a node without clients stands still for 150 of each 200 ms.",
       "crash: a node with clients gets kill -9, and is restarted.",
       "rolling: each node is restarted after rondo doctor --may-stop self --wait.",
@@ -32,12 +35,23 @@ import picocli.CommandLine.Option;
     })
 final class RestartsBenchmark extends Benchmark {
   private static final String MASTER = "mymaster";
+  private static final int SURGE_SECONDS = 20;
+  private static final int SURGE_SESSIONS = 20_000;
+
+  /** The old nodes free the space of moved slots about a minute after a join. */
+  private static final int RECLAIM_SECONDS = 90;
+
   private static final String PAUSES =
       "for i in $(seq $1); do kill -STOP $2; sleep 0.15; kill -CONT $2; sleep 0.05; done";
 
   enum Part {
     COLD,
     STEADY,
+    BACKUP,
+    BULK,
+    SURGE,
+    JOIN,
+    LEAVE,
     PAUSED,
     CRASH,
     ROLLING,
@@ -66,6 +80,9 @@ final class RestartsBenchmark extends Benchmark {
 
   @Option(names = "--rolling-rate", description = "Another rate for the rolling restart.")
   Integer rollingRate;
+
+  @Option(names = "--surge-rate", description = "Requests per second of the surge.")
+  int surgeRate = 60_000;
 
   @Option(
       names = "--warm-up",
@@ -97,6 +114,9 @@ final class RestartsBenchmark extends Benchmark {
 
   @Override
   void run(Testbed testbed) throws Exception {
+    if (parts.contains(Part.LEAVE) && !parts.contains(Part.JOIN)) {
+      throw new IOException("the part leave needs the part join");
+    }
     Files.createDirectories(out);
     if (!parts.equals(List.of(Part.REDIS))) {
       measureRondo(testbed);
@@ -109,7 +129,7 @@ final class RestartsBenchmark extends Benchmark {
   }
 
   private void measureRondo(Testbed testbed) throws Exception {
-    List<ServerAddress> sentinels = Servers.addresses(testbed.ports(3), 3);
+    List<ServerAddress> sentinels = Servers.addresses(testbed.ports(4), 3);
     Servers cluster = testbed.cluster(3, List.of("--sentinel-port", sentinels.get(0).port()));
     Testbed.await("a master", () -> masterOf(cluster, sentinels) >= 0);
     cluster.fill(workload(Workload.Mix.STRINGS, sessions));
@@ -117,6 +137,8 @@ final class RestartsBenchmark extends Benchmark {
         () -> isPlain ? new LoadBalancer(cluster.entries()) : follow(sentinels);
     measure(Part.COLD, "Rondo: a new cluster", routes, load -> TimeUnit.SECONDS.sleep(warmUp));
     measure(Part.STEADY, "Rondo: no event", routes, load -> TimeUnit.SECONDS.sleep(calm));
+    measureWork(testbed, cluster, routes);
+
     int paused = (masterOf(cluster, sentinels) + 1) % 3;
     List<ServerAddress> others = new ArrayList<>(cluster.entries());
     others.remove(paused);
@@ -147,6 +169,57 @@ final class RestartsBenchmark extends Benchmark {
           testbed.awaitMayStop(cluster, 0);
         });
     Testbed.discard(cluster);
+  }
+
+  /** The events in which all nodes stay up. */
+  private void measureWork(Testbed testbed, Servers cluster, Callable<Routes> routes)
+      throws Exception {
+    measure(
+        Part.BACKUP,
+        "Rondo: a full backup",
+        routes,
+        load -> testbed.run(Testbed.RONDO, "backup", "--all-nodes", "--port", cluster.port()));
+    measure(
+        Part.BULK,
+        "Rondo: one client loads 200,000 sessions",
+        routes,
+        load -> testbed.pipe(cluster, 0, "fill", "bulk", 200_000, 2000, "SET", "RANDOM"));
+    // sessions of their own, because the usual clients check theirs
+    Workload ofSurge = strings("surge:", SURGE_SESSIONS, 2000, false);
+    if (parts.contains(Part.SURGE)) {
+      cluster.fill(ofSurge);
+    }
+    measure(
+        Part.SURGE,
+        "Rondo: other clients offer %,d requests per second".formatted(surgeRate),
+        routes,
+        load -> surge(cluster, ofSurge));
+    measure(
+        Part.JOIN,
+        "Rondo: a fourth node joins",
+        routes,
+        load -> {
+          testbed.control(cluster, "add", 1);
+          load.beginPhase("reclaiming space");
+          TimeUnit.SECONDS.sleep(RECLAIM_SECONDS);
+        });
+    measure(
+        Part.LEAVE,
+        "Rondo: the fourth node leaves",
+        routes,
+        load -> {
+          ServerAddress fourth = Servers.addresses(cluster.port(), 4).get(3);
+          RedisValue id = Servers.call(fourth, "CLUSTER", "MYID");
+          testbed.run(Testbed.RONDO, "leave", id, "--wait", "--port", cluster.port());
+        });
+  }
+
+  private void surge(Servers cluster, Workload ofSurge) throws Exception {
+    try (Routes routes = cluster.routes(Servers.CLIENTS)) {
+      BackgroundLoad others = new BackgroundLoad(routes, ofSurge, surgeRate, 1);
+      TimeUnit.SECONDS.sleep(SURGE_SECONDS);
+      progress("the surge got " + others.finish().total());
+    }
   }
 
   private static Routes follow(List<ServerAddress> sentinels) throws IOException {
