@@ -32,6 +32,9 @@ public enum Feature {
 
   /** Gossip reaches another region through one of its members, which passes the heartbeats on. */
   GOSSIP_BY_REGION(12),
+
+  /** A forwarded batch names its members, so that a slow one can end between two of them. */
+  DIVISIBLE_BATCHES(12),
   ;
 
   private final int version;

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -21,11 +22,6 @@ import java.util.function.Predicate;
  * retried.
  */
 public final class Batches {
-  /**
-   * Slower scripts gain nothing on a single node, and together they could reach the limits of one.
-   */
-  private static final long QUICK_SCRIPT_NANOS = 20_000_000;
-
   /** Only a single read is hedged, so reads from a slow node form no batch. */
   private static final long QUICK_READ_NANOS = 5_000_000;
 
@@ -44,16 +40,16 @@ public final class Batches {
       new Batching() {
         @Override
         public int length(List<CheckedCommand> queue, long nanosEach) {
-          return nanosEach < QUICK_SCRIPT_NANOS ? countAlike(queue, any -> true) : 1;
+          return countAlike(queue, any -> true);
         }
 
         @Override
-        public void run(List<CheckedCommand> members, Runnable separately) {
+        public void run(List<CheckedCommand> members, IntConsumer requeue) {
           if (members.size() == 1) {
-            Batching.NONE.run(members, separately);
+            Batching.NONE.run(members, requeue);
           } else {
-            RoutedBatch batch = new RoutedBatch(members);
-            batch.runHere(batch.target(separately));
+            RoutedBatch batch = new RoutedBatch(members, false);
+            batch.runHere(batch.target(requeue));
           }
         }
       };

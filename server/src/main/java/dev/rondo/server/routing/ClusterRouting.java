@@ -1,5 +1,6 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -105,12 +107,12 @@ public final class ClusterRouting implements CommandRouting, Batching {
   }
 
   @Override
-  public void run(List<CheckedCommand> members, Runnable separately) {
+  public void run(List<CheckedCommand> members, IntConsumer requeue) {
     if (members.size() == 1) {
       startAfterEffects(callOf(members.get(0)), members.get(0).target());
     } else {
-      RoutedBatch batch = new RoutedBatch(members);
-      startAfterEffects(batch, batch.target(separately));
+      RoutedBatch batch = new RoutedBatch(members, peers.state().has(Feature.DIVISIBLE_BATCHES));
+      startAfterEffects(batch, batch.target(requeue));
     }
   }
 

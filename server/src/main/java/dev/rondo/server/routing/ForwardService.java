@@ -3,6 +3,7 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Feature;
+import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.keyspace.Fence;
@@ -49,7 +50,6 @@ import dev.rondo.server.routing.peer.RoutingSettings;
 import dev.rondo.server.routing.scan.KeyspaceService;
 import dev.rondo.server.routing.tracking.RemoteTracking;
 import dev.rondo.server.session.Session;
-import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.WriteOutcome;
 import dev.rondo.storage.key.Key;
@@ -171,8 +171,13 @@ public final class ForwardService implements ForwardHandler {
     services.exchange().addHandlers(table);
     return table
         .on(ForwardRequest.Command.class, this::command)
-        .on(Transaction.class, (at, request, done) -> transaction(at, request, false, done))
-        .on(ForwardRequest.Batch.class, this::batch)
+        .on(Transaction.class, this::transaction)
+        .on(
+            ForwardRequest.Batch.class,
+            (at, whole, done) -> batch(at, whole.caller(), List.of(whole.commands()), done))
+        .on(
+            ForwardRequest.DivisibleBatch.class,
+            (at, batch, done) -> batch(at, batch.caller(), batch.members(), done))
         .on(NoLoop.class, this::noLoop)
         .on(LongRead.class, this::longRead)
         .on(NextPart.class, (at, next, done) -> longReplies.next(next.number(), done))
@@ -368,22 +373,22 @@ public final class ForwardService implements ForwardHandler {
 
   // A transaction.
 
-  private void batch(Arrival at, ForwardRequest.Batch batch, Completion<byte[]> done) {
-    transaction(
-        at, new Transaction(batch.caller(), batch.commands(), WatchedKeys.NONE), true, done);
+  private void batch(
+      Arrival at, Caller caller, List<List<byte[][]>> members, Completion<byte[]> done) {
+    QueuedTransaction batch =
+        QueuedTransaction.ofBatch(caller.database(), Lists.map(members, this::commandsOf));
+    Session session = session(at, caller);
+    noteOtherAttempt(session, caller, batch.isIdempotent(), at.lateMillis());
+    RetryGuard guard = session.retryGuard();
+    if (guard != null) {
+      session.retryGuard(guard.ofBatch());
+    }
+    long maxReplyBytes = Math.min(settings.maxReplyBytes(), RoutedBatch.MAX_REPLY_BYTES);
+    run(batch, session, caller, maxReplyBytes, done);
   }
 
-  private void transaction(
-      Arrival at, Transaction request, boolean isBatch, Completion<byte[]> done) {
-    List<Queued> commands = new ArrayList<>(request.queue().size());
-    for (byte[][] arguments : request.queue()) {
-      Queued queued = new Queued(coordinating.table().command(arguments), null);
-      if (!mayBeQueued(queued)) {
-        throw new MalformedMessageException(
-            "this command cannot be part of a forwarded transaction");
-      }
-      commands.add(queued);
-    }
+  private void transaction(Arrival at, Transaction request, Completion<byte[]> done) {
+    List<Queued> commands = Lists.map(commandsOf(request.queue()), each -> new Queued(each, null));
     for (Key key : request.watched().keys()) {
       checks.checkDatabase(key.database());
     }
@@ -391,13 +396,15 @@ public final class ForwardService implements ForwardHandler {
         new QueuedTransaction(request.caller().database(), commands, request.watched());
     Session session = session(at, request.caller());
     noteOtherAttempt(session, request.caller(), transaction.isIdempotent(), at.lateMillis());
-    RetryGuard guard = session.retryGuard();
-    if (isBatch && guard != null) {
-      session.retryGuard(guard.ofBatch());
+    run(transaction, session, request.caller(), settings.maxReplyBytes(), done);
+  }
+
+  private List<Command> commandsOf(List<byte[][]> queue) {
+    List<Command> commands = Lists.map(queue, coordinating.table()::command);
+    if (!Lists.all(commands, each -> mayBeQueued(new Queued(each, null)))) {
+      throw new MalformedMessageException("this command cannot be part of a forwarded transaction");
     }
-    long maxReplyBytes =
-        Math.min(settings.maxReplyBytes(), isBatch ? RoutedBatch.MAX_REPLY_BYTES : Long.MAX_VALUE);
-    run(transaction, session, request.caller(), maxReplyBytes, done);
+    return commands;
   }
 
   private static boolean mayBeQueued(Queued queued) {

@@ -19,18 +19,17 @@ import dev.rondo.server.command.transactions.QueuedTransaction.Queued;
 import dev.rondo.server.routing.peer.ForwardRequest;
 import dev.rondo.server.routing.peer.TransactionReply;
 import dev.rondo.server.session.TransactionState;
-import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.WriteOutcome;
 import dev.rondo.storage.key.Key;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntConsumer;
 
 /** Consecutive commands of one client as one transaction; see {@link Batches}. */
 final class RoutedBatch extends RoutedCall {
   /** Longer replies come from single commands, which wait for the client to read. */
   static final long MAX_REPLY_BYTES = 1 << 20;
 
-  /** The reply of each command. */
+  /** The reply of each command that has run. */
   private record Replies(List<byte[]> encoded) implements Reply {
     @Override
     public void writeTo(ReplyWriter out) {
@@ -41,17 +40,21 @@ final class RoutedBatch extends RoutedCall {
   private final List<CheckedCommand> members;
   private final QueuedTransaction transaction;
   private final List<Key> keys;
+  private final boolean isForwardedDivisibly;
 
-  RoutedBatch(List<CheckedCommand> members) {
+  /**
+   * @param isForwardedDivisibly whether the cluster has {@link Feature#DIVISIBLE_BATCHES}
+   */
+  RoutedBatch(List<CheckedCommand> members, boolean isForwardedDivisibly) {
     super(
         members.get(0).dispatcher(),
         members.get(0).command(),
         members.get(0).session(),
         members.get(0).consistency());
     this.members = members;
-    List<Queued> queue = new ArrayList<>(members.size());
-    members.forEach(member -> member.commands().forEach(each -> queue.add(new Queued(each, null))));
-    this.transaction = new QueuedTransaction(session.database(), queue, WatchedKeys.NONE);
+    this.isForwardedDivisibly = isForwardedDivisibly;
+    this.transaction =
+        QueuedTransaction.ofBatch(session.database(), Lists.map(members, CheckedCommand::commands));
     this.keys = List.copyOf(transaction.keys());
     if (writes()) {
       uses(keys);
@@ -95,9 +98,14 @@ final class RoutedBatch extends RoutedCall {
 
   @Override
   ForwardRequest forwarded() {
-    List<byte[][]> commands =
-        Lists.map(commands(), each -> each.spec().forwarded(each.arguments()));
-    return new ForwardRequest.Batch(caller(), commands);
+    return isForwardedDivisibly
+        ? new ForwardRequest.DivisibleBatch(
+            caller(), Lists.map(members, member -> forwarded(member.commands())))
+        : new ForwardRequest.Batch(caller(), forwarded(commands()));
+  }
+
+  private static List<byte[][]> forwarded(List<Command> commands) {
+    return Lists.map(commands, each -> each.spec().forwarded(each.arguments()));
   }
 
   @Override
@@ -121,8 +129,9 @@ final class RoutedBatch extends RoutedCall {
   void answer(byte[] encoded, ReplyTarget target) {
     TransactionReply reply = TransactionReply.decode(encoded);
     List<Queued> commands = transaction.queue();
-    if (reply instanceof TransactionReply.Done done && done.replies().size() == commands.size()) {
-      for (int i = 0; i < commands.size(); i++) {
+    if (reply instanceof TransactionReply.Done done
+        && transaction.mayEndAfter(done.replies().size())) {
+      for (int i = 0; i < done.replies().size(); i++) {
         dispatcher
             .reports()
             .ranElsewhere(commands.get(i).command(), session, done.replies().get(i));
@@ -142,11 +151,11 @@ final class RoutedBatch extends RoutedCall {
   }
 
   /** Takes the outcome of the last attempt; see {@link Batching#run}. */
-  ReplyTarget target(Runnable separately) {
+  ReplyTarget target(IntConsumer requeue) {
     return new ReplyTarget() {
       @Override
       public void deliver(Reply reply) {
-        session.connection().execute(() -> answerEach(((Replies) reply).encoded()));
+        session.connection().execute(() -> answerEach(((Replies) reply).encoded(), requeue));
       }
 
       @Override
@@ -154,16 +163,26 @@ final class RoutedBatch extends RoutedCall {
         boolean hasNoEffect = !writes() || WriteOutcome.of(cause) == WriteOutcome.NOT_APPLIED;
         session
             .connection()
-            .execute(hasNoEffect ? separately : () -> refuseEach(ErrorReplies.replyOf(cause)));
+            .execute(
+                hasNoEffect
+                    ? () -> requeue.accept(0)
+                    : () -> refuseEach(ErrorReplies.replyOf(cause)));
       }
     };
   }
 
-  private void answerEach(List<byte[]> replies) {
+  private void answerEach(List<byte[]> replies, IntConsumer requeue) {
+    int ran = 0;
+    for (int left = replies.size(); ran < members.size() && left >= sizeOf(members.get(ran)); ) {
+      left -= sizeOf(members.get(ran++));
+    }
+    if (ran < members.size()) {
+      requeue.accept(ran); // first, or the last reply would let later commands pass the rest
+    }
     int next = 0;
-    for (CheckedCommand member : members) {
+    for (CheckedCommand member : members.subList(0, ran)) {
       TransactionState multi = member.transaction();
-      int count = multi == null ? 1 : multi.size();
+      int count = sizeOf(member);
       List<byte[]> own = replies.subList(next, next + count);
       next += count;
       member
@@ -177,6 +196,11 @@ final class RoutedBatch extends RoutedCall {
                 own.forEach(out::encoded);
               });
     }
+  }
+
+  private static int sizeOf(CheckedCommand member) {
+    TransactionState multi = member.transaction();
+    return multi == null ? 1 : multi.size();
   }
 
   private void refuseEach(CommandException error) {

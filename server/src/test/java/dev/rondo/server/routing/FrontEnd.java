@@ -260,7 +260,7 @@ public final class FrontEnd implements AutoCloseable {
                 each ->
                     new CheckedCommand(dispatcher, each, null, session, Consistency.QUORUM, target))
             .toList(),
-        () -> result.complete(null));
+        ran -> result.complete(null));
     return result.orTimeout(60, TimeUnit.SECONDS).join();
   }
 

@@ -39,7 +39,7 @@ final class PipelineOrderSimulationTest {
                   .fixedShares()
                   .formed();
           simulation.runFor(Duration.ofSeconds(2)); // until the leases are granted
-          Pipelines pipelines = new Pipelines(cluster, false);
+          Pipelines pipelines = withSlowCommands(cluster, false);
           pipelines.start(Duration.ofMillis(10), Duration.ofSeconds(1));
           simulation.runFor(Duration.ofMillis(1100));
           pipelines.check();
@@ -54,7 +54,7 @@ final class PipelineOrderSimulationTest {
 
   private static void play(Simulation simulation) {
     SimCluster cluster = FormedRings.formed(Deployment.any(simulation).build(simulation));
-    Pipelines pipelines = new Pipelines(cluster, true);
+    Pipelines pipelines = withSlowCommands(cluster, true);
     RandomGenerator random = simulation.randomFor("faults");
     for (int i = 0; i < 8; i++) {
       interrupt(cluster, pipelines, random);
@@ -62,6 +62,13 @@ final class PipelineOrderSimulationTest {
     cluster.heal();
     pipelines.check();
     assertThat(pipelines.exchanges()).anyMatch(Exchange::isDone);
+  }
+
+  /** On about half of the nodes, many batches end early. */
+  private static Pipelines withSlowCommands(SimCluster cluster, boolean mayRetry) {
+    RandomGenerator random = cluster.simulation.randomFor("slow commands");
+    cluster.members.forEach(node -> node.slowCommandPercent = random.nextBoolean() ? 20 : 0);
+    return new Pipelines(cluster, mayRetry);
   }
 
   /** One fault begins and ends while commands are in flight. */

@@ -65,6 +65,7 @@ final class SimFrontEnd implements ForwardHandler {
   private static final int DATABASES = 1;
   private static final long RECHECK_MILLIS = 1000;
   private static final long MAX_STRING_BYTES = 512L << 20;
+  private static final long SLOW_NANOS = 25_000_000;
 
   private final Node node;
   private final Replica replica;
@@ -79,6 +80,7 @@ final class SimFrontEnd implements ForwardHandler {
   private final MetadataExchange exchange;
   final Users users = new Users(() -> "", () -> false);
   final SharedUsers sharedUsers;
+  private long workNanos;
 
   SimFrontEnd(
       Node node,
@@ -87,7 +89,8 @@ final class SimFrontEnd implements ForwardHandler {
       Metadata.Disk disk,
       InstantSource clock,
       Witnesses witnesses,
-      BooleanSupplier hasMemory) {
+      BooleanSupplier hasMemory,
+      BooleanSupplier isSlow) {
     this.node = node;
     this.replica = replica;
     this.scheduler = machine.scheduler();
@@ -114,7 +117,7 @@ final class SimFrontEnd implements ForwardHandler {
             new CommandTable(commands(machine.newRandom(), hasMemory)),
             keyspace,
             CommandChecks.withoutLimits(pause, clock),
-            CommandReports.none(clock, nanoClock),
+            CommandReports.none(clock, () -> nanoClock.getAsLong() + workNanos(isSlow)),
             () -> policy,
             new ClusterRouting(peers, replica, () -> false, node.keyspace()::awaitEffects),
             blocked);
@@ -129,6 +132,12 @@ final class SimFrontEnd implements ForwardHandler {
     this.forwards =
         new ForwardService(
             peers, dispatcher, replica, services, clock, DATABASES, () -> RequestLimits.DEFAULT);
+  }
+
+  /** Work takes no simulated time, so only the clock that measures commands advances. */
+  private long workNanos(BooleanSupplier isSlow) {
+    workNanos += isSlow.getAsBoolean() ? SLOW_NANOS : 0;
+    return workNanos;
   }
 
   private List<CommandSpec> commands(RandomGenerator random, BooleanSupplier hasMemory) {

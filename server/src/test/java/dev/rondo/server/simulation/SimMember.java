@@ -99,6 +99,9 @@ final class SimMember implements Inbox {
   /** Whether other clients have taken most of the memory for transactions. */
   boolean isMemoryScarce;
 
+  /** How often the clock of commands jumps when it is read, so that batches end early. */
+  int slowCommandPercent;
+
   /** For how long the node retains flushed rows, from its next start on. */
   long undoMillis = 30 * 60_000;
 
@@ -355,7 +358,8 @@ final class SimMember implements Inbox {
                   disk.metadata,
                   time,
                   witnesses,
-                  () -> !isMemoryScarce || random.nextBoolean());
+                  () -> !isMemoryScarce || random.nextBoolean(),
+                  () -> slowCommandPercent > 0 && random.nextInt(100) < slowCommandPercent);
           node.start();
           if (sharesMetadata) {
             frontEnd.shareMetadata();

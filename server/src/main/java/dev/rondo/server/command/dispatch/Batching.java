@@ -1,6 +1,7 @@
 package dev.rondo.server.command.dispatch;
 
 import java.util.List;
+import java.util.function.IntConsumer;
 
 /**
  * Runs the commands that have waited for earlier ones of their client. Several of them run as one
@@ -10,7 +11,7 @@ import java.util.List;
 public interface Batching {
   /** Runs each command alone on this node. */
   Batching NONE =
-      (batch, separately) -> {
+      (batch, requeue) -> {
         CheckedCommand only = batch.get(0);
         only.dispatcher()
             .runHere(only.command(), only.session(), only.consistency(), only.target());
@@ -31,8 +32,9 @@ public interface Batching {
   /**
    * Runs a batch, and answers its commands.
    *
-   * @param separately runs instead of the answers if a batch of several commands has failed without
-   *     effect. One of them may be the cause, so each must then run alone
+   * @param requeue is called before the answers if only some of several commands have run, with
+   *     their number. The others get no answer. 0 means that the batch has failed without effect:
+   *     one command may be the cause, so each must then run alone
    */
-  void run(List<CheckedCommand> batch, Runnable separately);
+  void run(List<CheckedCommand> batch, IntConsumer requeue);
 }

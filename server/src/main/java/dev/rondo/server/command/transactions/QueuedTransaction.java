@@ -3,6 +3,7 @@ package dev.rondo.server.command.transactions;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
@@ -103,6 +104,9 @@ public final class QueuedTransaction {
     }
   }
 
+  /** A batch has one time for all its TTLs, and other clients may wait for its keys. */
+  private static final long MAX_BATCH_NANOS = 20_000_000;
+
   private final int database;
   private final List<Queued> commands;
   private final WatchedKeys watched;
@@ -113,6 +117,9 @@ public final class QueuedTransaction {
   private final boolean isIdempotent;
   private final boolean onlyUsesKeys;
   private final Set<Key> writtenKeys = new LinkedHashSet<>();
+
+  /** The numbers of commands after which a batch may end; empty for a MULTI. */
+  private final BitSet boundaries = new BitSet(0);
 
   /**
    * @param database the database selected at the time of EXEC
@@ -157,6 +164,28 @@ public final class QueuedTransaction {
       commands.add(new Queued(command, AccessControl.denial(session.access().account(), command)));
     }
     return new QueuedTransaction(session.database(), commands, session.multi().watched());
+  }
+
+  /**
+   * A batch. If it is slow, it commits after one of its members, and has no replies for the others.
+   *
+   * @param members each is one command, or those of a MULTI
+   */
+  public static QueuedTransaction ofBatch(int database, List<List<Command>> members) {
+    List<Queued> queue = new ArrayList<>(members.size());
+    BitSet ends = new BitSet();
+    for (List<Command> member : members) {
+      member.forEach(command -> queue.add(new Queued(command, null)));
+      ends.set(queue.size());
+    }
+    QueuedTransaction batch = new QueuedTransaction(database, queue, WatchedKeys.NONE);
+    batch.boundaries.or(ends);
+    return batch;
+  }
+
+  /** Whether a batch may end after so many commands. */
+  public boolean mayEndAfter(int count) {
+    return count > 0 && boundaries.get(count);
   }
 
   /** Ends a session's MULTI, and forgets what it watches. */
@@ -290,6 +319,10 @@ public final class QueuedTransaction {
     private final Consistency consistency;
     private final Completion<Optional<Replies>> done;
     private final int firstDatabase;
+
+    /** A retry runs whole, because no guard would keep the rest from running twice. */
+    private final boolean mayEndEarly;
+
     private final List<Runnable> afterCommit = new ArrayList<>(0);
 
     /** The indexes of the commands that any run has completed. */
@@ -315,6 +348,8 @@ public final class QueuedTransaction {
       this.consistency = consistency;
       this.done = done;
       this.firstDatabase = session.database();
+      RetryGuard guard = session.retryGuard();
+      this.mayEndEarly = !boundaries.isEmpty() && (guard == null || guard.isLater());
     }
 
     /** Commands on the state of the client or the node would take effect twice. */
@@ -364,7 +399,11 @@ public final class QueuedTransaction {
       written = buffer;
       ReplyWriter writer = new ReplyWriter(buffer, session.respVersion());
       List<Long> lengths = new ArrayList<>(commands.size());
+      long beganNanos = mayEndEarly ? nanoTime() : 0;
       for (Queued queued : commands) {
+        if (endsAfter(lengths.size(), beganNanos)) {
+          break;
+        }
         long before = buffer.readableBytes();
         writer.version(session.respVersion());
         ReplyTarget target = reply -> reply.writeTo(writer);
@@ -391,6 +430,18 @@ public final class QueuedTransaction {
         lengths.add(buffer.readableBytes() - before);
       }
       return new Replies(buffer, lengths);
+    }
+
+    /** A restarted run covers the commands that an earlier one has reported. */
+    private boolean endsAfter(int count, long beganNanos) {
+      return mayEndEarly
+          && mayEndAfter(count)
+          && !(isRestartable() && count < completed.length())
+          && nanoTime() - beganNanos >= MAX_BATCH_NANOS;
+    }
+
+    private long nanoTime() {
+      return context.reports().nanoClock().getAsLong();
     }
 
     @Override

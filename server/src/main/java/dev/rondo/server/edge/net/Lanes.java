@@ -84,6 +84,9 @@ public final class Lanes {
     boolean runsSingleWrites;
     int lastLength = 1;
 
+    /** The limit of the next batch. It is low after a batch has ended early, and then doubles. */
+    int maxLength = MAX_BATCH;
+
     /** Since when the head of the queue has been waiting for the running commands. */
     long sinceNanos;
   }
@@ -262,12 +265,13 @@ public final class Lanes {
     lane.sinceNanos = nowNanos;
     run(lane, batch.element(), length);
     wake(lane);
-    batching.run(candidates.subList(0, length), () -> requeue(lane, batch));
+    lane.maxLength = Math.min(MAX_BATCH, Math.max(lane.maxLength, 2 * length));
+    batching.run(candidates.subList(0, length), ran -> requeue(lane, batch, ran));
   }
 
   private List<CheckedCommand> candidates(Lane lane) {
     Open first = lane.queue.element();
-    int limit = lane.running > 0 || first.runsAlone ? 1 : MAX_BATCH;
+    int limit = lane.running > 0 || first.runsAlone ? 1 : lane.maxLength;
     List<CheckedCommand> candidates = new ArrayList<>();
     long otherWrite = -1;
     for (Open next : lane.queue) {
@@ -294,10 +298,19 @@ public final class Lanes {
     return Long.MAX_VALUE;
   }
 
-  private void requeue(Lane lane, Deque<Open> batch) {
+  /** Returns the commands of a batch to the queue, except for the first that have run. */
+  private void requeue(Lane lane, Deque<Open> batch, int ran) {
+    if (ran == 0) {
+      batch.forEach(open -> open.runsAlone = true);
+    } else {
+      lane.lastLength = ran;
+      lane.maxLength = Math.min(MAX_BATCH, 2 * ran);
+    }
+    for (int i = 0; i < ran; i++) {
+      batch.remove();
+    }
     lane.running -= batch.size();
     queuedCount += batch.size();
-    batch.forEach(open -> open.runsAlone = true);
     batch.descendingIterator().forEachRemaining(lane.queue::addFirst);
     wake(lane);
     whenReady.run();

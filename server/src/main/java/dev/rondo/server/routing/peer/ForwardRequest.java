@@ -243,6 +243,23 @@ public sealed interface ForwardRequest {
   }
 
   /**
+   * A {@link Batch} that may end after any of its members; the reply then covers only those.
+   *
+   * @param members each is one command, or those of a MULTI
+   */
+  record DivisibleBatch(Caller caller, List<List<byte[][]>> members) implements OfClient {
+    static final Kind<DivisibleBatch, RequestReader> KIND =
+        new Kind<>(
+            82,
+            (m, out) -> m.caller.write(out).list(m.members, out::commands),
+            in ->
+                new DivisibleBatch(
+                    Caller.read(in),
+                    in.list(
+                        1, Integer.MAX_VALUE, () -> in.list(2, Integer.MAX_VALUE, in::arguments))));
+  }
+
+  /**
    * Some of the live keys that the node holds; answered with a {@link
    * dev.rondo.storage.store.ScanChunk}.
    *

@@ -30,7 +30,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -38,7 +40,7 @@ import org.junit.jupiter.api.Test;
 
 /** When the commands of a connection to a cluster start, and which of them run together. */
 final class LanesTest implements CommandRouting, Batching {
-  private record Started(List<CheckedCommand> batch, Runnable separately) {}
+  private record Started(List<CheckedCommand> batch, IntConsumer requeue) {}
 
   private final CommandHarness node =
       CommandHarness.open(
@@ -92,7 +94,7 @@ final class LanesTest implements CommandRouting, Batching {
   public void route(
       Dispatcher same, Command command, Session session, Consistency levels, ReplyTarget target) {
     if (command.spec().hasKeys()) {
-      run(List.of(new CheckedCommand(same, command, null, session, levels, target)), () -> {});
+      run(List.of(new CheckedCommand(same, command, null, session, levels, target)), ran -> {});
     } else {
       same.runHere(command, session, levels, target);
     }
@@ -109,13 +111,13 @@ final class LanesTest implements CommandRouting, Batching {
   }
 
   @Override
-  public void run(List<CheckedCommand> batch, Runnable separately) {
+  public void run(List<CheckedCommand> batch, IntConsumer requeue) {
     String name =
         batch.stream()
             .flatMap(each -> each.commands().stream())
             .map(each -> each.spec() + " " + Bytes.text(each.arguments()[1]))
             .collect(Collectors.joining(", "));
-    assertThat(running.put(name, new Started(batch, separately))).isNull();
+    assertThat(running.put(name, new Started(batch, requeue))).isNull();
   }
 
   private void proceed() {
@@ -147,7 +149,7 @@ final class LanesTest implements CommandRouting, Batching {
 
   private Set<String> finish(String name) {
     Started started = running.remove(name);
-    Batches.OF_SINGLE_NODE.run(started.batch(), started.separately());
+    Batches.OF_SINGLE_NODE.run(started.batch(), started.requeue());
     return send();
   }
 
@@ -224,8 +226,30 @@ final class LanesTest implements CommandRouting, Batching {
   void commandsOfARefusedBatchRunAloneInOrder() {
     send("INCR a", "DECR a", "INCR a");
     finish("INCR a");
-    running.remove("DECR a, INCR a").separately().run();
+    running.remove("DECR a, INCR a").requeue().accept(0);
     assertThat(finish("DECR a")).containsExactly("INCR a");
+  }
+
+  @Test
+  void restOfABatchKeepsItsPlaceAndTheNextBatchesDouble() {
+    send(IntStream.rangeClosed(1, 10).mapToObj(i -> "INCRBY a " + i).toArray(String[]::new));
+    finish("INCRBY a");
+    Started slow = running.remove(running.keySet().iterator().next());
+    assertThat(slow.batch()).hasSize(9);
+    send("INCRBY a 11");
+
+    slow.requeue().accept(1);
+    Batching.NONE.run(slow.batch(), slow.requeue());
+
+    List<Integer> lengths = new ArrayList<>();
+    while (!send().isEmpty()) {
+      String next = running.keySet().iterator().next();
+      lengths.add(running.get(next).batch().size());
+      finish(next);
+    }
+    assertThat(lengths).containsExactly(2, 4, 3);
+    assertThat(replies)
+        .isEqualTo(IntStream.rangeClosed(1, 11).mapToObj(i -> ":" + i * (i + 1) / 2).toList());
   }
 
   @Test

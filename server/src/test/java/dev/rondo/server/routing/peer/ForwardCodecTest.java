@@ -1,5 +1,6 @@
 package dev.rondo.server.routing.peer;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -129,6 +130,9 @@ final class ForwardCodecTest {
   void goldenRequests() {
     assertThat(hex(ForwardCodec.encode(new ForwardRequest.Batch(CALLER, List.of(SET, SET)))))
         .isEqualTo("014f" + CALLER_HEX + "02" + SET_HEX + SET_HEX);
+    List<List<byte[][]>> members = List.of(List.<byte[][]>of(SET), List.of(SET, SET));
+    assertThat(hex(ForwardCodec.encode(new ForwardRequest.DivisibleBatch(CALLER, members))))
+        .isEqualTo("0152" + CALLER_HEX + "02" + "01" + SET_HEX + "02" + SET_HEX + SET_HEX);
     assertThat(hex(ForwardCodec.encode(COMMAND))).isEqualTo("0101" + CALLER_HEX + SET_HEX);
     assertThat(hex(ForwardCodec.encode(TRANSACTION)))
         .isEqualTo(
