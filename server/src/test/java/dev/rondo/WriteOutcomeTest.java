@@ -55,6 +55,7 @@ final class WriteOutcomeTest {
       LeaseEndedException                 NOT_APPLIED
       WriteIntentException                NOT_APPLIED
       StartingException                   NOT_APPLIED
+      LargeCommandException               NOT_APPLIED
       ConflictException                   NOT_APPLIED
       Fence$ClosedException               NOT_APPLIED
       TermCheck$UncertainException        NOT_APPLIED

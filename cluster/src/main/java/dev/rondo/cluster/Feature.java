@@ -35,6 +35,9 @@ public enum Feature {
 
   /** A forwarded batch names its members, so that a slow one can end between two of them. */
   DIVISIBLE_BATCHES(12),
+
+  /** A request that waits for a transaction with many keys is refused early, and sent again. */
+  WAITS_FOR_LARGE_COMMANDS(12),
   ;
 
   private final int version;

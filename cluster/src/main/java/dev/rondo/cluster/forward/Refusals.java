@@ -1,4 +1,5 @@
 package dev.rondo.cluster.forward;
+import dev.rondo.cluster.keyspace.LargeCommandException;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
@@ -41,7 +42,7 @@ final class Refusals {
       case FAILED ->
           ClusterException.timeout(reason.isEmpty() ? "node " + from + " failed" : reason);
       case OVERLOADED ->
-          ClusterException.overloaded(
+          reason.equals(LargeCommandException.REASON) ? new LargeCommandException() : ClusterException.overloaded(
               reason.isEmpty() ? "node " + from + " is overloaded" : reason);
       default ->
           ClusterException.unavailable(

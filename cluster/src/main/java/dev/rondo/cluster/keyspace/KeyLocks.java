@@ -37,6 +37,12 @@ import org.jspecify.annotations.Nullable;
  * it begins.
  */
 public final class KeyLocks {
+  /**
+   * A transaction sends more keys to a node in several requests. Its lock is <i>large</i>: it may
+   * keep a key for longer than a timeout, although it advances.
+   */
+  public static final int MANY_KEYS = 256;
+
   /** More requests than this do not wait for one key. */
   private static final int MAX_WAITING = 100_000;
 
@@ -180,6 +186,7 @@ public final class KeyLocks {
     private final Set<Key> keys = new LinkedHashSet<>();
 
     private volatile boolean isClosed;
+    private volatile boolean isLarge;
 
     private KeyLock(Kind kind, Age age) {
       this.kind = kind;
@@ -214,6 +221,9 @@ public final class KeyLocks {
       line.owner = this;
       line.hasAdvanced = true;
       keys.add(line.key);
+      if (keys.size() > MANY_KEYS) {
+        isLarge = true;
+      }
     }
 
     /** Whether it has a key. */
@@ -281,6 +291,12 @@ public final class KeyLocks {
     return owner == null || owner == own || (!changes && owner.kind == Kind.OPTIMISTIC)
         ? null
         : new KeyLockedException(key, own);
+  }
+
+  /** Whether the lock of a key is {@linkplain #MANY_KEYS large}. */
+  public boolean hasLargeLock(Key key) {
+    KeyLock owner = ownerOf(key);
+    return owner != null && owner.isLarge;
   }
 
   private @Nullable KeyLock ownerOf(Key key) {
@@ -426,18 +442,32 @@ public final class KeyLocks {
     waiters.removeIf(chosen);
   }
 
-  /** Fails those that have waited too long; called every 10 to 50 ms in a cluster. */
-  public void tick(long nowNanos) {
+  /**
+   * Fails those that have waited too long; called every 10 to 50 ms in a cluster.
+   *
+   * @param earlyNanos how long before its deadline a request gets a {@link LargeCommandException}
+   */
+  public void tick(long nowNanos, long earlyNanos) {
     List<Runnable> late = new ArrayList<>(0);
     synchronized (this) {
       for (Line line : awaited) {
-        line.advancedNanos = line.hasAdvanced ? nowNanos : line.advancedNanos;
+        boolean isLarge = hasLargeLock(line.key);
+        line.advancedNanos = line.hasAdvanced || isLarge ? nowNanos : line.advancedNanos;
         line.hasAdvanced = false;
         long idleNanos = nowNanos - line.advancedNanos;
         Predicate<Waiter> isLate =
             waiter ->
                 waiter.hasDeadlineBehind(line.owner)
                     && waiter.patience().isOver(nowNanos, idleNanos);
+        if (isLarge) {
+          answer(
+              line.requests,
+              waiter ->
+                  waiter.hasDeadlineBehind(line.owner)
+                      && waiter.patience().isOver(nowNanos + earlyNanos, idleNanos),
+              done -> done.failure(new LargeCommandException()),
+              late);
+        }
         answer(line.requests, isLate, done -> done.failure(busy()), late);
         answer(line.lockOwners, isLate, done -> done.failure(busy()), late);
         if (!line.running.isEmpty() && !line.isPassing && --line.ticksLeft <= 0) {

@@ -1,4 +1,5 @@
 package dev.rondo.cluster.read;
+import dev.rondo.cluster.keyspace.LargeCommandException;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
@@ -258,7 +259,7 @@ public final class Reads {
     }
 
     private void failedAsLeaseholder(Throwable cause) {
-      if (hasTimeFor(0)) {
+      if (hasTimeFor(0) && !(cause instanceof LargeCommandException)) {
         askReplicas();
       } else {
         done.failure(cause);

@@ -347,6 +347,39 @@ public final class Replica {
   }
 
   /**
+   * Runs work whose time grows with a number of keys: at once, or on a thread of the store if it
+   * would stop an event loop or the timers. It also runs at once if no thread takes it.
+   */
+  public void runByKeys(int keys, Runnable work) {
+    if (keys <= Store.MAX_KEYS_ON_LOOP) {
+      work.run();
+      return;
+    }
+    AtomicBoolean hasBegun = new AtomicBoolean();
+    runBySize(
+        HEAVY_BYTES,
+        () -> {
+          hasBegun.set(true);
+          work.run();
+        },
+        cause -> {
+          if (hasBegun.get()) {
+            throw new IllegalStateException("work on many keys has failed", cause);
+          }
+          work.run();
+        });
+  }
+
+  /** A completion that continues as in {@link #runByKeys}. */
+  public Completion<Done> continuingByKeys(int keys, Completion<Done> done) {
+    return keys <= Store.MAX_KEYS_ON_LOOP
+        ? done
+        : Completions.of(
+            result -> runByKeys(keys, () -> done.success(result)),
+            cause -> runByKeys(keys, () -> done.failure(cause)));
+  }
+
+  /**
    * Takes a snapshot of a row, which the caller must close. Use it within {@link Store#execute}.
    */
   public void hold(Key key, Completion<StoreTransaction.Held> done) {

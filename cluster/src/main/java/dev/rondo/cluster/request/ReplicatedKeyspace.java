@@ -1,4 +1,5 @@
 package dev.rondo.cluster.request;
+import java.util.Collection;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
@@ -256,7 +257,13 @@ public final class ReplicatedKeyspace implements Keyspace {
   @Override
   public <T extends @Nullable Object> void transact(
       Iterable<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
-    List<Key> named = distinct(keys);
+    local.runByKeys(
+        keys instanceof Collection<Key> all ? all.size() : 0,
+        () -> transactDistinct(distinct(keys), consistency, work, done));
+  }
+
+  private <T extends @Nullable Object> void transactDistinct(
+      List<Key> named, Consistency consistency, Transaction<T> work, Completion<T> done) {
     if (named.isEmpty()) {
       local.keyspace().transact(named, Consistency.ONE, work, done);
     } else if (work.kind().onlyReads()) {

@@ -79,6 +79,10 @@ final class ClusterTransaction implements OpenTransaction {
 
   @Override
   public void begin(Completion<Done> done) {
+    local.runByKeys(retries.known().size(), () -> beginAttempt(done));
+  }
+
+  private void beginAttempt(Completion<Done> done) {
     Attempt attempt = attempts.begin(spec, age, client);
     Inputs.Way way = new Inputs.Way(retries.locks(), spec.asWriter(), !spec.isScript());
     Current next = new Current(attempt, attempts.inputsOf(attempt, way, host));
@@ -108,6 +112,11 @@ final class ClusterTransaction implements OpenTransaction {
     attempt.time = new AttemptTime(timers, local::nowMillis, retries.leadMillis());
     attempt.checkNanos = timers.deadlineIn(CHECK_MILLIS);
     done.success(Done.DONE);
+  }
+
+  /** How many keys an attempt reads before its work runs. */
+  int knownKeys() {
+    return retries.known().size();
   }
 
   /** The size of what the work runs on. */

@@ -97,7 +97,7 @@ final class Commit {
     Completion<Done> awaited =
         Completions.of(
             all -> enter(done), cause -> abort(ClusterException.beforeEffects(cause), done));
-    Completion<Done> valid = Completions.then(awaited, all -> fence.await(awaited));
+    Completion<Done> valid = Completions.then(awaited, all -> fence.await(local.continuingByKeys(entry.keys().size(), awaited)));
     // only after all intents: a reader could see a later write of a validated key, and then a
     // key without its intent
     leaseholders.<UsedKey>atEach(
@@ -164,10 +164,10 @@ final class Commit {
 
   /** An intent that stays is resolved when the attempt is closed. */
   private void abort(Throwable cause, Completion<Done> done) {
-    endIntents(
+    local.runByKeys(entry.keys().size(), () -> endIntents(
         lockOwner.at(Level.Named.QUORUM),
         withoutEffects(entry.keys()),
-        Completions.always(() -> done.failure(cause)));
+        Completions.always(() -> done.failure(cause))));
   }
 
   /** Whether the level asks for more copies of the effects than readers at a majority need. */
@@ -221,6 +221,7 @@ final class Commit {
         keys,
         UsedKey::key,
         by.level(),
+        Parts.AfterFailure.CONTINUE,
         (leaseholder, some, ended) ->
             attempt.finish(
                 leaseholder,

@@ -34,9 +34,13 @@ final class Deadlines {
   /** For a wait in the queue of a key that begins now. */
   KeyLocks.Patience inQueue(int keys) {
     long deadlineNanos = of(keys, 0);
-    long turnNanos = of(0, 0) - nowNanos();
+    long turnNanos = timeoutNanos();
     return new KeyLocks.Patience(
         deadlineNanos, turnNanos, deadlineNanos + (TIMEOUTS_IN_QUEUE - 1) * turnNanos);
+  }
+
+  long timeoutNanos() {
+    return of(0, 0) - nowNanos();
   }
 
   long nowNanos() {

@@ -1,4 +1,5 @@
 package dev.rondo.cluster.transaction;
+import dev.rondo.cluster.keyspace.LargeCommandException;
 
 import dev.rondo.storage.Completion;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -44,7 +45,11 @@ final class Hedge<T> implements Completion<T> {
 
   @Override
   public void failure(Throwable cause) {
-    if (failures.incrementAndGet() == 2) {
+    if (cause instanceof LargeCommandException) { // the other source would wait for it, too
+      if (!isAnswered.getAndSet(true)) {
+        done.failure(cause);
+      }
+    } else if (failures.incrementAndGet() == 2) {
       done.failure(cause);
     } else {
       askOther();

@@ -42,14 +42,14 @@ final class Holdings {
   private final ClusterState state;
   private final Replica local;
   private final Timers timers;
-  private final BiConsumer<Key, WriteIntent> abandoned;
+  private final BiConsumer<WriteIntent, List<Key>> abandoned;
   private final Map<Id, Holding> holdings = new ConcurrentHashMap<>();
 
   /**
    * @param abandoned receives the intents that a holding has when it ends
    */
   Holdings(
-      ClusterState state, Replica local, Timers timers, BiConsumer<Key, WriteIntent> abandoned) {
+      ClusterState state, Replica local, Timers timers, BiConsumer<WriteIntent, List<Key>> abandoned) {
     this.state = state;
     this.local = local;
     this.timers = timers;
@@ -135,15 +135,23 @@ final class Holdings {
     }
 
     void close() {
-      Map<Key, WriteIntent> open;
+      int count;
       synchronized (this) {
         isClosed = true;
-        exports.values().forEach(export -> export.row().close());
-        exports.clear();
-        open = new LinkedHashMap<>(intents);
-        intents.clear();
+        count = keys.size();
       }
       holdings.remove(id, this);
+      local.runByKeys(count, this::releaseAll);
+    }
+
+    private void releaseAll() {
+      Map<WriteIntent, List<Key>> open;
+      synchronized (this) {
+        exports.values().forEach(export -> export.row().close());
+        exports.clear();
+        open = KeyGroups.grouped(List.copyOf(intents.keySet()), new HashMap<>(intents)::get);
+        intents.clear();
+      }
       open.forEach(abandoned);
       lock.close();
     }
@@ -204,13 +212,17 @@ final class Holdings {
     }
   }
 
-  /** Ends the holdings of silent executors, and the waits for locks that take too long. */
-  void tick(long nowNanos) {
+  /**
+   * Ends the holdings of silent executors, and the waits for locks that take too long.
+   *
+   * @param earlyNanos see {@link KeyLocks#tick}
+   */
+  void tick(long nowNanos, long earlyNanos) {
     for (Holding holding : holdings.values()) {
       if (nowNanos - holding.endNanos >= 0 || !state.isLive(new NodeId(holding.id.executor()))) {
         holding.close();
       }
     }
-    local.locks(state.region()).tick(nowNanos);
+    local.locks(state.region()).tick(nowNanos, earlyNanos);
   }
 }

@@ -1,4 +1,5 @@
 package dev.rondo.cluster.transaction;
+import dev.rondo.storage.store.Store;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
@@ -175,19 +176,24 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
                   way.locks() ? lockMode : LockMode.NO,
                   way.asWriter(),
                   needsElements);
-          read(leaseholder, read, Completions.attempt(ended, found -> add(some, found)));
+          read(leaseholder, read, mayHedge(keys), Completions.attempt(ended, found -> add(some, found)));
         },
         done);
   }
 
-  private void read(NodeId leaseholder, LeaseholderRequest.Read read, Completion<Rows> done) {
+  /** The parts of a large read are always slower than most reads. */
+  private static boolean mayHedge(List<?> keys) {
+    return keys.size() <= Store.MAX_KEYS_ON_LOOP;
+  }
+
+  private void read(NodeId leaseholder, LeaseholderRequest.Read read, boolean mayHedge, Completion<Rows> done) {
     if (way.locks()) {
       attempt.holds(leaseholder, read.keys());
       readAt(
           leaseholder,
           read,
           Completions.after(() -> attempt.holds(leaseholder, read.keys()), done));
-    } else if (way.asWriter() || leaseholders.isSelf(leaseholder)) {
+    } else if (way.asWriter() || !mayHedge || leaseholders.isSelf(leaseholder)) {
       readAt(leaseholder, read, done);
     } else {
       Hedge<Rows> first =
@@ -363,7 +369,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
           Consumer<Completion<LeaseholderReply>> here =
               reply -> leaseholders.own().run(request, TransactionClient.NONE, reply);
           List<Key> released = releases ? UsedKey.keysOf(some) : List.of();
-          if (way.locks() || way.asWriter() || leaseholders.isSelf(leaseholder)) {
+          if (way.locks() || way.asWriter() || !mayHedge(used) || leaseholders.isSelf(leaseholder)) {
             attempt.finish(leaseholder, released, request, ended);
           } else {
             Hedge<LeaseholderReply> first =

@@ -1,4 +1,6 @@
 package dev.rondo.cluster.transaction;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.transport.Iterations;
 
 import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.ClusterException;
@@ -39,12 +41,16 @@ final class Leaseholders {
   }
 
   private final ClusterState state;
+  private final Replica local;
+  private final Parts parts;
   private final Forwarder forwarder;
   private final Supplier<LeaseholderService> own;
   private final RetryBudget hedges;
 
   Leaseholders(
-      ClusterState state, Forwarder forwarder, int hedgePercent, Supplier<LeaseholderService> own) {
+      ClusterState state, Replica local, Iterations iterations, Forwarder forwarder, int hedgePercent, Supplier<LeaseholderService> own) {
+    this.local = local;
+    this.parts = new Parts(state, iterations);
     this.hedges = new RetryBudget(hedgePercent, HEDGE_BURST);
     this.state = state;
     this.forwarder = forwarder;
@@ -53,18 +59,34 @@ final class Leaseholders {
 
   /**
    * Runs a step at the leaseholders of some items' keys, at all of them at once. The step must be
-   * idempotent.
+   * idempotent. Many items are sent in {@link Parts}, of which none begins after a failure.
    *
    * @param done completes after all have answered
    */
   <I> void atEach(
+      List<I> items, Function<I, Key> key, Level level, Step<I> step, Completion<Done> done) {
+    atEach(items, key, level, Parts.AfterFailure.SKIP, step, done);
+  }
+
+  <I> void atEach(
+      List<I> items, Function<I, Key> key, Level level, Parts.AfterFailure afterFailure, Step<I> step, Completion<Done> done) {
+    Step<I> inParts =
+        (leaseholder, some, ended) ->
+            parts.forEach(
+                some, key, afterFailure, (part, next) -> at(leaseholder, part, key, step, next), ended);
+    local.runByKeys(
+        items.size(),
+        () -> byLeaseholder(items, key, level, inParts, local.continuingByKeys(items.size(), done)));
+  }
+
+  private <I> void byLeaseholder(
       List<I> items, Function<I, Key> key, Level level, Step<I> step, Completion<Done> done) {
     NodeId only =
         KeyGroups.haveOneSlot(items, key)
             ? leaseholderOf(key.apply(items.get(0)).slot(), level)
             : null;
     if (only != null) {
-      at(only, items, key, step, done);
+      step.send(only, items, done);
       return;
     }
     Map<Optional<NodeId>, List<I>> byLeaseholder =
@@ -75,7 +97,7 @@ final class Leaseholders {
         (some, ended) ->
             some.getKey()
                 .ifPresentOrElse(
-                    leaseholder -> at(leaseholder, some.getValue(), key, step, ended),
+                    leaseholder -> step.send(leaseholder, some.getValue(), ended),
                     () -> ended.failure(noReplica())),
         done);
   }

@@ -1,4 +1,8 @@
 package dev.rondo.cluster.transaction;
+import java.util.HashSet;
+import dev.rondo.cluster.keyspace.LargeCommandException;
+import java.util.Set;
+import dev.rondo.cluster.keyspace.KeyLocks;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
@@ -23,18 +27,29 @@ final class OpenIntents {
   interface Resolving {
     /** Starts; its completion follows, whether the intent has ended or not. */
     void resolve(Key key, WriteIntent intent, Completion<Done> done);
+
+    /** Ends the intents of many keys in the background, with one decision. */
+    void resolveAll(WriteIntent intent, List<Key> keys);
   }
 
   private record Place(Key key, WriteIntent intent) {}
 
-  private record Waiter(WriteIntentException blocked, long deadlineNanos, Completion<Done> done) {}
+  private record Waiter(WriteIntentException blocked, long deadlineNanos, Completion<Done> done) {
+    void fail(boolean isLarge) {
+      done.failure(isLarge ? new LargeCommandException() : blocked);
+    }
+  }
 
   private final Timers timers;
   private final Deadlines deadlines;
   private final Resolving resolver;
 
   @GuardedBy("this")
-  private final Map<Place, List<Waiter>> open = new LinkedHashMap<>();
+  private final Set<Place> open = new HashSet<>();
+
+  /** Apart from the others, so that a tick does not visit every key of a large transaction. */
+  @GuardedBy("this")
+  private final Map<Place, List<Waiter>> awaited = new LinkedHashMap<>();
 
   OpenIntents(Timers timers, Deadlines deadlines, Resolving resolver) {
     this.timers = timers;
@@ -43,7 +58,7 @@ final class OpenIntents {
   }
 
   synchronized void tend(Key key, WriteIntent intent) {
-    open.putIfAbsent(new Place(key, intent), new ArrayList<>(0));
+    open.add(new Place(key, intent));
   }
 
   /** As {@link WriteIntentException.Waiting#await}. */
@@ -55,8 +70,8 @@ final class OpenIntents {
     Place place = new Place(blocked.key(), blocked.intent());
     boolean isUntended;
     synchronized (this) {
-      isUntended = !open.containsKey(place);
-      open.computeIfAbsent(place, first -> new ArrayList<>(1))
+      isUntended = open.add(place);
+      awaited.computeIfAbsent(place, first -> new ArrayList<>(1))
           .add(new Waiter(blocked, deadlineNanos, done));
     }
     if (isUntended) {
@@ -64,8 +79,18 @@ final class OpenIntents {
     }
   }
 
-  /** No executor tends an intent. After a failure, those that still wait begin anew. */
-  void abandoned(Key key, WriteIntent intent) {
+  /** No executor tends the intents of some keys. */
+  void abandoned(WriteIntent intent, List<Key> keys) {
+    if (keys.size() <= KeyLocks.MANY_KEYS) {
+      keys.forEach(key -> abandoned(key, intent));
+    } else {
+      resolver.resolveAll(intent, keys);
+      keys.forEach(key -> ended(key, intent)); // a request resolves its own key sooner
+    }
+  }
+
+  /** After a failure, those that still wait begin anew. */
+  private void abandoned(Key key, WriteIntent intent) {
     Runnable wake = () -> ended(key, intent);
     resolver.resolve(
         key, intent, Completions.of(gone -> wake.run(), cause -> deadlines.afterPause(wake)));
@@ -75,21 +100,31 @@ final class OpenIntents {
   void ended(Key key, WriteIntent intent) {
     List<Waiter> waiters;
     synchronized (this) {
-      waiters = open.remove(new Place(key, intent));
+      Place place = new Place(key, intent);
+      open.remove(place);
+      waiters = awaited.remove(place);
     }
     if (waiters != null) {
       waiters.forEach(waiter -> waiter.done().success(Done.DONE));
     }
   }
 
-  /** Fails those that have waited too long. */
-  void tick(long nowNanos) {
-    List<Waiter> late = new ArrayList<>(0);
+  /**
+   * Fails those that have waited too long.
+   *
+   * @param earlyNanos see {@link KeyLocks#tick}
+   */
+  void tick(long nowNanos, long earlyNanos, KeyLocks locks) {
+    List<Runnable> late = new ArrayList<>(0);
     synchronized (this) {
-      for (List<Waiter> waiters : open.values()) {
-        waiters.removeIf(waiter -> nowNanos - waiter.deadlineNanos() >= 0 && late.add(waiter));
-      }
+      awaited.forEach(
+          (place, waiters) -> {
+            boolean isLarge = locks.hasLargeLock(place.key());
+            long dueNanos = isLarge ? nowNanos + earlyNanos : nowNanos;
+            waiters.removeIf(
+                waiter -> dueNanos - waiter.deadlineNanos() >= 0 && late.add(() -> waiter.fail(isLarge)));
+          });
     }
-    late.forEach(waiter -> waiter.done().failure(waiter.blocked()));
+    late.forEach(Runnable::run);
   }
 }

@@ -1,4 +1,5 @@
 package dev.rondo.cluster.transaction;
+import dev.rondo.cluster.Lists;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
@@ -35,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * Ends the transactions that their executors have left open. The transaction table decides each:
  * this node's own copies only say where to look. Thread-safe.
  */
-final class Resolver {
+final class Resolver implements OpenIntents.Resolving {
   private static final Logger LOG = LoggerFactory.getLogger(Resolver.class);
 
   /** An older record of a transaction table has probably lost its executor. */
@@ -94,7 +95,8 @@ final class Resolver {
    * Ends an intent if this node's copy of a key has it. Those of the transaction's other keys
    * follow.
    */
-  void resolve(Key key, WriteIntent intent, Completion<Done> done) {
+  @Override
+  public void resolve(Key key, WriteIntent intent, Completion<Done> done) {
     local.stored(
         key,
         false,
@@ -109,11 +111,31 @@ final class Resolver {
             }));
   }
 
+  /** After a failure, the intents stay until a request or a sweep meets them. */
+  @Override
+  public void resolveAll(WriteIntent intent, List<Key> keys) {
+    Completion<Done> logged =
+        Completions.of(all -> {}, cause -> LOG.debug("write intents stay", cause));
+    decide(
+        intent,
+        Completions.then(
+            logged,
+            found -> {
+              counts.resolved.add(keys.size());
+              found.ifPresentOrElse(
+                  entry -> finish(intent, entry),
+                  () -> endIntents(intent, new TransactionRecord(0, Lists.map(keys, Resolver::unchanged)), logged));
+            }));
+  }
+
+  private static UsedKey unchanged(Key key) {
+    return new UsedKey(key, VectorClock.EMPTY, Entry.NO_EXPIRY, List.of());
+  }
+
   private void end(
       Key key, WriteIntent intent, Optional<TransactionRecord> committed, Completion<Done> done) {
     counts.resolved.increment();
-    UsedKey unchanged = new UsedKey(key, VectorClock.EMPTY, Entry.NO_EXPIRY, List.of());
-    TransactionRecord entry = committed.orElse(new TransactionRecord(0, List.of(unchanged)));
+    TransactionRecord entry = committed.orElse(new TransactionRecord(0, List.of(unchanged(key))));
     List<UsedKey> together =
         entry.keys().stream()
             .filter(used -> state.keepsTogether() || used.key().slot() == key.slot())
@@ -140,17 +162,20 @@ final class Resolver {
         Completions.of(
             found -> takeWaiting(intent).forEach(each -> each.success(found)),
             cause -> takeWaiting(intent).forEach(each -> each.failure(cause)));
+    Completion<LeaseholderReply> decoding = Completions.attempt(
+            all,
+            reply ->
+                reply.isDone()
+                    ? Optional.of(TransactionRecord.decode(reply.bytes()))
+                    : Optional.empty());
     this.<LeaseholderReply>insist(
         intent,
         reply ->
             leaseholders.atTable(intent, new LeaseholderRequest.Decide(lockOwner(), intent), reply),
         deadlines.of(0, 0),
-        Completions.attempt(
+        Completions.then(
             all,
-            reply ->
-                reply.isDone()
-                    ? Optional.of(TransactionRecord.decode(reply.bytes()))
-                    : Optional.empty()));
+            reply -> local.runBySize(reply.bytes().length, () -> decoding.success(reply), all::failure)));
   }
 
   private synchronized List<Completion<Optional<TransactionRecord>>> takeWaiting(
@@ -196,6 +221,7 @@ final class Resolver {
         entry.keys(),
         UsedKey::key,
         Level.Named.QUORUM,
+        Parts.AfterFailure.CONTINUE,
         (leaseholder, some, ended) ->
             leaseholders.ask(
                 leaseholder,

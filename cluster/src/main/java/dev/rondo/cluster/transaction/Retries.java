@@ -1,4 +1,5 @@
 package dev.rondo.cluster.transaction;
+import dev.rondo.storage.store.Store;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.forward.MovedException;
@@ -143,7 +144,8 @@ final class Retries {
     counts.conflicts.increment();
     awaited = conflict.awaited();
     conflicts += awaited == null ? 1 : 0;
-    locks |= conflicts >= CONFLICTS_BEFORE_A_READER_LOCKS;
+    // a second read of many keys would take long, and most likely meet a write again
+    locks |= conflicts >= CONFLICTS_BEFORE_A_READER_LOCKS || known.size() > Store.MAX_KEYS_ON_LOOP;
     if (conflicts == OpenTransaction.MAX_CONFLICTS || (!spec.isScript() && !hasTime())) {
       done.failure(spec.isScript() ? OpenTransaction.tooManyConflicts() : conflict);
     } else {

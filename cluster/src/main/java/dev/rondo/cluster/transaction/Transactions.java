@@ -1,4 +1,5 @@
 package dev.rondo.cluster.transaction;
+import dev.rondo.cluster.Feature;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
@@ -97,7 +98,7 @@ public final class Transactions implements OpenTransaction.Factory {
     this.leases = leases;
     this.reads = reads;
     this.deadlines = new Deadlines(timers, waitPolicy);
-    this.leaseholders = new Leaseholders(state, forwarder, settings.retryPercent(), this::service);
+    this.leaseholders = new Leaseholders(state, local, iterations, forwarder, settings.retryPercent(), this::service);
     PendingEffects effects = new PendingEffects();
     this.resolver = new Resolver(state, local, timers, deadlines, leases, leaseholders, counts);
     this.attempts = new OpenAttempts(state, local, timers, leases, leaseholders);
@@ -114,7 +115,7 @@ public final class Transactions implements OpenTransaction.Factory {
             effects,
             shared.commits());
     this.groups = new CommandGroups(timers, iterations::execute);
-    this.intents = new OpenIntents(timers, deadlines, resolver::resolve);
+    this.intents = new OpenIntents(timers, deadlines, resolver);
     this.holdings = new Holdings(state, local, timers, intents::abandoned);
     this.tables = new TransactionTableService(timers, iterations, deadlines, coordinated);
     this.service =
@@ -291,8 +292,10 @@ public final class Transactions implements OpenTransaction.Factory {
   /** Renews and ends locks and waits; to be called every 10 to 50 ms, by one thread. */
   public void tick(long nowNanos) {
     attempts.tick(nowNanos);
-    holdings.tick(nowNanos);
-    intents.tick(nowNanos);
+    // the refusal must reach the client's node before that gives up
+    long earlyNanos = state.has(Feature.WAITS_FOR_LARGE_COMMANDS) ? deadlines.timeoutNanos() / 2 : 0;
+    holdings.tick(nowNanos, earlyNanos);
+    intents.tick(nowNanos, earlyNanos, local.locks(state.region()));
     tables.tick(nowNanos);
     groups.tick(nowNanos);
   }

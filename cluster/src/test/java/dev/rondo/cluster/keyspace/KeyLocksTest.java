@@ -84,7 +84,7 @@ class KeyLocksTest {
     if (ends) {
       atDisk.get(0).success(true);
     } else {
-      LongStream.range(0, 10).forEach(locks::tick);
+      LongStream.range(0, 10).forEach(now -> locks.tick(now, 0));
     }
     assertThat(log).contains("second has it");
   }
@@ -130,7 +130,7 @@ class KeyLocksTest {
   private List<KeyLocks.KeyLock> queue() {
     List<KeyLocks.KeyLock> all = Stream.generate(this::command).limit(21).toList();
     all.forEach(lock -> lock.acquire(KEY, false, IN_TURN, logging("one")));
-    locks.tick(0);
+    locks.tick(0, 0);
     return all;
   }
 
@@ -138,22 +138,22 @@ class KeyLocksTest {
   void locksWaitWhileTheQueueAdvancesButNotBeyondTheirLimit() {
     List<KeyLocks.KeyLock> queue = queue();
     for (int turn = 1; turn <= 11; turn++) {
-      locks.tick(turn * 90L);
+      locks.tick(turn * 90L, 0);
       queue.get(turn - 1).close();
-      locks.tick(turn * 90L);
+      locks.tick(turn * 90L, 0);
     }
     assertThat(log).hasSize(12).containsOnly("one has it");
-    locks.tick(1000);
+    locks.tick(1000, 0);
     assertThat(log).hasSize(21).endsWith("one fails");
   }
 
   @Test
   void locksFailWhenOneOwnerKeepsTheKeyForAWholeTurn() {
     queue().get(0).close();
-    locks.tick(90);
-    locks.tick(189);
+    locks.tick(90, 0);
+    locks.tick(189, 0);
     assertThat(log).hasSize(2);
-    locks.tick(190);
+    locks.tick(190, 0);
     assertThat(log).hasSize(21).endsWith("one fails");
   }
 
@@ -178,7 +178,7 @@ class KeyLocksTest {
     script.add(List.of(OTHER));
     write("behind the command", KEY, null);
     write("behind the script", OTHER, null);
-    locks.tick(DEADLINE);
+    locks.tick(DEADLINE, 0);
     command.close();
     script.close();
     assertThat(log).containsExactly("behind the command fails", "behind the script");

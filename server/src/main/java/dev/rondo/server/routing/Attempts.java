@@ -1,4 +1,5 @@
 package dev.rondo.server.routing;
+import dev.rondo.cluster.keyspace.LargeCommandException;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
@@ -37,6 +38,9 @@ final class Attempts implements ReplyTarget {
   /** How often a write gets its time limit anew, because it has spent it in a queue. */
   private static final int MAX_REQUEUES = 2;
 
+  /** For so many timeouts a command is sent again while a large one has its key. */
+  private static final int TIMEOUTS_BEHIND_LARGE_COMMAND = 9;
+
   private final Peers peers;
   private final Router router;
   private final Replica local;
@@ -69,6 +73,9 @@ final class Attempts implements ReplyTarget {
   private long beganNanos;
 
   private int requeues;
+
+  /** When it stops waiting for large commands; null until one has refused it. */
+  private @Nullable Long patienceEndNanos;
 
   Attempts(
       Peers peers,
@@ -172,7 +179,7 @@ final class Attempts implements ReplyTarget {
     if (cause instanceof MovedException moved && mayFollow(moved)) {
       wasRedirected = true;
       loop.executeLater(() -> forward(moved.coordinator()));
-    } else if (!retry(cause) && !requeue(cause)) {
+    } else if (!waitsAgain(cause) && !retry(cause) && !requeue(cause)) {
       call.refuse(ErrorReplies.replyOf(cause), this);
     }
   }
@@ -180,6 +187,23 @@ final class Attempts implements ReplyTarget {
   private boolean retry(Throwable cause) {
     return retries()
         .schedule(cause, call.isIdempotent(), () -> call.session.connection().execute(this::next));
+  }
+
+  /** The leaseholder lets each attempt wait for the key, so the next one needs no pause. */
+  private boolean waitsAgain(Throwable cause) {
+    if (!(cause instanceof LargeCommandException) || call.mayHaveRun) {
+      return false;
+    }
+    if (patienceEndNanos == null) {
+      long millis = TIMEOUTS_BEHIND_LARGE_COMMAND * peers.settings().requestTimeoutMillis();
+      patienceEndNanos = peers.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+    if (peers.nanoTime() - patienceEndNanos >= 0) {
+      return false;
+    }
+    retries = null;
+    call.session.connection().executeLater(this::next);
+    return true;
   }
 
   /** A lease may move while a write waits for a busy key. Its executor then refuses it. */
@@ -215,6 +239,9 @@ final class Attempts implements ReplyTarget {
 
   @Override
   public void deliverFailure(Throwable cause, Reply reply) {
+    if (call.mayMove() && waitsAgain(cause)) {
+      return;
+    }
     if (cause instanceof MovedException && call.mayMove()) {
       failed(cause);
     } else if (call.mayHaveRun && FailureKind.of(cause) != FailureKind.TIMEOUT) {

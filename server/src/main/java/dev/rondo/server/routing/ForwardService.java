@@ -1,4 +1,5 @@
 package dev.rondo.server.routing;
+import dev.rondo.cluster.keyspace.LargeCommandException;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
@@ -500,7 +501,8 @@ public final class ForwardService implements ForwardHandler {
         && switch (e.kind()) {
           case UNAVAILABLE -> true;
           case TIMEOUT -> caller.since() != 0 && !caller.isRetry();
-          case TOO_FEW_REPLICAS, OVERLOADED -> false;
+          case OVERLOADED -> e instanceof LargeCommandException;
+          case TOO_FEW_REPLICAS -> false;
         };
   }
 

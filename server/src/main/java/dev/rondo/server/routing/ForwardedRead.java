@@ -1,4 +1,6 @@
 package dev.rondo.server.routing;
+import dev.rondo.cluster.keyspace.LargeCommandException;
+import dev.rondo.server.command.replies.ErrorReplies;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.ClusterException;
@@ -87,7 +89,11 @@ final class ForwardedRead implements Completion<byte[]> {
   /** A node without a copy fetches a long reply in parts, and not the whole collection. */
   private void failed(NodeId node, Throwable cause, Runnable otherwise) {
     StreamTarget stream = target.stream();
-    if (!(cause instanceof TooLongException)
+    if (cause instanceof LargeCommandException) { // any other source would wait for it, too
+      if (takeAnswer()) {
+        target.deliverFailure(cause, out -> out.error(ErrorReplies.textOf(cause)));
+      }
+    } else if (!(cause instanceof TooLongException)
         || stream == null
         || router.isReplica(call.keys().get(0).slot())) {
       otherwise.run();

@@ -207,7 +207,8 @@ public final class DiskStore implements Store {
     Set<Key> named = distinct(keys);
     Result<T> result;
     try {
-      result = mayChangeHere() ? rows.transactInMemory(named, work) : null;
+      boolean runsHere = named.size() <= MAX_KEYS_ON_LOOP && mayChangeHere();
+      result = runsHere ? rows.transactInMemory(named, work) : null;
     } catch (RuntimeException | Error e) {
       done.failure(e);
       return;

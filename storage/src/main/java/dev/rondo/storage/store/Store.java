@@ -29,6 +29,9 @@ public interface Store extends MerkleStore, AutoCloseable {
   /** How many keys a {@link #prefetch} needs for its full effect. */
   int PREFETCHED_KEYS = 16;
 
+  /** Work on more keys at once takes too long for an event loop. */
+  int MAX_KEYS_ON_LOOP = 1024;
+
   /**
    * Reads a row as it is stored, also an expired entry or a tombstone.
    *
