@@ -48,9 +48,9 @@ final class Leaseholders {
   private final RetryBudget hedges;
 
   Leaseholders(
-      ClusterState state, Replica local, Iterations iterations, Forwarder forwarder, int hedgePercent, Supplier<LeaseholderService> own) {
+      ClusterState state, Replica local, Parts parts, Forwarder forwarder, int hedgePercent, Supplier<LeaseholderService> own) {
     this.local = local;
-    this.parts = new Parts(state, iterations);
+    this.parts = parts;
     this.hedges = new RetryBudget(hedgePercent, HEDGE_BURST);
     this.state = state;
     this.forwarder = forwarder;
@@ -70,10 +70,17 @@ final class Leaseholders {
 
   <I> void atEach(
       List<I> items, Function<I, Key> key, Level level, Parts.AfterFailure afterFailure, Step<I> step, Completion<Done> done) {
+    Step<I> whole = (leaseholder, some, ended) -> at(leaseholder, some, key, step, ended);
     Step<I> inParts =
-        (leaseholder, some, ended) ->
+        (leaseholder, some, ended) -> {
+          if (some.size() <= KeyLocks.MANY_KEYS) {
+            whole.send(leaseholder, some, ended);
+          } else {
+            // by the time of a part, its leases may have moved
             parts.forEach(
-                some, key, afterFailure, (part, next) -> at(leaseholder, part, key, step, next), ended);
+                some, key, afterFailure, (part, next) -> byLeaseholder(part, key, level, whole, next), ended);
+          }
+        };
     local.runByKeys(
         items.size(),
         () -> byLeaseholder(items, key, level, inParts, local.continuingByKeys(items.size(), done)));

@@ -1,4 +1,8 @@
 package dev.rondo.cluster.transaction;
+import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicReference;
+import dev.rondo.cluster.ClusterException;
+import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import dev.rondo.storage.Done;
 import dev.rondo.cluster.Completions;
@@ -31,14 +35,16 @@ final class Parts {
 
   private final ClusterState state;
   private final Iterations iterations;
+  private final Deadlines deadlines;
 
-  Parts(ClusterState state, Iterations iterations) {
+  Parts(ClusterState state, Iterations iterations, Deadlines deadlines) {
     this.state = state;
     this.iterations = iterations;
+    this.deadlines = deadlines;
   }
 
   /**
-   * Runs a step for each part of some items.
+   * Runs an idempotent step for each part of some items.
    *
    * @param done completes when no part is in flight any more, with the first failure
    */
@@ -48,37 +54,50 @@ final class Parts {
       AfterFailure afterFailure,
       BiConsumer<List<I>, Completion<Done>> step,
       Completion<Done> done) {
-    if (items.size() <= KeyLocks.MANY_KEYS) {
-      step.accept(items, done);
-      return;
-    }
-    List<List<I>> parts = divide(items, key);
-    AllOf<Done> all = new AllOf<>(parts.size(), Done.DONE, done);
-    AtomicBoolean skipsRest = new AtomicBoolean();
+    AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     Loop.forEach(
-        parts,
+        divide(items, key),
         IN_FLIGHT,
         (part, next) -> {
-          Runnable goOn = () -> next.success(Done.DONE);
-          if (skipsRest.get()) {
-            all.success(Done.DONE);
-            goOn.run();
+          Completion<Done> noting =
+              Completions.of(
+                  next::success,
+                  cause -> {
+                    failure.compareAndSet(null, cause);
+                    next.success(Done.DONE);
+                  });
+          if (failure.get() == null) {
+            insist(ended -> step.accept(part, ended), deadlines.of(0, 0), noting);
+          } else if (afterFailure == AfterFailure.CONTINUE) {
+            soon(() -> step.accept(part, noting));
           } else {
-            Completion<Done> answered =
-                Completions.of(
-                    result -> {
-                      all.success(result);
-                      goOn.run();
-                    },
-                    cause -> {
-                      skipsRest.set(afterFailure == AfterFailure.SKIP);
-                      all.failure(cause);
-                      goOn.run();
-                    });
-            soon(() -> step.accept(part, answered));
+            next.success(Done.DONE);
           }
         },
-        Completions.always(() -> {}));
+        Completions.then(
+            done,
+            all -> {
+              Throwable first = failure.get();
+              if (first == null) {
+                done.success(all);
+              } else {
+                done.failure(first);
+              }
+            }));
+  }
+
+  /** Some lease may move during every attempt of a long transaction, so that must not end it. */
+  private void insist(Consumer<Completion<Done>> part, long deadlineNanos, Completion<Done> done) {
+    Consumer<ClusterException> refused =
+        cause -> {
+          if (cause.kind() == ClusterException.Kind.UNAVAILABLE
+              && deadlines.hasTime(deadlineNanos)) {
+            deadlines.afterPause(() -> insist(part, deadlineNanos, done));
+          } else {
+            done.failure(cause);
+          }
+        };
+    soon(() -> part.accept(Completions.orElseOn(ClusterException.class, done, refused)));
   }
 
   /** Keys that one write can take stay together, because a replica applies them atomically. */

@@ -1,4 +1,7 @@
 package dev.rondo.cluster.transaction;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Queue;
+import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.Lists;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
@@ -116,15 +119,42 @@ final class Resolver implements OpenIntents.Resolving {
   public void resolveAll(WriteIntent intent, List<Key> keys) {
     Completion<Done> logged =
         Completions.of(all -> {}, cause -> LOG.debug("write intents stay", cause));
+    Queue<UsedKey> open = new ConcurrentLinkedQueue<>();
+    Loop.forEach(
+        keys,
+        1,
+        (key, next) ->
+            local.stored(
+                key,
+                false,
+                Completions.<@Nullable Entry>then(
+                    next,
+                    own -> {
+                      if (intent.equals(state.intentOf(Entry.versionOf(own)))) {
+                        open.add(unchanged(key));
+                      }
+                      next.success(Done.DONE);
+                    })),
+        Completions.then(logged, all -> endAll(intent, List.copyOf(open), logged)));
+  }
+
+  private void endAll(WriteIntent intent, List<UsedKey> open, Completion<Done> done) {
+    if (open.isEmpty()) {
+      done.success(Done.DONE);
+      return;
+    }
     decide(
         intent,
         Completions.then(
-            logged,
+            done,
             found -> {
-              counts.resolved.add(keys.size());
-              found.ifPresentOrElse(
-                  entry -> finish(intent, entry),
-                  () -> endIntents(intent, new TransactionRecord(0, Lists.map(keys, Resolver::unchanged)), logged));
+              counts.resolved.add(open.size());
+              if (found.isPresent()) {
+                finish(intent, found.get());
+                done.success(Done.DONE);
+              } else {
+                endIntents(intent, new TransactionRecord(0, open), done);
+              }
             }));
   }
 

@@ -98,7 +98,7 @@ public final class Transactions implements OpenTransaction.Factory {
     this.leases = leases;
     this.reads = reads;
     this.deadlines = new Deadlines(timers, waitPolicy);
-    this.leaseholders = new Leaseholders(state, local, iterations, forwarder, settings.retryPercent(), this::service);
+    this.leaseholders = new Leaseholders(state, local, new Parts(state, iterations, deadlines), forwarder, settings.retryPercent(), this::service);
     PendingEffects effects = new PendingEffects();
     this.resolver = new Resolver(state, local, timers, deadlines, leases, leaseholders, counts);
     this.attempts = new OpenAttempts(state, local, timers, leases, leaseholders);

@@ -1,4 +1,5 @@
 package dev.rondo.storage.engine;
+import java.util.Collection;
 
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
@@ -204,11 +205,14 @@ public final class DiskStore implements Store {
     if (failsClosed(done)) {
       return;
     }
+    if (keys instanceof Collection<Key> all && all.size() > MAX_KEYS_ON_LOOP) {
+      changeElsewhere(done, () -> rows.transactAnywhere(distinct(keys), work));
+      return;
+    }
     Set<Key> named = distinct(keys);
     Result<T> result;
     try {
-      boolean runsHere = named.size() <= MAX_KEYS_ON_LOOP && mayChangeHere();
-      result = runsHere ? rows.transactInMemory(named, work) : null;
+      result = mayChangeHere() ? rows.transactInMemory(named, work) : null;
     } catch (RuntimeException | Error e) {
       done.failure(e);
       return;

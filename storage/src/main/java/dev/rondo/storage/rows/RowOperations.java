@@ -1,4 +1,6 @@
 package dev.rondo.storage.rows;
+import java.util.ArrayList;
+import java.util.List;
 
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.change.DatabaseMap;
@@ -340,55 +342,82 @@ public final class RowOperations {
   public <T extends @Nullable Object> @Nullable Result<T> transactInMemory(
       Set<Key> named, StoreTransaction<T> work) {
     try {
-      return transact(named, work, Map.of(), false);
+      return transactIfCached(named, work);
     } catch (PageMiss again) {
       return null;
     }
   }
 
-  public <T extends @Nullable Object> T transactAnywhere(Set<Key> named, StoreTransaction<T> work) {
-    for (int races = 0; ; races++) {
-      Map<Key, Loaded> loaded = new HashMap<>();
-      for (Key key : named) {
-        loaded.put(key, lookup.load(databases.physical(key), true));
-      }
-      Result<T> result = transact(named, work, loaded, races >= MAX_RACES);
-      if (result != null) {
-        return result.value();
-      }
-    }
-  }
-
-  private <T extends @Nullable Object> @Nullable Result<T> transact(
-      Set<Key> named, StoreTransaction<T> work, Map<Key, Loaded> loaded, boolean diskUnderLock) {
+  private <T extends @Nullable Object> @Nullable Result<T> transactIfCached(
+      Set<Key> named, StoreTransaction<T> work) {
     int[] stripes = StripedLocks.stripesOf(named);
-    if (!loaded.isEmpty()) {
-      locks.lock(stripes);
-    } else if (!locks.lockSoon(stripes)) {
+    if (!locks.lockSoon(stripes)) {
       return null;
     }
-
     try {
       Map<Key, StoredRow> base = new HashMap<>();
       TreePages.Allowance allowance = pages.allowCached(MAX_PAGES_AT_ONCE);
       for (Key key : named) {
         Key physical = databases.physical(key);
-        StoredRow row = rowUnderLock(physical, true, loaded.get(key), diskUnderLock, false);
-        if (row == null
-            || (loaded.isEmpty() && TreePages.needsPages(row) && !work.isRestartable())) {
+        StoredRow row = lookup.inMemory(physical, true, false);
+        if (row == null || (TreePages.needsPages(row) && !work.isRestartable())) {
           return null;
         }
-        base.put(physical, loaded.isEmpty() ? allowance.limit(physical, row) : row);
+        base.put(physical, allowance.limit(physical, row));
       }
-      StagedRows transaction = new StagedRows(new Named(base), databases.current(), false);
-      T result = work.run(transaction);
-      allowance.close();
-      publisher.publish(stripes, transaction.operations());
-      work.applied();
-      return new Result<>(result);
+      return new Result<>(runLocked(stripes, base, work, allowance::close));
     } finally {
       locks.unlock(stripes);
     }
+  }
+
+  /** Many keys lock all stripes, so as much as possible is done before that. */
+  public <T extends @Nullable Object> T transactAnywhere(Set<Key> named, StoreTransaction<T> work) {
+    List<Key> keys = List.copyOf(named);
+    int[] stripes = StripedLocks.stripesOf(keys);
+    for (int races = 0; ; races++) {
+      List<Loaded> loaded = new ArrayList<>(keys.size());
+      Map<Key, StoredRow> base = new HashMap<>(2 * keys.size());
+      for (Key key : keys) {
+        Loaded found = lookup.load(databases.physical(key), true);
+        loaded.add(found);
+        base.put(found.key(), found.row());
+      }
+      locks.lock(stripes);
+      try {
+        if (refresh(keys, loaded, base, races >= MAX_RACES)) {
+          return runLocked(stripes, base, work, () -> {});
+        }
+      } finally {
+        locks.unlock(stripes);
+      }
+    }
+  }
+
+  /** Replaces the rows that may have changed since they were loaded; false if one is missing. */
+  private boolean refresh(
+      List<Key> keys, List<Loaded> loaded, Map<Key, StoredRow> base, boolean diskUnderLock) {
+    for (int i = 0; i < keys.size(); i++) {
+      Key physical = databases.physical(keys.get(i));
+      if (!loaded.get(i).key().equals(physical) || !isUnchanged(loaded.get(i))) {
+        StoredRow row = rowUnderLock(physical, true, null, diskUnderLock, false);
+        if (row == null) {
+          return false;
+        }
+        base.put(physical, row);
+      }
+    }
+    return true;
+  }
+
+  private <T extends @Nullable Object> T runLocked(
+      int[] stripes, Map<Key, StoredRow> base, StoreTransaction<T> work, Runnable afterWork) {
+    StagedRows transaction = new StagedRows(new Named(base), databases.current(), false);
+    T result = work.run(transaction);
+    afterWork.run();
+    publisher.publish(stripes, transaction.operations());
+    work.applied();
+    return result;
   }
 
   public <T extends @Nullable Object> T transactExclusively(StoreTransaction<T> work) {
