@@ -1,8 +1,8 @@
 package dev.rondo.cluster.forward;
-import dev.rondo.cluster.keyspace.LargeCommandException;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.LargeCommandException;
 import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.cluster.transport.ForwardMessages.ForwardReply;
@@ -42,8 +42,10 @@ final class Refusals {
       case FAILED ->
           ClusterException.timeout(reason.isEmpty() ? "node " + from + " failed" : reason);
       case OVERLOADED ->
-          reason.equals(LargeCommandException.REASON) ? new LargeCommandException() : ClusterException.overloaded(
-              reason.isEmpty() ? "node " + from + " is overloaded" : reason);
+          reason.equals(LargeCommandException.REASON)
+              ? new LargeCommandException()
+              : ClusterException.overloaded(
+                  reason.isEmpty() ? "node " + from + " is overloaded" : reason);
       default ->
           ClusterException.unavailable(
               reason.isEmpty() ? "node " + from + " refused: " + reply.status() : reason);

@@ -1,7 +1,7 @@
 package dev.rondo.cluster.keyspace;
-import dev.rondo.cluster.transport.Kind;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.transport.Kind;
 
 /**
  * A request has done nothing, because a transaction with many keys has one of its keys. Such a

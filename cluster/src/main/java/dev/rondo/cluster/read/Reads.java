@@ -1,11 +1,11 @@
 package dev.rondo.cluster.read;
-import dev.rondo.cluster.keyspace.LargeCommandException;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.DelegatingCompletion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.keyspace.LargeCommandException;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Placement;

@@ -1,5 +1,4 @@
 package dev.rondo.cluster.request;
-import java.util.Collection;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
@@ -54,6 +53,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.version.RowVersion;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

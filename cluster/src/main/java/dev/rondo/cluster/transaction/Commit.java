@@ -97,7 +97,9 @@ final class Commit {
     Completion<Done> awaited =
         Completions.of(
             all -> enter(done), cause -> abort(ClusterException.beforeEffects(cause), done));
-    Completion<Done> valid = Completions.then(awaited, all -> fence.await(local.continuingByKeys(entry.keys().size(), awaited)));
+    Completion<Done> valid =
+        Completions.then(
+            awaited, all -> fence.await(local.continuingByKeys(entry.keys().size(), awaited)));
     // only after all intents: a reader could see a later write of a validated key, and then a
     // key without its intent
     leaseholders.<UsedKey>atEach(
@@ -164,10 +166,13 @@ final class Commit {
 
   /** An intent that stays is resolved when the attempt is closed. */
   private void abort(Throwable cause, Completion<Done> done) {
-    local.runByKeys(entry.keys().size(), () -> endIntents(
-        lockOwner.at(Level.Named.QUORUM),
-        withoutEffects(entry.keys()),
-        Completions.always(() -> done.failure(cause))));
+    local.runByKeys(
+        entry.keys().size(),
+        () ->
+            endIntents(
+                lockOwner.at(Level.Named.QUORUM),
+                withoutEffects(entry.keys()),
+                Completions.always(() -> done.failure(cause))));
   }
 
   /** Whether the level asks for more copies of the effects than readers at a majority need. */

@@ -116,7 +116,10 @@ final class Committer {
   /** Makes the changes. */
   void commit(Result result, Fence fence, Completion<Done> done) {
     // abandoned work sets no intents, at which readers would wait
-    fence.await(local.continuingByKeys(result.spec().keys().size(), Completions.then(beforeEffects(done), isOpen -> write(result, fence, done))));
+    fence.await(
+        local.continuingByKeys(
+            result.spec().keys().size(),
+            Completions.then(beforeEffects(done), isOpen -> write(result, fence, done))));
   }
 
   private void write(Result result, Fence fence, Completion<Done> done) {

@@ -1,6 +1,6 @@
 package dev.rondo.cluster.transaction;
-import dev.rondo.cluster.keyspace.LargeCommandException;
 
+import dev.rondo.cluster.keyspace.LargeCommandException;
 import dev.rondo.storage.Completion;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;

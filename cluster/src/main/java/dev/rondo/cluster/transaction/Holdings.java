@@ -49,7 +49,10 @@ final class Holdings {
    * @param abandoned receives the intents that a holding has when it ends
    */
   Holdings(
-      ClusterState state, Replica local, Timers timers, BiConsumer<WriteIntent, List<Key>> abandoned) {
+      ClusterState state,
+      Replica local,
+      Timers timers,
+      BiConsumer<WriteIntent, List<Key>> abandoned) {
     this.state = state;
     this.local = local;
     this.timers = timers;
@@ -145,14 +148,14 @@ final class Holdings {
     }
 
     private void releaseAll() {
-      Map<WriteIntent, List<Key>> open;
+      Map<Key, WriteIntent> open;
       synchronized (this) {
         exports.values().forEach(export -> export.row().close());
         exports.clear();
-        open = KeyGroups.grouped(List.copyOf(intents.keySet()), new HashMap<>(intents)::get);
+        open = new LinkedHashMap<>(intents);
         intents.clear();
       }
-      open.forEach(abandoned);
+      KeyGroups.grouped(List.copyOf(open.keySet()), open::get).forEach(abandoned);
       lock.close();
     }
   }

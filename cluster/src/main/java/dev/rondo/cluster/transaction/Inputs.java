@@ -1,5 +1,4 @@
 package dev.rondo.cluster.transaction;
-import dev.rondo.storage.store.Store;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
@@ -18,6 +17,7 @@ import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.StoreTransaction.Held;
 import dev.rondo.storage.tree.PageImport;
 import dev.rondo.storage.version.VectorClock;
@@ -176,7 +176,11 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
                   way.locks() ? lockMode : LockMode.NO,
                   way.asWriter(),
                   needsElements);
-          read(leaseholder, read, mayHedge(keys), Completions.attempt(ended, found -> add(some, found)));
+          read(
+              leaseholder,
+              read,
+              mayHedge(keys),
+              Completions.attempt(ended, found -> add(some, found)));
         },
         done);
   }
@@ -186,7 +190,8 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
     return keys.size() <= Store.MAX_KEYS_ON_LOOP;
   }
 
-  private void read(NodeId leaseholder, LeaseholderRequest.Read read, boolean mayHedge, Completion<Rows> done) {
+  private void read(
+      NodeId leaseholder, LeaseholderRequest.Read read, boolean mayHedge, Completion<Rows> done) {
     if (way.locks()) {
       attempt.holds(leaseholder, read.keys());
       readAt(
@@ -369,7 +374,10 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
           Consumer<Completion<LeaseholderReply>> here =
               reply -> leaseholders.own().run(request, TransactionClient.NONE, reply);
           List<Key> released = releases ? UsedKey.keysOf(some) : List.of();
-          if (way.locks() || way.asWriter() || !mayHedge(used) || leaseholders.isSelf(leaseholder)) {
+          if (way.locks()
+              || way.asWriter()
+              || !mayHedge(used)
+              || leaseholders.isSelf(leaseholder)) {
             attempt.finish(leaseholder, released, request, ended);
           } else {
             Hedge<LeaseholderReply> first =

@@ -1,6 +1,4 @@
 package dev.rondo.cluster.transaction;
-import dev.rondo.cluster.replica.Replica;
-import dev.rondo.cluster.transport.Iterations;
 
 import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.ClusterException;
@@ -13,6 +11,7 @@ import dev.rondo.cluster.keyspace.KeyLocks;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.RetryBudget;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transaction.LeaseholderRequest.LockMode;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
@@ -48,7 +47,12 @@ final class Leaseholders {
   private final RetryBudget hedges;
 
   Leaseholders(
-      ClusterState state, Replica local, Parts parts, Forwarder forwarder, int hedgePercent, Supplier<LeaseholderService> own) {
+      ClusterState state,
+      Replica local,
+      Parts parts,
+      Forwarder forwarder,
+      int hedgePercent,
+      Supplier<LeaseholderService> own) {
     this.local = local;
     this.parts = parts;
     this.hedges = new RetryBudget(hedgePercent, HEDGE_BURST);
@@ -69,7 +73,12 @@ final class Leaseholders {
   }
 
   <I> void atEach(
-      List<I> items, Function<I, Key> key, Level level, Parts.AfterFailure afterFailure, Step<I> step, Completion<Done> done) {
+      List<I> items,
+      Function<I, Key> key,
+      Level level,
+      Parts.AfterFailure afterFailure,
+      Step<I> step,
+      Completion<Done> done) {
     Step<I> whole = (leaseholder, some, ended) -> at(leaseholder, some, key, step, ended);
     Step<I> inParts =
         (leaseholder, some, ended) -> {
@@ -78,12 +87,17 @@ final class Leaseholders {
           } else {
             // by the time of a part, its leases may have moved
             parts.forEach(
-                some, key, afterFailure, (part, next) -> byLeaseholder(part, key, level, whole, next), ended);
+                some,
+                key,
+                afterFailure,
+                (part, next) -> byLeaseholder(part, key, level, whole, next),
+                ended);
           }
         };
     local.runByKeys(
         items.size(),
-        () -> byLeaseholder(items, key, level, inParts, local.continuingByKeys(items.size(), done)));
+        () ->
+            byLeaseholder(items, key, level, inParts, local.continuingByKeys(items.size(), done)));
   }
 
   private <I> void byLeaseholder(

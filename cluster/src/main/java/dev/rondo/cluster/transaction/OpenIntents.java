@@ -1,21 +1,21 @@
 package dev.rondo.cluster.transaction;
-import java.util.HashSet;
-import dev.rondo.cluster.keyspace.LargeCommandException;
-import java.util.Set;
-import dev.rondo.cluster.keyspace.KeyLocks;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.keyspace.KeyLocks;
+import dev.rondo.cluster.keyspace.LargeCommandException;
 import dev.rondo.cluster.keyspace.WriteIntentException;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.WriteIntent;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The write intents on this node's keys that are about to end, with the requests that wait for
@@ -71,7 +71,8 @@ final class OpenIntents {
     boolean isUntended;
     synchronized (this) {
       isUntended = open.add(place);
-      awaited.computeIfAbsent(place, first -> new ArrayList<>(1))
+      awaited
+          .computeIfAbsent(place, first -> new ArrayList<>(1))
           .add(new Waiter(blocked, deadlineNanos, done));
     }
     if (isUntended) {
@@ -122,7 +123,8 @@ final class OpenIntents {
             boolean isLarge = locks.hasLargeLock(place.key());
             long dueNanos = isLarge ? nowNanos + earlyNanos : nowNanos;
             waiters.removeIf(
-                waiter -> dueNanos - waiter.deadlineNanos() >= 0 && late.add(() -> waiter.fail(isLarge)));
+                waiter ->
+                    dueNanos - waiter.deadlineNanos() >= 0 && late.add(() -> waiter.fail(isLarge)));
           });
     }
     late.forEach(Runnable::run);

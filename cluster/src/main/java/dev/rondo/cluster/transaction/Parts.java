@@ -1,23 +1,22 @@
 package dev.rondo.cluster.transaction;
-import java.util.function.Consumer;
-import java.util.concurrent.atomic.AtomicReference;
+
 import dev.rondo.cluster.ClusterException;
-import org.jspecify.annotations.Nullable;
-import java.util.ArrayList;
-import dev.rondo.storage.Done;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
-import java.util.function.BiConsumer;
-import dev.rondo.storage.key.Key;
-import java.util.function.Function;
-import java.time.Duration;
-import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.keyspace.KeyLocks;
-import dev.rondo.cluster.AllOf;
+import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
+import dev.rondo.storage.key.Key;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Divides a step on many keys of one leaseholder into short requests. Only a few are in flight, and

@@ -1,11 +1,8 @@
 package dev.rondo.cluster.transaction;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.Queue;
-import dev.rondo.cluster.Loop;
-import dev.rondo.cluster.Lists;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.UsedKey;
@@ -27,8 +24,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -192,7 +191,8 @@ final class Resolver implements OpenIntents.Resolving {
         Completions.of(
             found -> takeWaiting(intent).forEach(each -> each.success(found)),
             cause -> takeWaiting(intent).forEach(each -> each.failure(cause)));
-    Completion<LeaseholderReply> decoding = Completions.attempt(
+    Completion<LeaseholderReply> decoding =
+        Completions.attempt(
             all,
             reply ->
                 reply.isDone()
@@ -205,7 +205,9 @@ final class Resolver implements OpenIntents.Resolving {
         deadlines.of(0, 0),
         Completions.then(
             all,
-            reply -> local.runBySize(reply.bytes().length, () -> decoding.success(reply), all::failure)));
+            reply ->
+                local.runBySize(
+                    reply.bytes().length, () -> decoding.success(reply), all::failure)));
   }
 
   private synchronized List<Completion<Optional<TransactionRecord>>> takeWaiting(

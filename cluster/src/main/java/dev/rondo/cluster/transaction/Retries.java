@@ -1,5 +1,4 @@
 package dev.rondo.cluster.transaction;
-import dev.rondo.storage.store.Store;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.forward.MovedException;
@@ -9,6 +8,7 @@ import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.WriteOutcome;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Store;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

@@ -61,7 +61,8 @@ final class TransactionRun<T extends @Nullable Object> implements OpenTransactio
   }
 
   private void runSoon() {
-    local.runByKeys(open.knownKeys(), () -> local.runBySize(open.weightBytes(), this::run, done::failure));
+    local.runByKeys(
+        open.knownKeys(), () -> local.runBySize(open.weightBytes(), this::run, done::failure));
   }
 
   private void run() {

@@ -1,8 +1,8 @@
 package dev.rondo.cluster.transaction;
-import dev.rondo.cluster.Feature;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.clone.CloneDelivery;
@@ -98,7 +98,14 @@ public final class Transactions implements OpenTransaction.Factory {
     this.leases = leases;
     this.reads = reads;
     this.deadlines = new Deadlines(timers, waitPolicy);
-    this.leaseholders = new Leaseholders(state, local, new Parts(state, iterations, deadlines), forwarder, settings.retryPercent(), this::service);
+    this.leaseholders =
+        new Leaseholders(
+            state,
+            local,
+            new Parts(state, iterations, deadlines),
+            forwarder,
+            settings.retryPercent(),
+            this::service);
     PendingEffects effects = new PendingEffects();
     this.resolver = new Resolver(state, local, timers, deadlines, leases, leaseholders, counts);
     this.attempts = new OpenAttempts(state, local, timers, leases, leaseholders);
@@ -293,7 +300,8 @@ public final class Transactions implements OpenTransaction.Factory {
   public void tick(long nowNanos) {
     attempts.tick(nowNanos);
     // the refusal must reach the client's node before that gives up
-    long earlyNanos = state.has(Feature.WAITS_FOR_LARGE_COMMANDS) ? deadlines.timeoutNanos() / 2 : 0;
+    long earlyNanos =
+        state.has(Feature.WAITS_FOR_LARGE_COMMANDS) ? deadlines.timeoutNanos() / 2 : 0;
     holdings.tick(nowNanos, earlyNanos);
     intents.tick(nowNanos, earlyNanos, local.locks(state.region()));
     tables.tick(nowNanos);

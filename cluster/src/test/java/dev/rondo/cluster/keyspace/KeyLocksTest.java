@@ -158,6 +158,27 @@ class KeyLocksTest {
   }
 
   @Test
+  void largeLockRefusesRequestsEarlyAndLetsLocksWaitUntilTheirLimit() {
+    KeyLocks.KeyLock large = command();
+    large.add(List.of(KEY));
+    for (int i = 0; i < KeyLocks.MANY_KEYS; i++) {
+      large.add(List.of(new Key(1, new byte[] {(byte) i, (byte) (i >> 8)})));
+    }
+    List<Throwable> refusals = new ArrayList<>();
+    write("write", KEY, null, Completions.of(written -> log.add("write"), refusals::add));
+    command().acquire(KEY, false, IN_TURN, logging("lock"));
+
+    locks.tick(DEADLINE - 41, 40);
+    assertThat(refusals).isEmpty();
+    locks.tick(DEADLINE - 40, 40);
+    assertThat(refusals).singleElement().isInstanceOf(LargeCommandException.class);
+    locks.tick(999, 40);
+    assertThat(log).isEmpty();
+    locks.tick(1000, 40);
+    assertThat(log).containsExactly("lock fails");
+  }
+
+  @Test
   void scriptReleasesItsKeysForAnOlderCommand() {
     KeyLocks.KeyLock command = command();
     KeyLocks.KeyLock script = locks.open();

@@ -1,5 +1,4 @@
 package dev.rondo.server.routing;
-import dev.rondo.cluster.keyspace.LargeCommandException;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
@@ -7,6 +6,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.forward.MovedException;
 import dev.rondo.cluster.forward.UnansweredException;
+import dev.rondo.cluster.keyspace.LargeCommandException;
 import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.Replica;

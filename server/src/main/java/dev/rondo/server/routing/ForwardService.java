@@ -1,5 +1,4 @@
 package dev.rondo.server.routing;
-import dev.rondo.cluster.keyspace.LargeCommandException;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
@@ -9,6 +8,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.keyspace.LargeCommandException;
 import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.Replica;

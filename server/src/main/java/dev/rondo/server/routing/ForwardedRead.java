@@ -1,14 +1,14 @@
 package dev.rondo.server.routing;
-import dev.rondo.cluster.keyspace.LargeCommandException;
-import dev.rondo.server.command.replies.ErrorReplies;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.TooLongException;
+import dev.rondo.cluster.keyspace.LargeCommandException;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.dispatch.Dispatcher;
+import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.replies.StreamTarget;

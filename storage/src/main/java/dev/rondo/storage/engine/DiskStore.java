@@ -1,5 +1,4 @@
 package dev.rondo.storage.engine;
-import java.util.Collection;
 
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
@@ -40,6 +39,7 @@ import dev.rondo.storage.writebehind.GrowthThrottle;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,4 @@
 package dev.rondo.storage.rows;
-import java.util.ArrayList;
-import java.util.List;
 
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.change.DatabaseMap;
@@ -20,7 +18,9 @@ import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.Mutation.Outcome;
 import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.StoreTransaction;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;

@@ -10,8 +10,10 @@ import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.ScanChunk;
+import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreSettings.Fsync;
+import dev.rondo.storage.store.StoreTransaction;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -59,6 +62,22 @@ class ColdReadTest {
         thread.completeExceptionally(cause);
       }
     };
+  }
+
+  @Test
+  void transactionOnManyKeysLeavesTheCallersThread() throws IOException {
+    try (TestStore store =
+        TestStore.open(TestStore.settings(directory, Fsync.NO, 64 << 20), ExpiryRules.NONE)) {
+      List<Key> keys =
+          IntStream.rangeClosed(0, Store.MAX_KEYS_ON_LOOP).mapToObj(i -> key("k" + i)).toList();
+      keys.forEach(key -> store.mutate(key, store.incrementing()));
+      store.commit();
+      StoreTransaction<String> thread = rows -> Thread.currentThread().getName();
+
+      assertThat(store.transact(keys, thread)).startsWith("rondo-store-");
+      assertThat(store.transact(keys.subList(1, keys.size()), thread))
+          .isEqualTo(Thread.currentThread().getName());
+    }
   }
 
   @Test

@@ -1,6 +1,5 @@
 package dev.rondo.server.routing.peer;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
