@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * clients between them. Thread-safe.
  */
 final class Parts {
-  private static final int IN_FLIGHT = 4;
+  private static final int IN_FLIGHT = 2;
 
   /** What the failure of a part means for those that have not begun. */
   enum AfterFailure {

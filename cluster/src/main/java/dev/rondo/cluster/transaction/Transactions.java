@@ -299,9 +299,9 @@ public final class Transactions implements OpenTransaction.Factory {
   /** Renews and ends locks and waits; to be called every 10 to 50 ms, by one thread. */
   public void tick(long nowNanos) {
     attempts.tick(nowNanos);
-    // the refusal must reach the client's node before that gives up
+    // a write that gets its key at the last moment still needs its fence and its replicas
     long earlyNanos =
-        state.has(Feature.WAITS_FOR_LARGE_COMMANDS) ? deadlines.timeoutNanos() / 2 : 0;
+        state.has(Feature.WAITS_FOR_LARGE_COMMANDS) ? deadlines.timeoutNanos() * 3 / 4 : 0;
     holdings.tick(nowNanos, earlyNanos);
     intents.tick(nowNanos, earlyNanos, local.locks(state.region()));
     tables.tick(nowNanos);

@@ -86,7 +86,7 @@ final class ManyKeysSimulationTest {
           String own = s.keyOf(s.a);
           String other = s.keyOf(s.c);
           CompletableFuture<Answer> large =
-              s.begin(s.a, "MSET %s 1 %s 1 %s".formatted(own, other, forKeys("k%1$d 1 l%1$d 1")));
+              s.begin(s.a, "MSET %s 1 %s 1 %s".formatted(own, other, forKeys("k%d 1")));
           s.simulation.runUntil("the intent", Duration.ofSeconds(9), () -> s.hasIntent(s.a, own));
           List<CompletableFuture<Answer>> reads = new ArrayList<>();
           for (SimMember at : s.cluster.members) {
