@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,7 @@ public final class CoordinatedWrites {
   private final LeasePermit.Leaseholder leaseholder;
   private final WriteRetries retries;
   private final Replication replication;
+  private final LongAdder writeBacks = new LongAdder();
 
   public CoordinatedWrites(
       ClusterState state,
@@ -66,6 +68,11 @@ public final class CoordinatedWrites {
             state, local, leases, unconfirmed, new MissingRows(state, local, leases), writes);
     this.retries = retries;
     this.replication = replication;
+  }
+
+  /** How many rows this node has written back before it based a reply on them. */
+  public long writeBacks() {
+    return writeBacks.sum();
   }
 
   /** Changes one key. */
@@ -272,6 +279,9 @@ public final class CoordinatedWrites {
         return;
       }
       open.applied(written.version());
+      if (applied.isWriteBackForReply()) {
+        writeBacks.increment();
+      }
       WriteRecord record = WriteRecord.of(replication.rowOf(key, written, applied.delta()));
       replication.replicate(
           new AppliedWrite<>(
@@ -370,6 +380,7 @@ public final class CoordinatedWrites {
       Map<Key, UnconfirmedKeys.OpenWrite> open,
       long failedCommits,
       Completion<T> done) {
+    writeBacks.add(applied.writeBacks());
     List<AppliedWrite.Part> parts = replication.partsOf(applied);
     Completion<T> reply = refusing(applied.refusal(), done);
     boolean onlyWritesBack = !applied.hasEffect() && !parts.isEmpty();

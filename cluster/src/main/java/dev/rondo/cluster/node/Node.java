@@ -339,6 +339,11 @@ public final class Node {
     return data.cluster.leases.acquired() + data.region.leases.acquired();
   }
 
+  /** How many rows this node has written back, in both scopes. */
+  public long writeBacks() {
+    return data.cluster.keyspace.writeBacks() + data.region.keyspace.writeBacks();
+  }
+
   /** How many writes this node has sent to fallback nodes. */
   public long fallbackWrites() {
     return data.cluster.keyspace.fallbackWrites() + data.region.keyspace.fallbackWrites();

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *     older copies are refused
  * @param read the versions of the keys that were used and not written
  * @param hasEffect whether anything was changed, and not only written back
+ * @param writeBacks how many rows were written back for the reply
  * @param refusal is the reply instead of the result; null for none
  * @param <T> the type of the result
  */
@@ -28,4 +29,5 @@ public record AppliedTransaction<T extends @Nullable Object>(
     Map<Integer, Long> flushed,
     Map<Key, RowVersion> read,
     boolean hasEffect,
+    int writeBacks,
     @Nullable RefusedException refusal) {}

@@ -25,6 +25,7 @@ final class ChangedKeys {
 
   private final ChangeGuard guard;
   private boolean hasEffect;
+  private int writeBacks;
 
   ChangedKeys(ChangeGuard guard) {
     this.guard = guard;
@@ -53,6 +54,7 @@ final class ChangedKeys {
       return;
     }
     hasEffect |= !update.isWriteBack();
+    writeBacks += update.isWriteBackForReply() ? 1 : 0;
     read.putIfAbsent(key, update.basis());
     update.computeDelta();
     EntryDelta delta = update.delta();
@@ -80,6 +82,6 @@ final class ChangedKeys {
           }
         });
     read.keySet().removeAll(written.keySet());
-    return new AppliedTransaction<>(result, written, deltas, flushed, read, hasEffect, refusal);
+    return new AppliedTransaction<>(result, written, deltas, flushed, read, hasEffect, writeBacks, refusal);
   }
 }

@@ -175,6 +175,11 @@ public abstract class RowWrite<T extends @Nullable Object> implements Mutation<T
     return before != null && after != null && after.isWriteBackOf(before);
   }
 
+  /** Whether it is a write-back for a reply (rule 5), and not one that changes a write intent. */
+  public boolean isWriteBackForReply() {
+    return false;
+  }
+
   /** Whether its only change is a note for the undo of a flush. */
   boolean onlyNotes() {
     return false;

@@ -219,6 +219,11 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   }
 
   @Override
+  public boolean isWriteBackForReply() {
+    return isWriteBack() && !(last().decision().change().effect() instanceof Change.SetIntent);
+  }
+
+  @Override
   boolean onlyNotes() {
     return last().next().kind() == NextRow.Kind.NOTED;
   }

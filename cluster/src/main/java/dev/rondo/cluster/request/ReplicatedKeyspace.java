@@ -409,6 +409,11 @@ public final class ReplicatedKeyspace implements Keyspace {
     return replication.isDeliveredBefore(epoch);
   }
 
+  /** See {@link CoordinatedWrites#writeBacks}. */
+  public long writeBacks() {
+    return coordinated.writeBacks();
+  }
+
   /** See {@link Replication#fallbackWrites}. */
   public long fallbackWrites() {
     return replication.fallbackWrites();

@@ -36,6 +36,9 @@ public final class PeerMeters {
     FunctionCounter.builder("rondo.leases.acquired", node, Node::leasesAcquired)
         .description("How often this node has acquired the lease of a slot.")
         .register(registry);
+    FunctionCounter.builder("rondo.write.backs", node, Node::writeBacks)
+        .description("The rows that this node has written again, unchanged, before a reply.")
+        .register(registry);
     FunctionCounter.builder("rondo.fallback.writes", node, Node::fallbackWrites)
         .description("The writes that this node has sent to a fallback node instead of a replica.")
         .register(registry);
