@@ -19,7 +19,6 @@ import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -28,7 +27,8 @@ import java.util.function.Supplier;
  *
  * <ol>
  *   <li>All replicas have granted this term, so none begins a write of an earlier one.
- *   <li>No member has an open write or a hint, so each failed write is in a replica's copy or gone.
+ *   <li>No member has an open write or a hint in the slot, so each failed write is in a replica's
+ *       copy or gone.
  *   <li>All replicas have this node's Merkle root, so none has a failed write that this node lacks.
  * </ol>
  *
@@ -38,21 +38,31 @@ public final class CleanSlots {
   /** A restarted replica may have to read the rows to compute their hashes. */
   private static final int RUNS_AT_ONCE = 2;
 
-  /** The pause doubles until new terms begin, because a busy slot may never be equal. */
-  private static final long FIRST_PAUSE_MILLIS = 50;
+  /**
+   * For this long after a change of the ring, a pass compares many runs at once. Nearly all slots
+   * have new terms then, and their replicas have computed the hashes to fill the new ones.
+   */
+  private static final long AFTER_RING_CHANGE_MILLIS = 10_000;
+
+  /**
+   * Reads are writes until a pass succeeds, and the first often comes before a grant or before the
+   * new ring. The pause grows by half until new terms begin, because a busy slot may never be
+   * equal.
+   */
+  private static final long FIRST_PAUSE_MILLIS = 10;
 
   private static final long MAX_PAUSE_MILLIS = 3200;
 
   /**
    * What the members report.
    *
-   * @param members all members of the ring
-   * @param passesRowsOn whether this node has hints, or moves slots
+   * @param members all members of the ring, and those that have just left it
+   * @param slotsPassedOn those for which this node may have hints; all while it moves slots
    * @param slotsBeingWritten those of which this node coordinates a write that has not ended
    */
   public record Sources(
       Supplier<List<NodeId>> members,
-      BooleanSupplier passesRowsOn,
+      Supplier<BitSet> slotsPassedOn,
       Supplier<BitSet> slotsBeingWritten) {}
 
   private final ClusterState state;
@@ -64,6 +74,8 @@ public final class CleanSlots {
   private Terms compared = Terms.NONE;
   private long pauseMillis = FIRST_PAUSE_MILLIS;
   private long nextPassNanos;
+  private long lastEpoch;
+  private long wideUntilNanos;
   private volatile boolean isInFlight;
 
   public CleanSlots(
@@ -80,6 +92,8 @@ public final class CleanSlots {
     this.timers = timers;
     this.sources = sources;
     this.nextPassNanos = timers.nowNanos();
+    this.wideUntilNanos = nextPassNanos;
+    this.lastEpoch = state.epoch();
   }
 
   /** Begins a pass when it is due; called every 10 to 50 ms. */
@@ -90,10 +104,11 @@ public final class CleanSlots {
       return;
     }
     compared = terms;
-    pauseMillis = areNew ? FIRST_PAUSE_MILLIS : Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);
+    pauseMillis = areNew ? FIRST_PAUSE_MILLIS : Math.min(pauseMillis * 3 / 2, MAX_PAUSE_MILLIS);
     nextPassNanos = timers.deadlineIn(pauseMillis);
 
     long epoch = state.epoch();
+    int width = widthIn(epoch);
     List<NodeId> others = new ArrayList<>(sources.members().get());
     others.remove(state.self());
     if (!others.stream().allMatch(state::isLive)) {
@@ -109,8 +124,16 @@ public final class CleanSlots {
       Answers.<BitSet>gather(
           others,
           (node, done) -> ask(node, epoch, done),
-          answers -> compare(slots, terms, epoch, answers));
+          answers -> compare(slots, terms, epoch, width, answers));
     }
+  }
+
+  private int widthIn(long epoch) {
+    if (epoch != lastEpoch) {
+      lastEpoch = epoch;
+      wideUntilNanos = timers.deadlineIn(AFTER_RING_CHANGE_MILLIS);
+    }
+    return timers.nowNanos() - wideUntilNanos < 0 ? CopyComparison.MAX_RUNS : RUNS_AT_ONCE;
   }
 
   private boolean isGrantedByAll(int slot) {
@@ -133,7 +156,7 @@ public final class CleanSlots {
             OpenWrites.class, Completions.attempt(done, reply -> SlotRuns.decode(reply.slots()))));
   }
 
-  private void compare(BitSet slots, Terms terms, long epoch, Answers<BitSet> answers) {
+  private void compare(BitSet slots, Terms terms, long epoch, int width, Answers<BitSet> answers) {
     answers.values().values().forEach(slots::andNot);
     if (!answers.failures().isEmpty()) {
       slots.clear();
@@ -141,7 +164,7 @@ public final class CleanSlots {
     copies.compare(
         slots,
         Level.Named.ALL,
-        RUNS_AT_ONCE,
+        width,
         equal -> {
           if (state.epoch() == epoch) {
             leases.setClean(equal, terms);
@@ -150,10 +173,15 @@ public final class CleanSlots {
         () -> isInFlight = false);
   }
 
-  /** The writes are read first, because one that ends meanwhile may leave a hint. */
+  /**
+   * The writes are read first, because one that ends meanwhile may leave a hint. The hints are read
+   * twice, because one may be redirected to a target that the first reading has passed.
+   */
   private BitSet openSlots(long epoch) {
     BitSet open = sources.slotsBeingWritten().get();
-    if (epoch != state.epoch() || sources.passesRowsOn().getAsBoolean()) {
+    open.or(sources.slotsPassedOn().get());
+    open.or(sources.slotsPassedOn().get());
+    if (epoch != state.epoch()) {
       open.set(0, Slots.COUNT);
     }
     return open;

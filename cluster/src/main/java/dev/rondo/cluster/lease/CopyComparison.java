@@ -14,6 +14,7 @@ import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.RepairMessages;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
+import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.MerkleStore;
 import dev.rondo.storage.store.SlotLeaves;
 import java.nio.ByteBuffer;
@@ -26,7 +27,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
-import java.util.stream.IntStream;
 
 /**
  * Finds out for which slots this node's copy has every acknowledged write: those whose Merkle
@@ -44,7 +44,7 @@ public final class CopyComparison {
   private static final int MAX_SLOTS = 64;
 
   /** How many runs are compared at once. */
-  private static final int MAX_RUNS = 64;
+  static final int MAX_RUNS = 64;
 
   /** The pause between two passes, unless new terms have begun. */
   private static final long PAUSE_MILLIS = 250;
@@ -101,16 +101,23 @@ public final class CopyComparison {
     for (int first = slots.nextSetBit(0); first >= 0; first = slots.nextSetBit(end)) {
       end =
           SlotRuns.endOfSameReplicas(
-              first, Math.min(first + MAX_SLOTS, slots.nextClearBit(first)), state::replicas);
-      runs.add(new Run(first, end - 1, level, equal));
+              first, Math.min(first + MAX_SLOTS, Slots.COUNT), state::replicas);
+      runs.add(new Run(first, slots.get(first, end), level, equal));
     }
     Loop.forEach(runs, width, Run::begin, Completions.always(done));
   }
 
-  /** Neighbouring slots with the same replicas. */
+  /**
+   * Neighbouring slots with the same replicas. A run may have gaps, because the slots that a pass
+   * leaves over are scattered, and each would otherwise take a round trip.
+   */
   private final class Run {
     private final int first;
     private final int last;
+
+    /** The slots that are compared, counted from the first. The hashes of others are ignored. */
+    private final BitSet indexes;
+
     private final List<NodeId> replicas;
     private final int required;
     private final Consumer<BitSet> equal;
@@ -121,14 +128,15 @@ public final class CopyComparison {
     private final AtomicInteger unequalSlots;
     private final AtomicBoolean hasEnded = new AtomicBoolean();
 
-    Run(int first, int last, Level level, Consumer<BitSet> equal) {
+    Run(int first, BitSet indexes, Level level, Consumer<BitSet> equal) {
       this.first = first;
-      this.last = last;
+      this.last = first + indexes.length() - 1;
+      this.indexes = indexes;
       this.replicas = state.replicas(first);
       this.required = level.required(replicas.size());
       this.equal = equal;
       this.copies = new AtomicIntegerArray(last - first + 1);
-      this.unequalSlots = new AtomicInteger(copies.length());
+      this.unequalSlots = new AtomicInteger(indexes.cardinality());
     }
 
     void begin(Completion<Done> done) {
@@ -165,7 +173,7 @@ public final class CopyComparison {
     }
 
     private boolean hasGrantedAll(NodeId node) {
-      return IntStream.rangeClosed(first, last).allMatch(slot -> leases.hasGranted(node, slot));
+      return indexes.stream().allMatch(index -> leases.hasGranted(node, first + index));
     }
 
     private void ask(NodeId node, Completion<RepairMessages.HashesReply> done) {
@@ -181,7 +189,7 @@ public final class CopyComparison {
     /** Counts one replica's copies. */
     private void count(IntPredicate isEqual, Runnable end) {
       BitSet reached = new BitSet();
-      for (int index = 0; index < copies.length(); index++) {
+      for (int index = 0; index >= 0; index = indexes.nextSetBit(index + 1)) {
         if (isEqual.test(index) && copies.incrementAndGet(index) == required) {
           reached.set(first + index);
         }

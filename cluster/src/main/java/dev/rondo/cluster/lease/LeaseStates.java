@@ -248,9 +248,9 @@ final class LeaseStates {
     return term != SlotLeases.NO_TERM && clean.of(slot) == term;
   }
 
-  /** The slots that are UP_TO_DATE, and not clean. */
+  /** The slots that have a term, and are not clean. */
   BitSet unclean() {
-    return clean.missing(upToDate);
+    return clean.missing(withTerm());
   }
 
   Terms terms() {
@@ -281,10 +281,15 @@ final class LeaseStates {
 
   /** The slots that have a term, and are not UP_TO_DATE. */
   BitSet notUpToDate() {
-    BitSet open = wanted();
-    open.andNot(terms.missing(wanted));
+    BitSet open = withTerm();
     open.andNot(upToDate);
     return open;
+  }
+
+  private BitSet withTerm() {
+    BitSet slots = wanted();
+    slots.andNot(terms.missing(wanted));
+    return slots;
   }
 
   /** How many terms have begun, summed over the slots. */

@@ -220,7 +220,7 @@ public final class Leases implements SlotLeases {
     return states.isClean(slot, term) ? 1 : term;
   }
 
-  /** The up-to-date slots that are not clean. */
+  /** The slots that have a term, and are not clean. */
   synchronized BitSet unclean() {
     return states.unclean();
   }

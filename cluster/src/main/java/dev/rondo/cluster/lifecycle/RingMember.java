@@ -114,7 +114,8 @@ public final class RingMember {
             && !node.recovery().isChecking()
             && ageNanos >= node.catchUpMillis() * NANOS_PER_MILLI;
     node.streams().mayDeliverHints(areHintsValid);
-    if (areHintsValid) {
+    // no leaseholder asks a node that has left, so its hints could undo a reply from a clean slot
+    if (areHintsValid && !membership.view().self().hasLeft()) {
       node.hintDelivery().tick();
     }
     dropLeftovers();

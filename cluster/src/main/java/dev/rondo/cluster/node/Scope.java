@@ -3,6 +3,9 @@ package dev.rondo.cluster.node;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.forward.Forwarder;
+import dev.rondo.cluster.gossip.Member;
+import dev.rondo.cluster.gossip.MemberState;
+import dev.rondo.cluster.hintedhandoff.HintDelivery;
 import dev.rondo.cluster.lease.CleanSlots;
 import dev.rondo.cluster.lease.CopyComparison;
 import dev.rondo.cluster.lease.Leases;
@@ -22,8 +25,12 @@ import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.ReadMessages;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.store.HintStore;
 import java.util.BitSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -62,13 +69,6 @@ final class Scope {
     Timers timers = node.timers;
     RequestSettings settings = node.settings.requests();
     Hints hints = (target, key, row) -> world.hints().add(target.actor(), key, row);
-    BooleanSupplier passesRowsOn =
-        () ->
-            shared.isMoving().getAsBoolean()
-                || world.hints().targets().stream()
-                    .anyMatch(
-                        target ->
-                            state.region() == 0 || members.get().contains(new NodeId(target)));
     this.state = state;
     this.ranges = shared.ranges();
     this.leases =
@@ -93,7 +93,10 @@ final class Scope {
             copies,
             requests,
             timers,
-            new CleanSlots.Sources(members, passesRowsOn, this::slotsInUse));
+            new CleanSlots.Sources(
+                () -> withDecommissioned(node, members.get()),
+                () -> slotsPassedOn(shared, members.get()),
+                this::slotsInUse));
     this.keyspace =
         new ReplicatedKeyspace(
             state,
@@ -117,6 +120,37 @@ final class Scope {
   /** The slots with open writes, whose leases this node must not return. */
   private BitSet slotsInUse() {
     return unconfirmed.slotsBeingWritten();
+  }
+
+  /** A node that a plan has removed still delivers its hints, and is in service for a moment. */
+  private List<NodeId> withDecommissioned(Core node, List<NodeId> members) {
+    Set<NodeId> nodes = new LinkedHashSet<>(members);
+    for (Member member : node.membership.view().live()) {
+      boolean isInService =
+          member.state() == MemberState.UP || member.state() == MemberState.CATCHING_UP;
+      if (isInService && (state.region() == 0 || state.isNear(member.id()))) {
+        nodes.add(member.id());
+      }
+    }
+    return List.copyOf(nodes);
+  }
+
+  /** The slots of which this node may still send a row to a replica of this scope. */
+  private BitSet slotsPassedOn(Shared shared, List<NodeId> members) {
+    HintStore hints = shared.node().world.hints();
+    BitSet slots = new BitSet(Slots.COUNT);
+    boolean mayBeAny = shared.isMoving().getAsBoolean();
+    for (long actor : hints.targets()) {
+      NodeId target = new NodeId(actor);
+      if (state.region() == 0 || members.contains(target)) {
+        slots.or(hints.slots(actor));
+        mayBeAny |= HintDelivery.isRegion(target); // its stream has further rows in memory
+      }
+    }
+    if (mayBeAny) {
+      slots.set(0, Slots.COUNT);
+    }
+    return slots;
   }
 
   void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {

@@ -82,6 +82,7 @@ final class ChangedKeys {
           }
         });
     read.keySet().removeAll(written.keySet());
-    return new AppliedTransaction<>(result, written, deltas, flushed, read, hasEffect, writeBacks, refusal);
+    return new AppliedTransaction<>(
+        result, written, deltas, flushed, read, hasEffect, writeBacks, refusal);
   }
 }

@@ -243,11 +243,19 @@ record ProtocolModel(
     }
   }
 
-  /** The first report follows the members' answers that they have no hints. */
+  /**
+   * The first report follows the members' answers that they have no hints of this key. Those of
+   * other keys do not matter, and the leaseholder need not have read a majority.
+   */
   private KeyState reportEqual(KeyState state, int i) {
     KeyState next = state.copy();
     if (state.count(AGREES) == 0 && obeys(Rule.CLEAN_NEEDS_NO_HINTS)) {
       loseVersionsThatNoReplicaCovers(next);
+      for (Node node : next.nodes) {
+        if (!node.is(next.ring()) && !obeys(Rule.CLEAN_ASKS_DECOMMISSIONED_NODES)) {
+          next.gone &= ~node.row.bit(); // it may have a hint of its row
+        }
+      }
     }
     next.nodes[i].flags |= AGREES;
     int equal = next.count(AGREES);

@@ -22,8 +22,10 @@ enum Rule {
   WRITE_BACK_EXPIRED,
   /** 12. Without it, a majority of equal copies makes a slot clean. */
   CLEAN_NEEDS_ALL_REPLICAS,
-  /** 12. Without it, a hint may outlive the copy of its writer. */
+  /** 12. Without it, a hint of the key may outlive the copy of its writer. */
   CLEAN_NEEDS_NO_HINTS,
+  /** 12. Without it, the hints of a node that has just left the ring do not count. */
+  CLEAN_ASKS_DECOMMISSIONED_NODES,
   /** 7. Without it, a delta fits any row that covers its base. */
   DELTA_NEEDS_ITS_BALLOT,
   /** 8. */

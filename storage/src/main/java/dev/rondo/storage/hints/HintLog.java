@@ -18,6 +18,7 @@ import dev.rondo.storage.table.Table;
 import dev.rondo.storage.threads.StoreThreads;
 import dev.rondo.storage.threads.StoreThreads.Task;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -276,6 +277,12 @@ public final class HintLog implements HintStore {
           }
         });
     return withHints;
+  }
+
+  @Override
+  public BitSet slots(long target) {
+    TargetHints hints = targets.get(target);
+    return hints == null ? new BitSet() : hints.slots();
   }
 
   @Override

@@ -5,8 +5,10 @@ import dev.rondo.storage.StoreException;
 import dev.rondo.storage.change.BatchOperation;
 import dev.rondo.storage.commit.OpenBatch;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.HintCodec;
 import dev.rondo.storage.store.HintLimits;
+import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +37,10 @@ final class TargetHints {
 
   @GuardedBy("this")
   private final RecentHints recent = new RecentHints();
+
+  /** See {@link dev.rondo.storage.store.HintStore#slots}. */
+  @GuardedBy("this")
+  private final BitSet slots = new BitSet();
 
   @GuardedBy("this")
   private long nextSequence;
@@ -71,6 +77,7 @@ final class TargetHints {
       return false;
     }
     counts.add(nextSequence, size);
+    slots.set(key.slot());
     if (row == null) {
       recent.add(key, nextSequence);
     }
@@ -114,6 +121,9 @@ final class TargetHints {
     if (append(new BatchOperation.RemoveHints(target, counts.first(), last))) {
       counts.removeUpTo(last);
       recent.forgetUpTo(last);
+      if (counts.count() == 0) {
+        slots.clear();
+      }
     }
   }
 
@@ -141,6 +151,7 @@ final class TargetHints {
 
   /** A hint was found on the disk, after all others. */
   synchronized void found(long sequence, long size) {
+    slots.set(0, Slots.COUNT); // its key was not read
     counts.add(sequence, size);
     nextSequence = Math.max(nextSequence, sequence + 1);
   }
@@ -154,10 +165,15 @@ final class TargetHints {
   synchronized void forget() {
     counts.clear();
     recent.clear();
+    slots.clear();
   }
 
   synchronized long count() {
     return counts.count();
+  }
+
+  synchronized BitSet slots() {
+    return (BitSet) slots.clone();
   }
 
   synchronized long bytes() {

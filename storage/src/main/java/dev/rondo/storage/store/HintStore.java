@@ -2,6 +2,7 @@ package dev.rondo.storage.store;
 
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +77,12 @@ public interface HintStore {
 
   /** The targets for which there are hints. */
   Set<Long> targets();
+
+  /**
+   * The slots of a target's hints, and possibly others: a slot stays until the target has no hints,
+   * and hints from before the store was opened count for all slots. The set belongs to the caller.
+   */
+  BitSet slots(long target);
 
   /** Whether hints for a target were dropped since it was last {@link #repaired}. */
   boolean overflown(long target);

@@ -10,6 +10,7 @@ import dev.rondo.storage.commit.ControlledSink;
 import dev.rondo.storage.commit.OpenBatch;
 import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.hints.RecentHints;
+import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Hint;
 import dev.rondo.storage.store.HintCodec;
 import dev.rondo.storage.store.HintLimits;
@@ -163,6 +164,29 @@ class HintLogTest {
       reopen();
       assertThat(hints.count()).isZero();
     }
+  }
+
+  @Test
+  void namesTheSlotsOfHintsUntilNoneIsLeft() {
+    Key first = TestStore.key("a");
+    Key second = TestStore.key("b");
+    assertThat(slots()).isEmpty();
+    hints.add(first);
+    hints.add("b", "row");
+    new TestHints(store, OTHER).add("other");
+    assertThat(slots()).containsExactlyInAnyOrder(first.slot(), second.slot());
+
+    List<Hint> all = hints.all();
+    hints.remove(all.get(0).sequence());
+    assertThat(slots()).contains(second.slot());
+    reopen();
+    assertThat(slots()).contains(second.slot());
+    hints.remove(TestHints.last(all));
+    assertThat(slots()).isEmpty();
+  }
+
+  private int[] slots() {
+    return hints.hints.slots(TestHints.TARGET).stream().toArray();
   }
 
   @Test
