@@ -225,6 +225,9 @@ public final class Reads {
 
     private long leaseholderPauseMillis = 1;
 
+    /** Whether the slot was in the phase SWITCH when the replicas were last asked. */
+    private boolean wasSwitching;
+
     /**
      * Whether the leaseholder has named the version, whose contents the replicas are to provide.
      */
@@ -298,6 +301,7 @@ public final class Reads {
 
     private void askReplicas() {
       List<NodeId> all = state.replicas(request.slot());
+      wasSwitching = state.isSwitching(request.slot());
       TermCheck.Scope scope = scope(all);
       boolean asksAll = scope == TermCheck.Scope.UNANIMOUS;
       Level level = asksAll ? Level.Named.ALL : request.level();
@@ -365,7 +369,9 @@ public final class Reads {
 
     @Override
     public void failure(Throwable cause) {
-      if (attempts < ATTEMPTS && hasTimeFor(0) && extraReads.retries().tryTake()) {
+      if (wasSwitching) {
+        attemptLater(); // a replica that has the next ring refuses; that is no sign of overload
+      } else if (attempts < ATTEMPTS && hasTimeFor(0) && extraReads.retries().tryTake()) {
         attempts++;
         attempt();
       } else {

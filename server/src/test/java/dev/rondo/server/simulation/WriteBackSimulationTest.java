@@ -1,4 +1,9 @@
 package dev.rondo.server.simulation;
+import dev.rondo.cluster.transport.ReadMessages;
+import java.util.Set;
+import dev.rondo.cluster.transport.WriteMessages;
+import java.util.concurrent.atomic.AtomicLong;
+import dev.rondo.cluster.transport.ForwardMessages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,6 +29,7 @@ final class WriteBackSimulationTest {
   private static final int REQUESTS = 2 * PER_SECOND;
   private static final int CONNECTIONS = 600;
   private static final int KEYS_AT_ONCE = 100;
+  private static final Set<Class<?>> REQUEST_MESSAGES = Set.of(ReadMessages.class, WriteMessages.class, ForwardMessages.class);
   private static final Duration PLAN_LIMIT = Duration.ofSeconds(60);
 
   @Test
@@ -38,7 +44,30 @@ final class WriteBackSimulationTest {
         Seeds.count(4), simulation -> assertThat(peakOfJoin(simulation, 30)).isLessThan(1800));
   }
 
-  private static int peakOfJoin(Simulation simulation, int maxDelayMillis) {
+  /** The first node has the last ring of the plan 200 ms before the others. */
+  @Test
+  void noReadFailsWhileTheNewRingSpreads() {
+    Seeds.run(
+        Seeds.count(1),
+        simulation -> {
+          SimCluster cluster = beforeSwitch(simulation);
+          long lastEpoch = topologyOf(cluster).epoch() + 2;
+          AtomicLong beforeNanos = new AtomicLong(simulation.nowNanos());
+          cluster.network.drop(
+              (from, to, message) -> {
+                if (cluster.members.stream().allMatch(at -> at.node().state().epoch() < lastEpoch)) {
+                  beforeNanos.set(simulation.nowNanos());
+                  return false;
+                }
+                return simulation.nowNanos() - beforeNanos.get() < 200_000_000
+                    && !REQUEST_MESSAGES.contains(message.getClass().getEnclosingClass());
+              });
+          assertThat(peakUnderLoad(cluster)).isPositive();
+          assertThat(topologyOf(cluster).epoch()).isEqualTo(lastEpoch);
+        });
+  }
+
+  private static SimCluster beforeSwitch(Simulation simulation) {
     SimCluster cluster = filled(simulation);
     SimMember fresh = cluster.add();
     fresh.start();
@@ -46,6 +75,11 @@ final class WriteBackSimulationTest {
         "the new node is up",
         PLAN_LIMIT,
         () -> fresh.node().members().self().state() == MemberState.UP);
+    return cluster;
+  }
+
+  private static int peakOfJoin(Simulation simulation, int maxDelayMillis) {
+    SimCluster cluster = beforeSwitch(simulation);
     cluster.network.setQuality(
         new LinkQuality(Duration.ofNanos(100_000), Duration.ofMillis(maxDelayMillis), 0, 0));
     assertThat(topologyOf(cluster).plan()).isNotNull();
