@@ -451,7 +451,8 @@ public final class KeyLocks {
     List<Runnable> late = new ArrayList<>(0);
     synchronized (this) {
       for (Line line : awaited) {
-        boolean isLarge = hasLargeLock(line.key);
+        KeyLock owner = line.owner;
+        boolean isLarge = owner != null && owner.isLarge && owner.kind == Kind.COMMAND;
         line.advancedNanos = line.hasAdvanced || isLarge ? nowNanos : line.advancedNanos;
         line.hasAdvanced = false;
         long idleNanos = nowNanos - line.advancedNanos;

@@ -209,12 +209,9 @@ final class Leaseholders {
     }
     byte[] bytes = LeaseholderCodec.encode(request, state.region() != 0);
     Completion<byte[]> decoding = Completions.attempt(done, LeaseholderCodec::decodeReply);
-    // an attempt without keys waits for a whole queue, and a script for as long as another runs
+    // a lock waits for a whole queue, for a script, or for a command with many keys
     boolean mayWait =
-        request instanceof LeaseholderRequest.Read read
-            && (read.lockMode() == LockMode.FIRST
-                || (read.lockMode() == LockMode.FURTHER
-                    && read.lockOwner().kind() == KeyLocks.Kind.OPTIMISTIC));
+        request instanceof LeaseholderRequest.Read read && read.lockMode() != LockMode.NO;
     if (mayWait || bytes.length > LONG_BYTES) {
       forwarder.forwardLong(leaseholder, bytes, decoding);
     } else {

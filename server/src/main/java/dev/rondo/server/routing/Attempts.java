@@ -16,6 +16,7 @@ import dev.rondo.server.command.replies.FailureKind;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.replies.StreamTarget;
+import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.routing.peer.ForwardCodec;
 import dev.rondo.server.routing.peer.ForwardRetries;
 import dev.rondo.server.routing.peer.Peers;
@@ -24,6 +25,7 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.WriteOutcome;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -179,7 +181,9 @@ final class Attempts implements ReplyTarget {
     if (cause instanceof MovedException moved && mayFollow(moved)) {
       wasRedirected = true;
       loop.executeLater(() -> forward(moved.coordinator()));
-    } else if (!waitsAgain(cause) && !retry(cause) && !requeue(cause)) {
+    } else if (mayWaitAgain(cause)) {
+      waitAgain(() -> call.refuse(cause, client));
+    } else if (!retry(cause) && !requeue(cause)) {
       call.refuse(ErrorReplies.replyOf(cause), this);
     }
   }
@@ -189,21 +193,25 @@ final class Attempts implements ReplyTarget {
         .schedule(cause, call.isIdempotent(), () -> call.session.connection().execute(this::next));
   }
 
+  private boolean mayWaitAgain(Throwable cause) {
+    return cause instanceof LargeCommandException && !call.mayHaveRun;
+  }
+
   /** The leaseholder lets each attempt wait for the key, so the next one needs no pause. */
-  private boolean waitsAgain(Throwable cause) {
-    if (!(cause instanceof LargeCommandException) || call.mayHaveRun) {
-      return false;
-    }
+  private void waitAgain(Runnable giveUp) {
     if (patienceEndNanos == null) {
       long millis = TIMEOUTS_BEHIND_LARGE_COMMAND * peers.settings().requestTimeoutMillis();
       patienceEndNanos = peers.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     }
-    if (peers.nanoTime() - patienceEndNanos >= 0) {
-      return false;
-    }
+    long endNanos = patienceEndNanos;
     retries = null;
-    call.session.connection().executeLater(this::next);
-    return true;
+    ClientConnection loop = call.session.connection();
+    Consumer<Boolean> decide =
+        isInOrder -> {
+          boolean goesOn = isInOrder && peers.nanoTime() - endNanos < 0 && !client.isOverdue();
+          loop.executeLater(goesOn ? this::next : giveUp);
+        };
+    loop.executeLater(() -> client.beforeRepeating(decide));
   }
 
   /** A lease may move while a write waits for a busy key. Its executor then refuses it. */
@@ -239,10 +247,10 @@ final class Attempts implements ReplyTarget {
 
   @Override
   public void deliverFailure(Throwable cause, Reply reply) {
-    if (call.mayMove() && waitsAgain(cause)) {
-      return;
-    }
-    if (cause instanceof MovedException && call.mayMove()) {
+    if (mayWaitAgain(cause)
+        && (call.mayMove() || call.command.is(CommandFlag.CONTROLS_TRANSACTION))) {
+      waitAgain(() -> client.deliverFailure(cause, reply));
+    } else if (cause instanceof MovedException && call.mayMove()) {
       failed(cause);
     } else if (call.mayHaveRun && FailureKind.of(cause) != FailureKind.TIMEOUT) {
       // the error is that of one attempt: the client must not believe that nothing was done

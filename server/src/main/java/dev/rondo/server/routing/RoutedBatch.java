@@ -3,6 +3,7 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Lists;
+import dev.rondo.cluster.keyspace.LargeCommandException;
 import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
@@ -160,13 +161,14 @@ final class RoutedBatch extends RoutedCall {
 
       @Override
       public void deliverFailure(Throwable cause, Reply reply) {
-        boolean hasNoEffect = !writes() || WriteOutcome.of(cause) == WriteOutcome.NOT_APPLIED;
+        // behind a large command, each member would wait as long again
+        boolean runsEach =
+            (!writes() || WriteOutcome.of(cause) == WriteOutcome.NOT_APPLIED)
+                && !(cause instanceof LargeCommandException);
         session
             .connection()
             .execute(
-                hasNoEffect
-                    ? () -> requeue.accept(0)
-                    : () -> refuseEach(ErrorReplies.replyOf(cause)));
+                runsEach ? () -> requeue.accept(0) : () -> refuseEach(ErrorReplies.replyOf(cause)));
       }
     };
   }

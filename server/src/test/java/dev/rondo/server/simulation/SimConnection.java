@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -61,6 +62,11 @@ final class SimConnection implements ClientConnection {
       Answer answer = Answer.of(buffer.takeBytes());
       buffer.release();
       member.afterCommit(() -> end(answer));
+    }
+
+    @Override
+    public void beforeRepeating(Consumer<Boolean> mayRepeat) {
+      order.beforeRepeating(Objects.requireNonNull(place), mayRepeat);
     }
 
     private void end(Answer answer) {

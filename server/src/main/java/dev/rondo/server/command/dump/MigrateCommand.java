@@ -1,10 +1,13 @@
 package dev.rondo.server.command.dump;
+import dev.rondo.server.config.Version;
 
 import static dev.rondo.server.command.table.CommandFlag.NEVER_FORWARDED;
 import static dev.rondo.server.command.table.CommandFlag.WRITE;
 import static dev.rondo.server.command.table.CommandGroup.GENERIC;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.LargeCommandException;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.server.command.Bytes;
@@ -36,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 public final class MigrateCommand {
   private static final int MAX_PORT = 65_535;
   private static final int MAX_ROUNDS = 10;
+
+  /** How often the deletion waits again for a large command: about ten timeouts in all. */
+  private static final int MAX_WAITS = 36;
 
   private static final Update<Boolean> DELETE =
       Update.ofExistence(
@@ -179,28 +185,36 @@ public final class MigrateCommand {
       if (options.copy() || taken.isEmpty()) {
         reply(error);
       } else {
-        delete(taken, dumped.versions(), error, number);
+        delete(taken, dumped.versions(), error, number, MAX_WAITS);
       }
     }
 
-    private void delete(List<Key> taken, WatchedKeys sent, @Nullable String error, int number) {
+    private void delete(
+        List<Key> taken, WatchedKeys sent, @Nullable String error, int number, int waits) {
+      Completion<List<Key>> deleted =
+          then(
+              changed -> {
+                if (changed.isEmpty() || error != null) {
+                  reply(error);
+                } else if (number == MAX_ROUNDS) {
+                  throw unfinished(
+                      "BUSY a key was changed after every transfer, and is on both servers");
+                } else {
+                  round(changed, true, number + 1);
+                }
+              });
       call.keyspace()
           .transact(
               taken,
               call.consistency(),
               Transaction.of(
                   Transaction.Kind.BOUND_HERE, view -> deleteUnchanged(taken, sent, view)),
-              then(
-                  changed -> {
-                    if (changed.isEmpty() || error != null) {
-                      reply(error);
-                    } else if (number == MAX_ROUNDS) {
-                      throw unfinished(
-                          "BUSY a key was changed after every transfer, and is on both servers");
-                    } else {
-                      round(changed, true, number + 1);
-                    }
-                  }));
+              waits == 0
+                  ? deleted
+                  : Completions.orElseOn(
+                      LargeCommandException.class,
+                      deleted,
+                      refused -> delete(taken, sent, error, number, waits - 1)));
     }
 
     /** An error after which the target may have some of the keys. */

@@ -1,5 +1,6 @@
 package dev.rondo.server.command.replies;
 
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The destination of a command's reply: the connection's reply queue, or EXEC's array. */
@@ -26,6 +27,15 @@ public interface ReplyTarget {
   /** Whether the request has waited for longer than {@code max-request-wait}; on its event loop. */
   default boolean isOverdue() {
     return false;
+  }
+
+  /**
+   * The command was refused without effect, and is to be sent again; on its event loop.
+   *
+   * @param mayRepeat receives false if that would break the order of the client's commands
+   */
+  default void beforeRepeating(Consumer<Boolean> mayRepeat) {
+    mayRepeat.accept(true);
   }
 
   /** The same target if it takes a reply in parts; otherwise null. */

@@ -436,6 +436,11 @@ final class ConnectionInput implements RequestSink {
     }
 
     @Override
+    public void beforeRepeating(Consumer<Boolean> mayRepeat) {
+      order.beforeRepeating(Objects.requireNonNull(open), mayRepeat);
+    }
+
+    @Override
     public void attemptBegins() {
       failedCommits = output.failedCommits();
     }

@@ -11,10 +11,14 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +88,12 @@ public final class Lanes {
     boolean runsSingleWrites;
     int lastLength = 1;
 
+    /** The highest number of an answered command. */
+    long lastAnswered = -1;
+
+    /** The running commands that wait to be sent again, by number; null unless one was refused. */
+    @Nullable NavigableMap<Long, Consumer<Boolean>> refused;
+
     /** The limit of the next batch. It is low after a batch has ended early, and then doubles. */
     int maxLength = MAX_BATCH;
 
@@ -142,7 +152,10 @@ public final class Lanes {
 
   private boolean hasRoom(Lane lane, Open next) {
     return lane.running == 0
-        || (lane.runsSingleWrites && next.isSingleWrite() && !writtenKeys.contains(next.key));
+        || (lane.runsSingleWrites
+            && lane.refused == null
+            && next.isSingleWrite()
+            && !writtenKeys.contains(next.key));
   }
 
   private boolean hasNoWritesToFollow(Open next) {
@@ -202,11 +215,36 @@ public final class Lanes {
     if (--lane.running == 0 && lane.queue.isEmpty()) {
       lanes.remove(open.lane);
     }
+    lane.lastAnswered = Math.max(lane.lastAnswered, open.number);
+    repeatOldest(lane);
     if (queuedCount > 0) {
       wake(lane);
       if (!writes.isEmpty()) {
         wake(laneOf(writes.element()));
       }
+    }
+  }
+
+  /**
+   * A running command was refused, so its coordinator no longer keeps later writes behind it. It is
+   * sent again when the rest of its lane is answered or refused, unless a later one was answered.
+   */
+  void beforeRepeating(Open open, Consumer<Boolean> mayRepeat) {
+    Lane lane = laneOf(open);
+    if (lane.refused == null) {
+      lane.refused = new TreeMap<>();
+    }
+    lane.refused.put(open.number, mayRepeat);
+    repeatOldest(lane);
+  }
+
+  private static void repeatOldest(Lane lane) {
+    if (lane.running == 0) {
+      lane.refused = null;
+    } else if (lane.refused != null && lane.refused.size() == lane.running) {
+      Map.Entry<Long, Consumer<Boolean>> oldest =
+          Objects.requireNonNull(lane.refused.pollFirstEntry());
+      oldest.getValue().accept(oldest.getKey() > lane.lastAnswered);
     }
   }
 

@@ -14,6 +14,7 @@ import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -191,6 +192,15 @@ public final class PipelineOrder {
       barriers--;
     } else {
       lanes.end(open);
+    }
+  }
+
+  /** See {@link ReplyTarget#beforeRepeating}. */
+  public void beforeRepeating(Open open, Consumer<Boolean> mayRepeat) {
+    if (open == BARRIER) {
+      mayRepeat.accept(true);
+    } else {
+      lanes.beforeRepeating(open, mayRepeat);
     }
   }
 
