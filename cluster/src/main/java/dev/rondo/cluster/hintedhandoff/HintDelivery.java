@@ -72,6 +72,7 @@ public final class HintDelivery {
   private final long timeoutMillis;
   private final Set<NodeId> inProgress = ConcurrentHashMap.newKeySet();
   private final Map<NodeId, Refusals> refusals = new ConcurrentHashMap<>();
+  private volatile boolean isPaused;
 
   /**
    * How often the first hint of a target was refused.
@@ -110,8 +111,25 @@ public final class HintDelivery {
     return state.isLive(target) && state.addressOf(target) != null;
   }
 
+  /** Whether there are hints for a reachable node, or for a region. */
+  public boolean hasWork() {
+    for (long actor : hints.targets()) {
+      NodeId target = new NodeId(actor);
+      if (keepsAnyFor(target) && (isRegion(target) || isReachable(target))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Sends no more hints until the next {@link #tick}, not even those of a chunk in progress. */
+  public void pause() {
+    isPaused = true;
+  }
+
   /** Starts deliveries that are possible and not in progress; called regularly. */
   public void tick() {
+    isPaused = false;
     long now = timers.nowNanos();
     for (long actor : hints.targets()) {
       NodeId target = new NodeId(actor);
@@ -243,6 +261,10 @@ public final class HintDelivery {
   }
 
   private void send(NodeId target, Key key, byte[] row, Consumer<Outcome> ended) {
+    if (isPaused) {
+      ended.accept(Outcome.UNREACHED);
+      return;
+    }
     requests.send(
         target,
         state.addressOf(target),

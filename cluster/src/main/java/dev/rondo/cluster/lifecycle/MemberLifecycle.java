@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  *                               long as that lasts; or it is full while the others have room;
  *                               or it is about to stop; or a plan removes it as lost
  *   UP, CATCHING_UP -> JOINING  another ring won, and this node is not in it
- *   any         -> LEFT         a plan removed this node, and it has answered open requests; or the
- *                               others declared it lost while it was unreachable
+ *   any         -> LEFT         a plan removed this node, and it has answered open requests and
+ *                               delivered its hints; or the others declared it lost while it was unreachable
  * </pre>
  *
  * <p>A node in CATCHING_UP coordinates no writes while another replica can. The states of a slot's
@@ -43,6 +43,9 @@ public final class MemberLifecycle {
 
   /** See {@link #yieldsForItsDisk}. */
   static final long UP_FOR_PLAN_NANOS = 5_000_000_000L;
+
+  /** How long a node stays for its hints. Anti-entropy does the work of those that remain. */
+  static final long LAST_HINTS_NANOS = 20_000_000_000L;
 
   private final long minNanos;
   private final long heardByAllNanos;
@@ -69,6 +72,9 @@ public final class MemberLifecycle {
 
   @GuardedBy("this")
   private boolean isStopping;
+
+  @GuardedBy("this")
+  private boolean deliversHints;
 
   /**
    * What a node knows at one moment.
@@ -148,6 +154,11 @@ public final class MemberLifecycle {
     leavingNanos = nowNanos + answeredWithinNanos;
   }
 
+  /** Notes whether a node that leaves still has hints to deliver; called regularly. */
+  public synchronized void deliversHints(boolean delivers) {
+    deliversHints = delivers;
+  }
+
   /** This node is about to stop, so other replicas should coordinate its slots. */
   public synchronized void stop() {
     isStopping = true;
@@ -171,7 +182,10 @@ public final class MemberLifecycle {
       return MemberState.LEFT;
     }
     if (now.isDismissed()) {
-      return leavingNanos != null && nowNanos - leavingNanos >= 0 ? MemberState.LEFT : state;
+      long waitNanos = deliversHints ? LAST_HINTS_NANOS : 0;
+      return leavingNanos != null && nowNanos - leavingNanos >= waitNanos
+          ? MemberState.LEFT
+          : state;
     }
     if (topology == null) {
       return state;

@@ -106,17 +106,21 @@ public final class RingMember {
     node.bootstrap().tick(view, ageNanos);
     node.keeper().tick(view);
     node.merge().tick();
+    lifecycle.deliversHints(rings.isDismissed() && node.hintDelivery().hasWork());
     updateState();
     node.removal().tick();
-    // a node that was unreachable first learns whether it is still in the ring, and its hints valid
+    // A node that was unreachable first learns whether it is still in the ring. No leaseholder asks
+    // a node that has left, so its hints could undo a reply from a clean slot.
     boolean areHintsValid =
         !rings.isDeclaredLost()
+            && !membership.view().self().hasLeft()
             && !node.recovery().isChecking()
             && ageNanos >= node.catchUpMillis() * NANOS_PER_MILLI;
     node.streams().mayDeliverHints(areHintsValid);
-    // no leaseholder asks a node that has left, so its hints could undo a reply from a clean slot
-    if (areHintsValid && !membership.view().self().hasLeft()) {
+    if (areHintsValid) {
       node.hintDelivery().tick();
+    } else {
+      node.hintDelivery().pause();
     }
     dropLeftovers();
     notifyCaughtUp(view);

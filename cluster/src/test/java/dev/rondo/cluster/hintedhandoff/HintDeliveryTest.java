@@ -19,6 +19,7 @@ import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.HintStore;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -92,6 +93,20 @@ class HintDeliveryTest {
     assertThat(hints.count(TARGET.actor())).isEqualTo(1);
     round(1, Status.FAILED);
     await().until(() -> !replay.keepsAnyFor(TARGET));
+  }
+
+  @Test
+  void pauseEndsADeliveryInProgress() {
+    add("a");
+    replay.tick();
+    List<Sent> sent = await().until(peers::takeSent, some -> !some.isEmpty());
+    add("b");
+    replay.pause();
+    peers.answerWrite(sent.get(0), Status.OK);
+    await().during(Duration.ofMillis(200)).until(() -> peers.takeSent().isEmpty());
+    assertThat(replay.hasWork()).isTrue();
+    round(1, Status.OK);
+    assertThat(arrived).containsExactly("0/b");
   }
 
   @Test

@@ -108,7 +108,10 @@ class MemberLifecycleTest {
     life.leave(2, 10);
     tick(3);
     assertThat(state()).isEqualTo(MemberState.UP);
+    life.deliversHints(true);
     tick(12);
+    assertThat(state()).isEqualTo(MemberState.UP);
+    tick(12 + MemberLifecycle.LAST_HINTS_NANOS);
     assertThat(state()).isEqualTo(MemberState.LEFT);
   }
 
