@@ -364,6 +364,9 @@ public final class Dispatcher implements CommandContext {
       session.multi().watched(WatchedKeys.NONE);
       replyText = ErrorReplies.execAbort(error);
     }
+    if (session.multi().transaction() == null && (spec == null || !spec.is(KEEPS_CACHING_FLAG))) {
+      session.caching().cachingGiven(false);
+    }
     byte[] reply = Bytes.of(replyText);
     reports.rejected(spec, replyText);
     target.deliverFailure(new CommandException(replyText), out -> out.error(reply));
