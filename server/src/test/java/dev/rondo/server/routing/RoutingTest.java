@@ -156,7 +156,7 @@ final class RoutingTest {
   void commandThatDidNotRunIsRetried() {
     cluster.network.faults.addAll(List.of(Fault.UNAVAILABLE, Fault.UNAVAILABLE));
     assertThat(here.run("incr " + theirs)).isEqualTo(":1\r\n");
-    assertThat(cluster.waits).containsExactly(10L, 20L);
+    assertThat(cluster.waits).containsExactly(10L, 10L);
   }
 
   @Test
@@ -201,7 +201,7 @@ final class RoutingTest {
       cluster.network.faults.add(Fault.UNAVAILABLE);
     }
     assertThat(here.run("incr " + theirs)).isEqualTo("-CLUSTERDOWN unsent\r\n");
-    assertThat(cluster.waits).startsWith(10L, 20L, 40L, 80L, 160L, 320L, 320L);
+    assertThat(cluster.waits).startsWith(10L, 10L, 10L, 10L, 20L).endsWith(160L, 320L, 320L);
     assertThat(cluster.waits.stream().mapToLong(each -> each).sum()).isLessThan(2000);
   }
 
@@ -218,7 +218,7 @@ final class RoutingTest {
   @Test
   void commandThatMayHaveRunIsNeverReportedAsRefused() {
     cluster.network.faults.add(Fault.ANSWER_LOST);
-    cluster.network.faults.addAll(Collections.nCopies(20, Fault.UNAVAILABLE));
+    cluster.network.faults.addAll(Collections.nCopies(100, Fault.UNAVAILABLE));
     assertThat(here.run("set " + theirs + " 1")).startsWith("-TIMEOUT the command may have run");
   }
 
@@ -376,7 +376,7 @@ final class RoutingTest {
     var answer = here.start(here.session, "set %s v".formatted(theirs));
     cluster.clock.advanceMillis(5001);
     there.limit.awaitsEviction = false;
-    cluster.network.faults.addAll(Collections.nCopies(20, Fault.UNAVAILABLE));
+    cluster.network.faults.addAll(Collections.nCopies(100, Fault.UNAVAILABLE));
     there.pause.awaitEviction(false);
     assertThat(DirectClient.encode(answer.join(), here.session)).startsWith("-CLUSTERDOWN");
     assertThat(here.run("get " + theirs)).isEqualTo("$-1\r\n");

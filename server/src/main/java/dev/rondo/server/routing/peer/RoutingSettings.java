@@ -4,7 +4,7 @@ package dev.rondo.server.routing.peer;
  * The settings of forwarded commands.
  *
  * @param requestTimeoutMillis how long a client's request may take, with retries
- * @param firstBackoffMillis the pause before the first retry; doubled each time
+ * @param firstBackoffMillis the pause before the first retries
  * @param maxAttempts the most attempts of a command
  * @param retryPercent how many of a hundred forwarded commands may be retried
  * @param maxReplyBytes the longest reply between nodes
@@ -16,7 +16,7 @@ public record RoutingSettings(
     int retryPercent,
     int maxReplyBytes) {
   /** The default. */
-  public static final RoutingSettings DEFAULT = new RoutingSettings(2000, 10, 16, 20, 512 << 20);
+  public static final RoutingSettings DEFAULT = new RoutingSettings(2000, 10, 32, 20, 512 << 20);
 
   /** The longest pause between two attempts. */
   static final long MAX_BACKOFF_MILLIS = 320;
@@ -31,9 +31,12 @@ public record RoutingSettings(
     }
   }
 
-  /** How long to wait before the n-th retry, counting from 1. */
+  /**
+   * How long to wait before the n-th retry, counting from 1. The pause doubles only after four
+   * retries, so that a request outlasts a failover or a ring change by a quarter at most.
+   */
   long backoffMillis(int retries) {
-    int doublings = Math.min(retries - 1, 30);
+    int doublings = Math.min((retries - 1) / 4, 30);
     return Math.min(firstBackoffMillis << doublings, MAX_BACKOFF_MILLIS);
   }
 }
