@@ -13,6 +13,7 @@ import dev.rondo.storage.table.Table;
 import dev.rondo.storage.threads.StoreThreads;
 import dev.rondo.storage.writebehind.DictionaryLearner;
 import dev.rondo.storage.writebehind.SpaceReclaimer;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 
@@ -20,6 +21,11 @@ import java.util.stream.IntStream;
 final class BackgroundWork {
   private static final long TICK_MILLIS = 100;
   private static final long SYNC_MILLIS = 1000;
+
+  /** Reads wait behind the bytes that are being forced, so many bodies are forced in portions. */
+  private static final long SYNC_BYTES = 2 << 20;
+
+  private static final long SYNC_CHECK_MILLIS = SYNC_MILLIS / 10;
 
   private static final long DISK_CHECK_MILLIS = 1000;
   private static final long RETRY_MILLIS = 500;
@@ -32,6 +38,8 @@ final class BackgroundWork {
   private final StoreParts parts;
   private final AtomicBoolean isSweeping = new AtomicBoolean();
   private long tableErrors;
+  private long syncedNanos;
+  private long syncedBodiesEnd;
 
   BackgroundWork(StoreParts parts) {
     this.parts = parts;
@@ -39,8 +47,10 @@ final class BackgroundWork {
 
   void start() {
     StoreThreads threads = parts.threads;
+    syncedNanos = threads.nanoTime();
+    syncedBodiesEnd = parts.bodies.end();
     threads.every(TICK_MILLIS, "sweeping and counting rows", this::tick);
-    threads.every(SYNC_MILLIS, "forcing the log to disk", this::syncLog);
+    threads.every(SYNC_CHECK_MILLIS, "forcing the log to disk", this::syncLog);
     threads.every(DISK_CHECK_MILLIS, "checking the free disk space", this::checkDisk);
     threads.every(DISK_CHECK_MILLIS, "checking the table", this::checkTable);
     threads.every(SpaceReclaimer.TICK_MILLIS, "reclaiming disk space", parts.reclaimer::tick);
@@ -116,6 +126,14 @@ final class BackgroundWork {
 
   /** With ALWAYS, only changes from before that setting was made still have to be forced. */
   private void syncLog() {
+    long now = parts.threads.nanoTime();
+    long end = parts.bodies.end();
+    if (TimeUnit.NANOSECONDS.toMillis(now - syncedNanos) < SYNC_MILLIS
+        && end - syncedBodiesEnd < SYNC_BYTES) {
+      return;
+    }
+    syncedNanos = now;
+    syncedBodiesEnd = end;
     parts.applyFsync();
     if (parts.commits.fsync() != Fsync.NO) {
       parts.sync();
