@@ -36,6 +36,9 @@ import org.slf4j.LoggerFactory;
 public final class SlotReceiver {
   private static final Logger LOG = LoggerFactory.getLogger(SlotReceiver.class);
 
+  /** Lost slots stay for this long after SWITCH, because new leases and write-backs need the CPU first. */
+  private static final long SETTLING_MILLIS = 2000;
+
   private final Dependencies dependencies;
   private final SlotClearing clearing;
   private final Leftovers leftovers;
@@ -50,6 +53,9 @@ public final class SlotReceiver {
    */
   @GuardedBy("this")
   private long epoch;
+
+  @GuardedBy("this")
+  private long settledMillis;
 
   /** The result of the last fetch. */
   @GuardedBy("this")
@@ -113,6 +119,8 @@ public final class SlotReceiver {
     Plan plan = now.plan();
     synchronized (this) {
       epoch = now.epoch();
+      boolean hasSwitched = before != null && before.isSwitching();
+      settledMillis = dependencies.timers().monotonicMillis() + (hasSwitched ? SETTLING_MILLIS : 0);
       toBeCleared = List.of();
       if (fetching != null) {
         fetching.stop();
@@ -162,9 +170,13 @@ public final class SlotReceiver {
       clearing.clear(toBeCleared);
       toBeCleared = List.of();
     }
-    if (!leftovers.isEmpty() && clearing.isDone()) {
+    if (!leftovers.isEmpty() && clearing.isDone() && hasSettled()) {
       clearing.clear(leftovers.next(now));
     }
+  }
+
+  private synchronized boolean hasSettled() {
+    return dependencies.timers().monotonicMillis() - settledMillis >= 0;
   }
 
   /**

@@ -129,7 +129,7 @@ final class ForgetSimulationTest {
           names.forEach(name -> cluster.ask(first, "HSET " + name + " user ada"));
 
           assertWhole(cluster, names);
-          cluster.simulation.runFor(Duration.ofSeconds(2));
+          cluster.simulation.runFor(Duration.ofSeconds(4));
 
           for (SimMember member : cluster.present()) {
             assertThat(member.rows().keySet()).noneMatch(key -> loses(plan, member, key));
