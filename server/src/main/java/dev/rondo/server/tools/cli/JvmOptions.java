@@ -98,17 +98,23 @@ final class JvmOptions {
 
   /**
    * The compiler's options for a member of a cluster, which has much more hot code than a single
-   * node. On few CPUs, compiling it delays requests for minutes. Less inlining saves more than half
-   * of that work, and costs a warm node about a tenth more CPU time.
+   * node.
    */
   static List<String> ofMember(JvmFeatures java) {
-    return java.cpus() > FEW_CPUS
-        ? List.of()
-        : List.of(
-            "-XX:InlineSmallCode=1000",
-            "-XX:MaxInlineLevel=9",
-            "-XX:FreqInlineSize=120",
-            "-D" + WarmUpThreads.NICE_PROPERTY + "=12");
+    // By default, the compiler leaves out the branches that have never run, and discards a method
+    // when one does. The first ring change takes such branches in some 150 methods of the request
+    // path, on all nodes at once, which then run in the interpreter for a second.
+    List<String> options =
+        new ArrayList<>(List.of("-XX:PerMethodTrapLimit=0", "-XX:PerBytecodeTrapLimit=0"));
+    if (java.cpus() <= FEW_CPUS) {
+      // Compiling would delay requests for minutes. Less inlining saves more than half of that
+      // work, and costs a warm node up to a tenth more CPU time.
+      options.add("-XX:InlineSmallCode=1000");
+      options.add("-XX:MaxInlineLevel=9");
+      options.add("-XX:FreqInlineSize=120");
+      options.add("-D" + WarmUpThreads.NICE_PROPERTY + "=12");
+    }
+    return options;
   }
 
   private static List<String> collector(MemoryPlan plan, JvmFeatures java) {

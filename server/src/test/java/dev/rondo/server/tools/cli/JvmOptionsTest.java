@@ -17,7 +17,8 @@ class JvmOptionsTest {
   void membersInlineLessOnlyOnFewCpus() {
     assertThat(JvmOptions.ofMember(new JvmFeatures(17, 3, false, false, false)))
         .contains("-XX:MaxInlineLevel=9", "-Drondo.warm-up.nice=12");
-    assertThat(JvmOptions.ofMember(new JvmFeatures(17, 4, false, false, false))).isEmpty();
+    assertThat(JvmOptions.ofMember(new JvmFeatures(17, 4, false, false, false)))
+        .containsExactly("-XX:PerMethodTrapLimit=0", "-XX:PerBytecodeTrapLimit=0");
   }
 
   @Test
