@@ -163,7 +163,6 @@ public final class AntiEntropy {
             store,
             local.undoWindow(),
             scheduler,
-            nanoClock,
             local::nowMillis,
             settings.settleAgeMillis(),
             onIntent);

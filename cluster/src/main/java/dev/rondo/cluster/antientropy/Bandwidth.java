@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.peer.MessageCost;
 import dev.rondo.storage.background.JobAccount;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -18,6 +19,9 @@ public final class Bandwidth {
 
   /** The longest wait before the limit is checked again. */
   private static final long RECHECK_MILLIS = 1000;
+
+  /** How often a waiting task is asked whether it has become urgent. */
+  private static final long URGENCY_MILLIS = 100;
 
   private final LongSupplier bytesPerSecond;
   private final double burstSeconds;
@@ -96,22 +100,40 @@ public final class Bandwidth {
 
   /** Runs a task, now or when the limit allows it. */
   public void whenFree(Runnable task) {
-    whenFree(task, () -> false);
-  }
-
-  /** Runs a task when bandwidth is free, or as soon as the task is urgent. */
-  void whenFree(Runnable task, BooleanSupplier isUrgent) {
     long wait = waitMillis();
-    if ((wait == 0 && account.isDue()) || isUrgent.getAsBoolean()) {
+    if (wait > 0) {
+      var unused = scheduler.schedule(Math.min(wait, RECHECK_MILLIS), () -> whenFree(task));
+    } else if (account.isDue()) {
       task.run();
-    } else if (wait == 0) {
+    } else {
       account.whenDue(
           () -> {
             var unused = scheduler.schedule(0, task);
           });
+    }
+  }
+
+  /** Runs a task when bandwidth is free, or as soon as the task is urgent. */
+  void whenFree(Runnable task, BooleanSupplier isUrgent) {
+    AtomicBoolean isWaiting = new AtomicBoolean(true);
+    Runnable once =
+        () -> {
+          if (isWaiting.getAndSet(false)) {
+            task.run();
+          }
+        };
+    whenFree(once);
+    whenUrgent(once, isWaiting, isUrgent);
+  }
+
+  private void whenUrgent(Runnable task, AtomicBoolean isWaiting, BooleanSupplier isUrgent) {
+    if (!isWaiting.get()) {
+      return;
+    }
+    if (isUrgent.getAsBoolean()) {
+      task.run();
     } else {
-      var unused =
-          scheduler.schedule(Math.min(wait, RECHECK_MILLIS), () -> whenFree(task, isUrgent));
+      var unused = scheduler.schedule(URGENCY_MILLIS, () -> whenUrgent(task, isWaiting, isUrgent));
     }
   }
 }

@@ -17,7 +17,6 @@ import dev.rondo.storage.version.HybridInstant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -29,21 +28,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Purges tombstones that are no longer needed from this node's disk: of settled slots those that
  * have seen nothing later. Each replica does so independently; a comparison that finds a tombstone
- * on one side only knows the reason. One chunk at a time, with pauses for clients. Thread-safe.
+ * on one side only knows the reason. One chunk at a time, as the budget allows. Thread-safe.
  */
 final class Purge {
   private static final Logger LOG = LoggerFactory.getLogger(Purge.class);
   private static final int MAX_SLOTS = 64;
 
-  /** A chunk is followed by a pause of so many times its duration, which grows with the load. */
-  private static final int PAUSE_FACTOR = 3;
-
-  private static final long MAX_PAUSE_MILLIS = 50;
-
   private final Store store;
   private final UndoWindow undoWindow;
   private final Scheduler scheduler;
-  private final LongSupplier nanoClock;
   private final LongSupplier wallMillis;
   private final long expiryMarginMillis;
   private final Consumer<Key> onIntent;
@@ -70,7 +63,6 @@ final class Purge {
       Store store,
       UndoWindow undoWindow,
       Scheduler scheduler,
-      LongSupplier nanoClock,
       LongSupplier wallMillis,
       long expiryMarginMillis,
       Consumer<Key> onIntent) {
@@ -78,7 +70,6 @@ final class Purge {
     this.store = store;
     this.undoWindow = undoWindow;
     this.scheduler = scheduler;
-    this.nanoClock = nanoClock;
     this.wallMillis = wallMillis;
     this.expiryMarginMillis = expiryMarginMillis;
   }
@@ -144,19 +135,14 @@ final class Purge {
   }
 
   private void chunk(Run run, long cursor, Runnable done) {
-    long beganNanos = nanoClock.getAsLong();
-    Consumer<PurgedChunk> pause =
+    Consumer<PurgedChunk> goOn =
         chunk -> {
           count(chunk);
           long next = chunk.scanned().nextCursor();
-          long millis =
-              TimeUnit.NANOSECONDS.toMillis(PAUSE_FACTOR * (nanoClock.getAsLong() - beganNanos));
           var unused =
-              scheduler.schedule(
-                  Math.min(millis, MAX_PAUSE_MILLIS),
-                  next == ScanChunk.END ? done : () -> chunk(run, next, done));
+              scheduler.schedule(0, next == ScanChunk.END ? done : () -> chunk(run, next, done));
         };
-    store.purgeTombstones(run.first(), run.last(), cursor, this::mayGo, orElse(done, pause));
+    store.purgeTombstones(run.first(), run.last(), cursor, this::mayGo, orElse(done, goOn));
   }
 
   private void count(PurgedChunk chunk) {

@@ -217,6 +217,9 @@ final class RepairClient {
 
   private <R extends Message.Reply> void send(
       NodeId peer, LongFunction<Message.Request> message, Class<R> type, Completion<R> done) {
+    if (state.isCongested(peer)) {
+      local.store().budget().delaysOthers();
+    }
     BooleanSupplier isWorthWaiting = () -> purpose == Purpose.ANTI_ENTROPY || state.isLive(peer);
     requests.send(
         peer,

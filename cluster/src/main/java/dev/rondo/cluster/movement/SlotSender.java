@@ -40,6 +40,12 @@ public final class SlotSender {
   /** The most rows of one chunk; most rows are smaller than a chunk. */
   private static final int MAX_ROWS = 512;
 
+  /** A chunk has the wanted rows of up to this many parts of the body log. */
+  private static final int MAX_PARTS = 4;
+
+  /** Sending a byte takes about this many times as long as reading over it. */
+  private static final int SKIP_FACTOR = 3;
+
   private final ClusterState state;
   private final Store store;
   private final Replica local;
@@ -71,10 +77,14 @@ public final class SlotSender {
       return refusalOf(pull);
     }
     RowChunk chunk = new RowChunk(local.encoding()::encode);
-    long next = reads.scanBodies(slots, pull.cursor(), RowChunk.BYTES, chunk::add);
+    long next = pull.cursor();
+    int parts = 0;
+    do {
+      next = reads.scanBodies(slots, next, RowChunk.BYTES, chunk::add);
+    } while (next != ScanChunk.END && chunk.size() < RowChunk.BYTES / 2 && ++parts < MAX_PARTS);
     long left = next == ScanChunk.END ? 0 : reads.bodyBytesFrom(next);
     long read = Math.max(0, reads.bodyBytesFrom(pull.cursor()) - left);
-    account.spend(MessageCost.nanosOf(read, chunk.rows()));
+    account.spend(MessageCost.nanosOf(chunk.size() + read / SKIP_FACTOR, chunk.rows()));
     return new RingMessages.FetchBodiesReply(
         pull.id(), Status.OK, next, read, left, chunk.toBytes());
   }

@@ -344,6 +344,16 @@ public final class Node {
     return data.cluster.keyspace.writeBacks() + data.region.keyspace.writeBacks();
   }
 
+  /** How many commands other nodes have forwarded to this one. */
+  public long forwardedCommands() {
+    return inbox.forwardedCommands.sum();
+  }
+
+  /** How many batches of clients' writes this node has received as a replica. */
+  public long replicatedBatches() {
+    return inbox.replicatedBatches.sum();
+  }
+
   /** How many writes this node has sent to fallback nodes. */
   public long fallbackWrites() {
     return data.cluster.keyspace.fallbackWrites() + data.region.keyspace.fallbackWrites();

@@ -13,12 +13,16 @@ import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.WriteMessages;
+import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Admits the messages of other nodes, and passes them to this node's parts. Thread-safe. */
 final class NodeInbox implements Inbox {
   private static final Logger LOG = LoggerFactory.getLogger(NodeInbox.class);
+
+  final LongAdder forwardedCommands = new LongAdder();
+  final LongAdder replicatedBatches = new LongAdder();
 
   private final Core core;
   private final Recovery recovery;
@@ -65,7 +69,16 @@ final class NodeInbox implements Inbox {
         && (Gate.stops(recovery, request) || core.rings.isFenced(from, request))) {
       replyTo.send(new WriteMessages.WriteReply(request.id(), Message.Status.NOT_READY));
     } else {
+      count(message);
       handlers.handle(from, message, replyTo);
+    }
+  }
+
+  private void count(Message message) {
+    if (message instanceof ForwardMessages.ForwardBatch batch) {
+      forwardedCommands.add(batch.commands().size());
+    } else if (message instanceof WriteMessages.Batch) {
+      replicatedBatches.increment();
     }
   }
 

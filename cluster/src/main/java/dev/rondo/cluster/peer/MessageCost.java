@@ -6,8 +6,8 @@ package dev.rondo.cluster.peer;
  * the shares of the jobs.
  */
 public final class MessageCost {
-  private static final long NANOS_PER_ROW = 10_000;
-  private static final long NANOS_PER_BYTE = 5;
+  private static final long NANOS_PER_ROW = 5_000;
+  private static final long NANOS_PER_BYTE = 2;
 
   private MessageCost() {}
 

@@ -23,6 +23,7 @@ import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The ports and the Unix socket on which a node accepts clients. */
@@ -36,7 +37,12 @@ final class ClientPorts {
   private final OpenRequests openRequests;
   private final Listener listener;
 
-  ClientPorts(NodeBase base, Clients clients, Dispatcher dispatcher, ServerStatistics statistics) {
+  ClientPorts(
+      NodeBase base,
+      Clients clients,
+      Dispatcher dispatcher,
+      ServerStatistics statistics,
+      LongSupplier forwardedCommands) {
     this.base = base;
     this.clients = clients;
     this.config = base.config();
@@ -45,7 +51,8 @@ final class ClientPorts {
     AtomicInteger maxWaitMillis = new AtomicInteger(config.get(NetworkSettings.MAX_REQUEST_WAIT));
     config.onChange(NetworkSettings.MAX_REQUEST_WAIT, maxWaitMillis::set);
     this.openRequests =
-        new OpenRequests(base.loops().forRequests(), System::nanoTime, maxWaitMillis::get);
+        new OpenRequests(
+            base.loops().forRequests(), System::nanoTime, maxWaitMillis::get, forwardedCommands);
     NetworkContext network =
         new NetworkContext(
             dispatcher,

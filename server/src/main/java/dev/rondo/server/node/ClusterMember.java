@@ -443,6 +443,16 @@ final class ClusterMember implements OtherNodes {
   }
 
   @Override
+  public long forwardedCommands() {
+    return node.forwardedCommands();
+  }
+
+  @Override
+  public long replicatedBatches() {
+    return node.replicatedBatches();
+  }
+
+  @Override
   public void bindMeters(MeterRegistry registry) {
     peerMeters = new PeerMeters(registry, node);
     forwardedShare.bind(registry);
@@ -469,6 +479,7 @@ final class ClusterMember implements OtherNodes {
     steps.beginExpiry(clock, base.store());
     var unused = scheduler.schedule(TICK_MILLIS, this::tick);
     steps.favourRequestsIfCold(node, clusterView, base.background());
+    steps.favourRequestsInRingChanges(node, base.background());
     exchange.start();
     new ClusterWarnings(
             config,

@@ -9,6 +9,7 @@ import dev.rondo.server.process.WarmUpThreads;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.storage.engine.DiskStore;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
@@ -20,6 +21,9 @@ record MemberStart(Scheduler scheduler) {
 
   /** How long logins wait after the start for the users of another node. */
   private static final long MAX_LOGIN_WAIT_MILLIS = 2000;
+
+  /** After this many messages of clients' requests, most of the request path is compiled. */
+  private static final long WARM_MESSAGES = 50_000;
 
   private static final long CLIENT_POLL_MILLIS = 20;
   private static final long BACKGROUND_POLL_MILLIS = 250;
@@ -58,6 +62,21 @@ record MemberStart(Scheduler scheduler) {
             view.isCold() || node.members().self().share().phase() != LeaseShare.Phase.WARMING_UP,
         waited -> {
           if (view.isCold()) {
+            background.execute(WarmUpThreads::lowerPriority);
+          }
+        });
+  }
+
+  /**
+   * A ring change makes code hot that has never run, on all nodes at once. A warm node compiles it
+   * in its spare time, because its event loops need more than usual at that moment.
+   */
+  void favourRequestsInRingChanges(Node node, Executor background) {
+    AtomicBoolean isDone = new AtomicBoolean();
+    node.afterRingChange(
+        () -> {
+          if (node.forwardedCommands() + node.replicatedBatches() >= WARM_MESSAGES
+              && !isDone.getAndSet(true)) {
             background.execute(WarmUpThreads::lowerPriority);
           }
         });

@@ -60,7 +60,10 @@ record NodeParts(
     OtherNodes others = OtherNodes.open(base, clients);
     CommandMetrics metrics = CommandMetrics.of(base.config(), base.clock(), System::nanoTime);
     BackgroundBudget budget = base.resources().add(base.store().budget(), BackgroundBudget::lift);
-    budget.follow(base.loops().forRequests(), metrics.server()::commandsProcessed);
+    budget.follow(
+        base.loops().forRequests(),
+        () ->
+            metrics.server().allReads() + others.forwardedCommands() + others.replicatedBatches());
     MaxMemoryConfig dataLimits =
         new MaxMemoryConfig(
             base.config(),

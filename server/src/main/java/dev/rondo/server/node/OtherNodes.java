@@ -125,6 +125,16 @@ interface OtherNodes extends Drain.Successors, UsersConfig.Others, NodeMetadata.
     return OwnedSlots.all();
   }
 
+  /** How many commands other nodes have forwarded to this one. */
+  default long forwardedCommands() {
+    return 0;
+  }
+
+  /** How many batches of clients' writes this node has received as a replica. */
+  default long replicatedBatches() {
+    return 0;
+  }
+
   /** Registers the metrics of the cluster. */
   void bindMeters(MeterRegistry registry);
 

@@ -83,7 +83,12 @@ public final class RondoServer {
     Dispatcher dispatcher = parts.dispatcher(table);
     clients.users().start(table, clients.sessions(), parts.others());
     ClientPorts ports =
-        new ClientPorts(parts.base(), clients, dispatcher, parts.metrics().server());
+        new ClientPorts(
+            parts.base(),
+            clients,
+            dispatcher,
+            parts.metrics().server(),
+            parts.others()::forwardedCommands);
     parts.nodeMetadata().settings().start();
     base.data().retainFlushes(config); // loading a dump file begins with a flush
     address = ports.open();

@@ -79,6 +79,9 @@ final class ForwardedRead implements Completion<byte[]> {
 
   /** A read that is overdue at a live node adds to an overload, so its repetition has a budget. */
   private void fallBack() {
+    if (hasSecondSource()) {
+      return;
+    }
     if (!target.isOverdue() || !peers.state().isLive(first) || peers.budget().tryTake()) {
       askSecond(router.insteadOf(first, call));
     } else if (takeAnswer()) {
@@ -131,6 +134,10 @@ final class ForwardedRead implements Completion<byte[]> {
                 call.runHere(new LocalRead());
               }
             });
+  }
+
+  private synchronized boolean hasSecondSource() {
+    return hasSecondSource;
   }
 
   private synchronized boolean isAnswered() {

@@ -11,6 +11,8 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Distributes the CPU time for background work. Each job gets its minimum, and what is left of the
@@ -18,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * thread wakes only while a job needs more than its minimum. Thread-safe.
  */
 public final class BackgroundBudget implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(BackgroundBudget.class);
+
   private static final long TICK_MILLIS = 10;
   static final long TICK_NANOS = TICK_MILLIS * 1_000_000;
 
@@ -81,7 +85,7 @@ public final class BackgroundBudget implements AutoCloseable {
    * Begins to limit the jobs.
    *
    * @param eventLoops those that serve clients; they must take tasks until {@link #lift}
-   * @param requests counts the requests of clients, also those that other nodes forward
+   * @param requests counts what arrives for clients, also from other nodes
    */
   public synchronized void follow(List<? extends Executor> eventLoops, LongSupplier requests) {
     clients = new ClientDelay(eventLoops, requests, threads::nanoTime);
@@ -143,7 +147,16 @@ public final class BackgroundBudget implements AutoCloseable {
       }
       goOn();
     }
-    due.forEach(Runnable::run);
+    due.forEach(BackgroundBudget::run);
+  }
+
+  /** A step that fails must not keep the others waiting for ever. */
+  private static void run(Runnable step) {
+    try {
+      step.run();
+    } catch (RuntimeException e) {
+      LOG.error("a step of background work failed", e);
+    }
   }
 
   @GuardedBy("this")
@@ -170,8 +183,10 @@ public final class BackgroundBudget implements AutoCloseable {
     if (hasClients) {
       rate.adapt(delays, hasWaited);
     }
+    // an event loop that is stalled reads no requests
+    boolean isStalled = measured.isWaitingSince(tickedNanos - WINDOW_TICKS / 2 * TICK_NANOS);
+    hasClients = measured.takeRequests() >= MIN_REQUESTS || (hasClients && isStalled);
     delays = 0;
-    hasClients = measured.takeRequests() >= MIN_REQUESTS;
   }
 
   @GuardedBy("this")

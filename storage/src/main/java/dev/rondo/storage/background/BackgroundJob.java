@@ -28,7 +28,7 @@ public enum BackgroundJob {
   /** Learning dictionaries, and compressing stored values anew. */
   COMPRESSION(false),
 
-  /** Loading the cache after a start. */
+  /** Loading the cache after a start, and saving the list of its keys. */
   WARMING(false);
 
   /** Whether clients add to its backlog, so that a fixed minimum might never end it. */

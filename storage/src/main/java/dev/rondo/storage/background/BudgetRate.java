@@ -16,6 +16,9 @@ final class BudgetRate {
   /** Single delays also occur without background work, such as in a garbage collection. */
   private static final int TOLERATED_DELAYS = 1;
 
+  /** Most probes of a window. */
+  private static final int MANY_DELAYS = 7;
+
   private final int allCpus;
   private double cpus;
 
@@ -39,7 +42,9 @@ final class BudgetRate {
    * @param hasWaited whether a job has waited in it
    */
   void adapt(int delays, boolean hasWaited) {
-    if (delays > TOLERATED_DELAYS) {
+    if (delays >= MANY_DELAYS) {
+      cpus *= DECREASE * DECREASE;
+    } else if (delays > TOLERATED_DELAYS) {
       cpus *= DECREASE;
     } else if (delays == 0 && hasWaited) {
       cpus = Math.min(allCpus, cpus + STEP_SHARE * allCpus);

@@ -42,6 +42,12 @@ final class ClientDelay {
     return isLate;
   }
 
+  /** Whether a probe that was sent before a time has not run yet. */
+  boolean isWaitingSince(long nanos) {
+    return probes.stream()
+        .anyMatch(probe -> probe.waitedNanos == Probe.IN_FLIGHT && probe.sentNanos - nanos < 0);
+  }
+
   /** An event loop has at most one probe at a time. */
   private final class Probe {
     private static final long IN_FLIGHT = -1;

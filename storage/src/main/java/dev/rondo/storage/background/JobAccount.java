@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  */
 public final class JobAccount {
   /** The credit that an account can save up, unless it gets more in one tick. */
-  private static final long MAX_CREDIT_NANOS = 2_000_000;
+  private static final long MAX_CREDIT_NANOS = 4_000_000;
 
   /** A step that cannot be divided, such as the training of a dictionary, counts as this long. */
   private static final long MAX_DEBT_NANOS = 200_000_000;
@@ -101,6 +101,7 @@ public final class JobAccount {
     synchronized (budget) {
       if (!isDue()) {
         waiting.add(task);
+        budget.isNeeded();
         return;
       }
     }

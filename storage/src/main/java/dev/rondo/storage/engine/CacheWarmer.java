@@ -3,6 +3,7 @@ package dev.rondo.storage.engine;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.background.BackgroundJob;
 import dev.rondo.storage.background.JobAccount;
+import dev.rondo.storage.background.JobSteps;
 import dev.rondo.storage.files.DurableFiles;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.RowKey;
@@ -141,18 +142,25 @@ public final class CacheWarmer implements AutoCloseable {
         SAVE_MILLIS,
         () -> {
           saveLater();
-          save();
+          save(parts.budget.of(BackgroundJob.WARMING).steps());
         });
   }
 
-  private void save() {
+  private void save(JobSteps steps) {
     long activity = parts.lookup.hits() + parts.lookup.misses();
     if (activity == savedActivity || parts.guard.isFull()) {
       return;
     }
     long fitting = 1 + parts.shares.ofRows().allBytes() / CACHE_BYTES_PER_ROW;
     RecentRows list = new RecentRows((int) Math.min(MAX_ROWS, fitting));
-    parts.memory.idleTimes().forEachCached(list::add);
+    parts
+        .memory
+        .idleTimes()
+        .forEachCached(
+            (position, idleSeconds) -> {
+              list.add(position, idleSeconds);
+              steps.pause();
+            });
     try {
       DurableFiles.write(file, list.encode());
       savedActivity = activity;
@@ -167,7 +175,7 @@ public final class CacheWarmer implements AutoCloseable {
     loader.close();
     saver.close();
     if (hasLoaded) {
-      save();
+      save(JobSteps.UNLIMITED);
     }
   }
 }

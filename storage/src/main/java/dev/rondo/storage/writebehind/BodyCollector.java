@@ -166,10 +166,17 @@ public final class BodyCollector {
     }
   }
 
-  /** When the disk is nearly full, failing writes would harm clients more than a delay. */
   @GuardedBy("this")
   private void workAs(BackgroundJob job) {
-    steps = budget.of(job).steps(() -> guard.roomBytes() < bodies.diskBytes() / 16);
+    steps = budget.of(job).steps(this::isUrgent);
+  }
+
+  /**
+   * When the disk is about to fill, failing writes would harm clients more than a delay. That also
+   * hurries a rewrite, because the next round waits for it.
+   */
+  private synchronized boolean isUrgent() {
+    return guard.roomBytes() < Math.max(garbageBytes(), bodies.diskBytes() / 16);
   }
 
   @GuardedBy("this")

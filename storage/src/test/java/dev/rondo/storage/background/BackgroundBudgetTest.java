@@ -35,6 +35,7 @@ final class BackgroundBudgetTest {
   private final Deque<Runnable> probes = new ArrayDeque<>();
   private long requests;
   private boolean hasClients = true;
+  private boolean isStalled;
 
   /** Clients are delayed while the jobs have used more in the last 100 ms. */
   private double spareCpus = 2;
@@ -134,7 +135,7 @@ final class BackgroundBudgetTest {
       threads.nanos += MILLI;
       requests += hasClients ? 1 : 0;
       boolean isDelayed = recentSteps.stream().mapToInt(each -> each).sum() > 100 * spareCpus;
-      while (!probes.isEmpty() && (!isDelayed || millis % 10 == 5)) {
+      while (!probes.isEmpty() && !isStalled && (!isDelayed || threads.dueNanos - threads.nanos <= 5 * MILLI)) {
         probes.remove().run();
       }
       threads.runIfDue();
@@ -163,6 +164,27 @@ final class BackgroundBudgetTest {
     spareCpus = 0;
     running.addAll(List.of(MOVES, BACKUP));
     assertThat(run(10).values()).allSatisfy(cpus -> assertThat(cpus).isGreaterThan(0.98));
+  }
+
+  @Test
+  void stalledEventLoopIsNoSignThatClientsHaveGone() {
+    running.add(BACKUP);
+    spareCpus = 0.2;
+    var unused = run(5);
+    hasClients = false;
+    isStalled = true;
+    assertThat(run(2).get(BACKUP)).isLessThan(0.2);
+  }
+
+  @Test
+  void debtFromBeforeTheFirstClientIsPaid() {
+    budget.lift();
+    budget.of(BACKUP).spend(50 * MILLI);
+    follow();
+    CompletableFuture<Boolean> due = new CompletableFuture<>();
+    budget.of(BACKUP).whenDue(() -> due.complete(true));
+    var unused = run(2);
+    assertThat(due).isDone();
   }
 
   @Test

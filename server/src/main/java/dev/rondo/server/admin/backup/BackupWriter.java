@@ -169,6 +169,7 @@ public final class BackupWriter {
       for (Path file : found) {
         String path = root.relativize(file).toString().replace('\\', '/');
         files.put(path, store(file, path));
+        Files.delete(file); // the link would keep a file that the store has deleted meanwhile
       }
     }
 

@@ -90,9 +90,9 @@ public final class ServerStatistics {
     commands.increment();
   }
 
-  /** The number of commands since the start. */
-  public long commandsProcessed() {
-    return commands.total();
+  /** The socket reads of all event loops since the start. */
+  public long allReads() {
+    return reads.stream().mapToLong(Counter::total).sum();
   }
 
   /** An error was answered. */

@@ -37,6 +37,9 @@ final class FlowControl {
   /** The same limit while {@link NetworkMemory} is scarce, or {@link WaitingMemory} has no room. */
   static final long SMALL_BYTES = 16L << 10;
 
+  /** How much of a client's requests is received early, only to measure how long they wait. */
+  private static final long MAX_TIMED_BYTES = 1L << 20;
+
   /** Smaller changes are not reported to {@link NetworkMemory}; most clients need no more. */
   private static final long UNACCOUNTED_BYTES = 2L << 10;
 
@@ -160,7 +163,8 @@ final class FlowControl {
     boolean reads =
         session.closing()
             || (!requestsWait && mayRunMore())
-            || ((isTimed || waitsForClient()) && context.waitingMemory().hasRoom());
+            || (((isTimed && received.readableBytes() < MAX_TIMED_BYTES) || waitsForClient())
+                && context.waitingMemory().hasRoom());
     channel.config().setAutoRead(reads);
     if (reads) {
       stalledChecks = 0;

@@ -1,4 +1,5 @@
 package dev.rondo.server.edge.net;
+import java.util.concurrent.TimeUnit;
 
 import dev.rondo.server.command.table.Command;
 import java.util.List;
@@ -38,6 +39,9 @@ public final class OpenRequests {
   /** An iteration that takes longer delays light clients. */
   static final long LATE_NANOS = 2_000_000;
 
+  /** A request that has started should end within about {@code max-request-wait}, too. */
+  private static final int ITERATIONS_PER_WAIT = 8;
+
   /** A request takes about as long as so many bytes of its arguments. */
   static final long REQUEST_BYTES = 1 << 10;
 
@@ -73,12 +77,14 @@ public final class OpenRequests {
   private final List<? extends Executor> loops;
   private final LongSupplier nanoClock;
   private final LongSupplier maxWaitMillis;
+  private final LongSupplier forwarded;
   private final AtomicInteger waitingProbes = new AtomicInteger();
   private final long maxBytes;
   private final AtomicLong openedBytes = new AtomicLong();
   private final AtomicLong endedBytes = new AtomicLong();
   private volatile long limitBytes = MIN_BYTES;
   private long endedAtTick;
+  private long forwardedAtTick;
   private volatile long ticks;
 
   /** The work of the busiest client in the last tick. */
@@ -92,9 +98,14 @@ public final class OpenRequests {
 
   /**
    * @param maxWaitMillis see {@link RequestWaits}
+   * @param forwarded counts the commands that other nodes forward to this one
    */
   public OpenRequests(
-      List<? extends Executor> loops, LongSupplier nanoClock, LongSupplier maxWaitMillis) {
+      List<? extends Executor> loops,
+      LongSupplier nanoClock,
+      LongSupplier maxWaitMillis,
+      LongSupplier forwarded) {
+    this.forwarded = forwarded;
     this.nanoClock = nanoClock;
     this.maxWaitMillis = maxWaitMillis;
     this.loops = loops;
@@ -105,8 +116,9 @@ public final class OpenRequests {
   @SuppressWarnings("NonAtomicVolatileUpdate") // only this thread changes the ticks
   public void tick() {
     long ended = endedBytes.get();
-    boolean keepsDelayShort =
-        lightRequests.sumThenReset() >= MIN_LIGHT_REQUESTS || maxWaitMillis.getAsLong() > 0;
+    boolean hasLight = lightRequests.sumThenReset() + lightForwarded() >= MIN_LIGHT_REQUESTS;
+    long maxWaitNanos = TimeUnit.MILLISECONDS.toNanos(maxWaitMillis.getAsLong());
+    boolean keepsDelayShort = hasLight || maxWaitNanos > 0;
     limitBytes = nextLimit(ended - endedAtTick, keepsDelayShort && hasRefused);
     endedAtTick = ended;
     busiestBytes = mostBytes;
@@ -114,8 +126,16 @@ public final class OpenRequests {
     hasRefused = false;
     ticks++;
     if (waitingProbes.get() == 0 && (openedBytes.get() > ended || limitBytes < MIN_BYTES)) {
-      probe();
+      probe(hasLight ? LATE_NANOS : Math.max(LATE_NANOS, maxWaitNanos / ITERATIONS_PER_WAIT));
     }
+  }
+
+  /** The clients of all other nodes count as one. */
+  private long lightForwarded() {
+    long before = forwardedAtTick;
+    forwardedAtTick = forwarded.getAsLong();
+    long commands = forwardedAtTick - before;
+    return 2 * commands * REQUEST_BYTES < mostBytes ? commands : 0;
   }
 
   private long nextLimit(long answeredBytes, boolean keepsDelayShort) {
@@ -133,14 +153,14 @@ public final class OpenRequests {
     return Math.max(MIN_BYTES, Math.min(maxBytes, wanted));
   }
 
-  private void probe() {
+  private void probe(long lateNanos) {
     long sentNanos = nanoClock.getAsLong();
     isLate = false;
     waitingProbes.set(loops.size());
     for (Executor loop : loops) {
       loop.execute(
           () -> {
-            if (nanoClock.getAsLong() - sentNanos > LATE_NANOS) {
+            if (nanoClock.getAsLong() - sentNanos > lateNanos) {
               isLate = true;
             }
             waitingProbes.decrementAndGet();

@@ -90,7 +90,7 @@ final class NetFixture implements AutoCloseable {
   final List<String> audited = new ArrayList<>();
   final Sessions sessions = new Sessions();
   final OpenRequests openRequests =
-      new OpenRequests(List.<Executor>of(Runnable::run), () -> 0, () -> 0);
+      new OpenRequests(List.<Executor>of(Runnable::run), () -> 0, () -> 0, () -> 0);
   long maxWaitMillis;
   long nowMillis;
 

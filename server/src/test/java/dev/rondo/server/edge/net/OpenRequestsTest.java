@@ -15,7 +15,10 @@ class OpenRequestsTest {
 
   private final List<Runnable> tasksOfLoop = new ArrayList<>();
   private final OpenRequests open =
-      new OpenRequests(List.<Executor>of(tasksOfLoop::add), () -> this.nowNanos, () -> 0);
+      new OpenRequests(
+          List.<Executor>of(tasksOfLoop::add), () -> this.nowNanos, () -> 0, () -> this.forwarded);
+  private long forwarded;
+  private long forwardedPerTick;
   private final OpenRequests.ClientWork busy = new OpenRequests.ClientWork();
   private long nowNanos;
   private long openRequests;
@@ -92,6 +95,7 @@ class OpenRequestsTest {
       for (int i = 0; i < lightRequests; i++) {
         assertThat(open.weigh(light, get, tick == 0 ? 0 : OpenRequests.FREE_REQUESTS)).isZero();
       }
+      forwarded += forwardedPerTick;
       open.tick();
       nowNanos += 5_000_000;
       endIteration();
@@ -104,6 +108,18 @@ class OpenRequestsTest {
   @Test
   void busyClientYieldsToALightOneWhileTheLoopIsLate() {
     assertThat(openAfterLateTicks(10)).isLessThan(5);
+  }
+
+  @Test
+  void busyClientYieldsToTheLightClientsOfOtherNodes() {
+    forwardedPerTick = 10;
+    assertThat(openAfterLateTicks(0)).isLessThan(5);
+  }
+
+  @Test
+  void busyClientDoesNotYieldToTheBusyClientsOfOtherNodes() {
+    forwardedPerTick = 1000;
+    assertThat(openAfterLateTicks(0)).isGreaterThanOrEqualTo(OpenRequests.MIN_BYTES / REQUEST);
   }
 
   @Test
