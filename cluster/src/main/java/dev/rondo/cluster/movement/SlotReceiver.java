@@ -36,7 +36,10 @@ import org.slf4j.LoggerFactory;
 public final class SlotReceiver {
   private static final Logger LOG = LoggerFactory.getLogger(SlotReceiver.class);
 
-  /** Lost slots stay for this long after SWITCH, because new leases and write-backs need the CPU first. */
+  /**
+   * Lost slots stay for this long after SWITCH, because new leases and write-backs need the CPU
+   * first.
+   */
   private static final long SETTLING_MILLIS = 2000;
 
   private final Dependencies dependencies;

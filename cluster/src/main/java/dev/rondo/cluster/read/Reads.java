@@ -369,7 +369,7 @@ public final class Reads {
 
     @Override
     public void failure(Throwable cause) {
-      if (wasSwitching) {
+      if (wasSwitching && hasTimeFor(WaitPolicy.RECHECK_MILLIS)) {
         attemptLater(); // a replica that has the next ring refuses; that is no sign of overload
       } else if (attempts < ATTEMPTS && hasTimeFor(0) && extraReads.retries().tryTake()) {
         attempts++;

@@ -31,6 +31,9 @@ final class Leaseholders {
   /** A longer request may take more than the usual time. */
   private static final int LONG_BYTES = 16 << 10;
 
+  /** A request that locks more keys may be a part of a large command. */
+  private static final int LONG_KEYS = 16;
+
   /** So many keys may be hedged at once after a quiet time. */
   private static final int HEDGE_BURST = 2000;
 
@@ -209,9 +212,14 @@ final class Leaseholders {
     }
     byte[] bytes = LeaseholderCodec.encode(request, state.region() != 0);
     Completion<byte[]> decoding = Completions.attempt(done, LeaseholderCodec::decodeReply);
-    // a lock waits for a whole queue, for a script, or for a command with many keys
+    // An attempt without keys waits for a whole queue, a script for as long as another runs, and a
+    // command with many keys for another such command.
     boolean mayWait =
-        request instanceof LeaseholderRequest.Read read && read.lockMode() != LockMode.NO;
+        request instanceof LeaseholderRequest.Read read
+            && (read.lockMode() == LockMode.FIRST
+                || (read.lockMode() == LockMode.FURTHER
+                    && (read.lockOwner().kind() == KeyLocks.Kind.OPTIMISTIC
+                        || read.keys().size() > LONG_KEYS)));
     if (mayWait || bytes.length > LONG_BYTES) {
       forwarder.forwardLong(leaseholder, bytes, decoding);
     } else {

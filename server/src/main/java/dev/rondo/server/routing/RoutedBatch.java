@@ -155,6 +155,11 @@ final class RoutedBatch extends RoutedCall {
   ReplyTarget target(IntConsumer requeue) {
     return new ReplyTarget() {
       @Override
+      public boolean isOverdue() {
+        return members.get(0).target().isOverdue();
+      }
+
+      @Override
       public void deliver(Reply reply) {
         session.connection().execute(() -> answerEach(((Replies) reply).encoded(), requeue));
       }

@@ -1,9 +1,4 @@
 package dev.rondo.server.simulation;
-import dev.rondo.cluster.transport.ReadMessages;
-import java.util.Set;
-import dev.rondo.cluster.transport.WriteMessages;
-import java.util.concurrent.atomic.AtomicLong;
-import dev.rondo.cluster.transport.ForwardMessages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,10 +8,15 @@ import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.cluster.transport.ForwardMessages;
+import dev.rondo.cluster.transport.ReadMessages;
+import dev.rondo.cluster.transport.WriteMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +29,8 @@ final class WriteBackSimulationTest {
   private static final int REQUESTS = 2 * PER_SECOND;
   private static final int CONNECTIONS = 600;
   private static final int KEYS_AT_ONCE = 100;
-  private static final Set<Class<?>> REQUEST_MESSAGES = Set.of(ReadMessages.class, WriteMessages.class, ForwardMessages.class);
+  private static final Set<Class<?>> REQUEST_MESSAGES =
+      Set.of(ReadMessages.class, WriteMessages.class, ForwardMessages.class);
   private static final Duration PLAN_LIMIT = Duration.ofSeconds(60);
 
   @Test
@@ -55,7 +56,8 @@ final class WriteBackSimulationTest {
           AtomicLong beforeNanos = new AtomicLong(simulation.nowNanos());
           cluster.network.drop(
               (from, to, message) -> {
-                if (cluster.members.stream().allMatch(at -> at.node().state().epoch() < lastEpoch)) {
+                if (cluster.members.stream()
+                    .allMatch(at -> at.node().state().epoch() < lastEpoch)) {
                   beforeNanos.set(simulation.nowNanos());
                   return false;
                 }

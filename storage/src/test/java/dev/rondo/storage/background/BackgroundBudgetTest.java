@@ -135,7 +135,9 @@ final class BackgroundBudgetTest {
       threads.nanos += MILLI;
       requests += hasClients ? 1 : 0;
       boolean isDelayed = recentSteps.stream().mapToInt(each -> each).sum() > 100 * spareCpus;
-      while (!probes.isEmpty() && !isStalled && (!isDelayed || threads.dueNanos - threads.nanos <= 5 * MILLI)) {
+      while (!probes.isEmpty()
+          && !isStalled
+          && (!isDelayed || threads.dueNanos - threads.nanos <= 5 * MILLI)) {
         probes.remove().run();
       }
       threads.runIfDue();

@@ -1,5 +1,5 @@
 package dev.rondo.server.command.dump;
-import dev.rondo.server.config.Version;
+
 
 import static dev.rondo.server.command.table.CommandFlag.NEVER_FORWARDED;
 import static dev.rondo.server.command.table.CommandFlag.WRITE;

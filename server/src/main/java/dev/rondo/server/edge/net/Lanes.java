@@ -235,6 +235,9 @@ public final class Lanes {
       lane.refused = new TreeMap<>();
     }
     lane.refused.put(open.number, mayRepeat);
+    if (!lane.queue.isEmpty()) {
+      ready.remove(lane.queue.element()); // the gate may have held it back
+    }
     repeatOldest(lane);
   }
 

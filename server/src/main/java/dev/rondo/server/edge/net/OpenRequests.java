@@ -1,9 +1,9 @@
 package dev.rondo.server.edge.net;
-import java.util.concurrent.TimeUnit;
 
 import dev.rondo.server.command.table.Command;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
