@@ -21,20 +21,36 @@ public enum BackgroundJob {
   /** Removing tombstones, flushed databases, and the rows of slots that have moved away. */
   PURGE(true),
 
-  MOVES(false),
+  /** A plan suspends anti-entropy, so it must end soon on a busy cluster, too. */
+  MOVES(false, 3, Integer.MAX_VALUE),
   REPAIR(false),
   BACKUP(false),
 
   /** Learning dictionaries, and compressing stored values anew. */
   COMPRESSION(false),
 
-  /** Loading the cache after a start, and saving the list of its keys. */
-  WARMING(false);
+  /**
+   * Loading the cache after a start, and saving the list of its keys. Loaded rows lengthen the
+   * pauses of the garbage collector, which single probes do not show.
+   */
+  WARMING(false, 1, 2);
 
   /** Whether clients add to its backlog, so that a fixed minimum might never end it. */
   final boolean fallsBehind;
 
+  /** Its minimum, in units of {@link JobAccount#MINIMUM_SHARE}. */
+  final int least;
+
+  /** The most that it gets beside clients, in the same units. */
+  final int most;
+
   BackgroundJob(boolean fallsBehind) {
+    this(fallsBehind, 1, Integer.MAX_VALUE);
+  }
+
+  BackgroundJob(boolean fallsBehind, int least, int most) {
+    this.least = least;
+    this.most = most;
     this.fallsBehind = fallsBehind;
   }
 

@@ -136,7 +136,7 @@ public final class JobAccount {
   }
 
   private double minimumCpus() {
-    double minimums = job.fallsBehind ? 1 + (double) shortNanos / AGEING_NANOS : 1;
+    double minimums = job.fallsBehind ? 1 + (double) shortNanos / AGEING_NANOS : job.least;
     return MINIMUM_SHARE * allCpus * Math.min(MAX_MINIMUMS, minimums);
   }
 
@@ -155,7 +155,9 @@ public final class JobAccount {
 
   /** Takes what it needs of an offer, to work until the next one; returns how much that was. */
   long creditExtra(long offeredNanos) {
-    long taken = credit(offeredNanos, waiting.isEmpty() ? MAX_CREDIT_NANOS : offeredNanos);
+    double mostNanos = (job.most - job.least) * MINIMUM_SHARE * allCpus * BackgroundBudget.TICK_NANOS;
+    long nanos = (long) Math.min(offeredNanos, mostNanos);
+    long taken = credit(nanos, waiting.isEmpty() ? MAX_CREDIT_NANOS : nanos);
     extraNanos += taken;
     return taken;
   }
@@ -187,7 +189,7 @@ public final class JobAccount {
   /** Returns whether the job has waited in that window. */
   boolean endWindow(long windowNanos) {
     boolean waited = hasWaited;
-    boolean isShort = waited && extraNanos < MINIMUM_SHARE * allCpus * windowNanos;
+    boolean isShort = waited && extraNanos < MINIMUM_SHARE / 2 * allCpus * windowNanos;
     shortNanos =
         Math.max(0, Math.min(2 * STARVED_NANOS, shortNanos + (isShort ? 1 : -4) * windowNanos));
     hasWaited = false;

@@ -169,6 +169,13 @@ final class BackgroundBudgetTest {
   }
 
   @Test
+  void warmingHasACeilingBesideClients() {
+    running.add(BackgroundJob.WARMING);
+    assertThat(run(150).get(BackgroundJob.WARMING)).isCloseTo(2 * MINIMUM_CPUS, within(0.01));
+    assertThat(isStarved(BackgroundJob.WARMING)).isFalse();
+  }
+
+  @Test
   void stalledEventLoopIsNoSignThatClientsHaveGone() {
     running.add(BACKUP);
     spareCpus = 0.2;
@@ -195,8 +202,8 @@ final class BackgroundBudgetTest {
     running.addAll(List.of(HINTS, MOVES, BACKUP));
     var unused = run(5);
     Map<BackgroundJob, Double> cpus = run(20);
-    assertThat(cpus.get(HINTS)).isGreaterThan(0.25);
-    assertThat(cpus.get(MOVES)).isBetween(MINIMUM_CPUS * 0.95, cpus.get(HINTS) / 2);
+    assertThat(cpus.get(HINTS)).isGreaterThan(0.2);
+    assertThat(cpus.get(MOVES)).isCloseTo(3 * MINIMUM_CPUS, within(0.02));
     assertThat(cpus.get(BACKUP)).isCloseTo(MINIMUM_CPUS, within(0.01));
   }
 
