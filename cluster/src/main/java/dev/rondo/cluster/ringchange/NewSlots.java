@@ -1,4 +1,5 @@
 package dev.rondo.cluster.ringchange;
+import java.util.List;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.ring.Ring;
@@ -28,13 +29,21 @@ public final class NewSlots {
   }
 
   /** Another ring is in use. */
+  @SuppressWarnings("ReferenceEquality")
   public synchronized void changed(Ring before, Ring after, NodeId self) {
     Slice old = live();
     BitSet slots = old == null ? new BitSet() : (BitSet) old.slots().clone();
-    for (int slot = 0; slot < Slots.COUNT; slot++) {
-      if (after.preferenceList(slot).contains(self)
-          && !after.preferenceList(slot).equals(before.preferenceList(slot))) {
-        slots.set(slot);
+    // Writes wait for this while the code is cold. A ring shares equal lists, so few are compared.
+    for (int first = 0, end = 1; first < Slots.COUNT; first = end++) {
+      List<NodeId> former = before.preferenceList(first);
+      List<NodeId> replicas = after.preferenceList(first);
+      while (end < Slots.COUNT
+          && before.preferenceList(end) == former
+          && after.preferenceList(end) == replicas) {
+        end++;
+      }
+      if (replicas.contains(self) && !replicas.equals(former)) {
+        slots.set(first, end);
       }
     }
     current = new Slice(slots, nanoClock.getAsLong() + newNanos);

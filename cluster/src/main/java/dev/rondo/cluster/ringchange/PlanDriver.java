@@ -32,6 +32,9 @@ import org.slf4j.LoggerFactory;
 public final class PlanDriver {
   private static final Logger LOG = LoggerFactory.getLogger(PlanDriver.class);
 
+  /** For how long the nodes are asked in quick succession whether they are ready to switch. */
+  private static final long HURRY_MILLIS = 500;
+
   private final NodeId self;
   private final RingHolder rings;
   private final Membership membership;
@@ -232,6 +235,15 @@ public final class PlanDriver {
                 var unused = advance(topology);
               });
     }
+    hurry(topology);
+  }
+
+  /** Writes wait for the end of SWITCH, so its first steps do not wait for the regular tick. */
+  private synchronized void hurry(Topology topology) {
+    boolean isYoung = epoch != topology.epoch() || timers.deadlineIn(-HURRY_MILLIS) - epochSinceNanos < 0;
+    if (topology.isSwitching() && isYoung) {
+      timers.later(1, this::tick);
+    }
   }
 
   /** Makes the next topology when all nodes are ready. */
@@ -254,6 +266,7 @@ public final class PlanDriver {
     topology.participants().stream()
         .filter(node -> !node.equals(self))
         .forEach(node -> ask(node, next, bytes));
+    hurry(next);
     if (next.plan() == null) {
       for (NodeId node : topology.gone()) {
         if (next.contains(node)) {

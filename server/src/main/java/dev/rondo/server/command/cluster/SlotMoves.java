@@ -43,7 +43,7 @@ public final class SlotMoves {
       return;
     }
     stable = now;
-    if (before != null) {
+    if (before != null && sessions.all().stream().anyMatch(each -> each.handoff() != Handoff.OFF)) {
       Map<Move, String> plain =
           moves(before.forClusterClients(false), now.forClusterClients(false));
       Map<Move, String> encrypted =
