@@ -1,10 +1,10 @@
 package dev.rondo.cluster.ringchange;
-import java.util.List;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.storage.key.Slots;
 import java.util.BitSet;
+import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 

@@ -240,7 +240,8 @@ public final class PlanDriver {
 
   /** Writes wait for the end of SWITCH, so its first steps do not wait for the regular tick. */
   private synchronized void hurry(Topology topology) {
-    boolean isYoung = epoch != topology.epoch() || timers.deadlineIn(-HURRY_MILLIS) - epochSinceNanos < 0;
+    boolean isYoung =
+        epoch != topology.epoch() || timers.deadlineIn(-HURRY_MILLIS) - epochSinceNanos < 0;
     if (topology.isSwitching() && isYoung) {
       timers.later(1, this::tick);
     }

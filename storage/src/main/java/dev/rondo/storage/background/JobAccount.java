@@ -155,7 +155,8 @@ public final class JobAccount {
 
   /** Takes what it needs of an offer, to work until the next one; returns how much that was. */
   long creditExtra(long offeredNanos) {
-    double mostNanos = (job.most - job.least) * MINIMUM_SHARE * allCpus * BackgroundBudget.TICK_NANOS;
+    double mostNanos =
+        (job.most - job.least) * MINIMUM_SHARE * allCpus * BackgroundBudget.TICK_NANOS;
     long nanos = (long) Math.min(offeredNanos, mostNanos);
     long taken = credit(nanos, waiting.isEmpty() ? MAX_CREDIT_NANOS : nanos);
     extraNanos += taken;

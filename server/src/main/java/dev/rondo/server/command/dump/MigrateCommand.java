@@ -1,6 +1,5 @@
 package dev.rondo.server.command.dump;
 
-
 import static dev.rondo.server.command.table.CommandFlag.NEVER_FORWARDED;
 import static dev.rondo.server.command.table.CommandFlag.WRITE;
 import static dev.rondo.server.command.table.CommandGroup.GENERIC;
