@@ -157,7 +157,7 @@ public final class JobAccount {
   long creditExtra(long offeredNanos) {
     double mostNanos =
         (job.most - job.least) * MINIMUM_SHARE * allCpus * BackgroundBudget.TICK_NANOS;
-    long nanos = (long) Math.min(offeredNanos, mostNanos);
+    long nanos = Math.min(offeredNanos, (long) mostNanos);
     long taken = credit(nanos, waiting.isEmpty() ? MAX_CREDIT_NANOS : nanos);
     extraNanos += taken;
     return taken;

@@ -190,6 +190,21 @@ final class LanesTest implements CommandRouting, Batching {
   }
 
   @Test
+  void nothingPassesAWriteThatIsSentAgain() {
+    send("SET {t}a 1", "SET {t}b 1", "INCR {t}a");
+    isPaused = true;
+    assertThat(finish("SET {t}a")).containsExactly("SET {t}b");
+    Request refused = (Request) running.get("SET {t}b").batch().get(0).target();
+    List<Boolean> mayRepeat = new ArrayList<>();
+    order.beforeRepeating(refused.open, mayRepeat::add);
+    isPaused = false;
+
+    assertThat(mayRepeat).containsExactly(true);
+    assertThat(send()).containsExactly("SET {t}b");
+    assertThat(finish("SET {t}b")).containsExactly("INCR {t}a");
+  }
+
+  @Test
   void pushWaitsForExactlyTheEarlierWrites() {
     assertThat(send("INCR a", "LPUSH q 1", "LPUSH q 2", "INCR b", "LPUSH q 3"))
         .containsExactly("INCR a", "INCR b");
