@@ -204,8 +204,10 @@ final class CleanSlotSimulationTest {
 
   @Test
   void failedWriteOfANodeThatHasLeftDoesNotReturn() {
+    Duration untilItHasLeft = A_WHILE.plusSeconds(20); // it stays for its hints
     Seeds.run(
-        Seeds.count(2), simulation -> Move.ofDecommission(simulation).checkReadIsFinal(A_WHILE));
+        Seeds.count(2),
+        simulation -> Move.ofDecommission(simulation).checkReadIsFinal(untilItHasLeft));
   }
 
   @Test
