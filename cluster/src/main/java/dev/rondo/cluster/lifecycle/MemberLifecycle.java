@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  *                               or it is about to stop; or a plan removes it as lost
  *   UP, CATCHING_UP -> JOINING  another ring won, and this node is not in it
  *   any         -> LEFT         a plan removed this node, and it has answered open requests and
- *                               delivered its hints; or the others declared it lost while it was unreachable
+ *                               delivered its hints; or the others declared it lost while it was
+ *                               unreachable
  * </pre>
  *
  * <p>A node in CATCHING_UP coordinates no writes while another replica can. The states of a slot's

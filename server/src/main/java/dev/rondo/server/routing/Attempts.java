@@ -211,7 +211,7 @@ final class Attempts implements ReplyTarget {
           boolean goesOn = isInOrder && peers.nanoTime() - endNanos < 0 && !client.isOverdue();
           loop.executeLater(goesOn ? this::next : giveUp);
         };
-    loop.executeLater(() -> client.beforeRepeating(decide));
+    loop.executeLater(() -> client.beforeRetry(decide));
   }
 
   /** A lease may move while a write waits for a busy key. Its executor then refuses it. */

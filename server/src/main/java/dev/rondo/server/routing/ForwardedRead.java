@@ -77,7 +77,7 @@ final class ForwardedRead implements Completion<byte[]> {
         });
   }
 
-  /** A read that is overdue at a live node adds to an overload, so its repetition has a budget. */
+  /** A read that is overdue at a live node adds to an overload, so its retry has a budget. */
   private void fallBack() {
     if (hasSecondSource()) {
       return;

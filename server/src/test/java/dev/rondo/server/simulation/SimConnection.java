@@ -65,8 +65,8 @@ final class SimConnection implements ClientConnection {
     }
 
     @Override
-    public void beforeRepeating(Consumer<Boolean> mayRepeat) {
-      order.beforeRepeating(Objects.requireNonNull(place), mayRepeat);
+    public void beforeRetry(Consumer<Boolean> mayRetry) {
+      order.beforeRetry(Objects.requireNonNull(place), mayRetry);
     }
 
     private void end(Answer answer) {

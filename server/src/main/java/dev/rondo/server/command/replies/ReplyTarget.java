@@ -32,10 +32,10 @@ public interface ReplyTarget {
   /**
    * The command was refused without effect, and is to be sent again; on its event loop.
    *
-   * @param mayRepeat receives false if that would break the order of the client's commands
+   * @param mayRetry receives false if that would break the order of the client's commands
    */
-  default void beforeRepeating(Consumer<Boolean> mayRepeat) {
-    mayRepeat.accept(true);
+  default void beforeRetry(Consumer<Boolean> mayRetry) {
+    mayRetry.accept(true);
   }
 
   /** The same target if it takes a reply in parts; otherwise null. */

@@ -436,8 +436,8 @@ final class ConnectionInput implements RequestSink {
     }
 
     @Override
-    public void beforeRepeating(Consumer<Boolean> mayRepeat) {
-      order.beforeRepeating(Objects.requireNonNull(open), mayRepeat);
+    public void beforeRetry(Consumer<Boolean> mayRetry) {
+      order.beforeRetry(Objects.requireNonNull(open), mayRetry);
     }
 
     @Override

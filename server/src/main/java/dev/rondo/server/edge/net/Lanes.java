@@ -216,7 +216,7 @@ public final class Lanes {
       lanes.remove(open.lane);
     }
     lane.lastAnswered = Math.max(lane.lastAnswered, open.number);
-    repeatOldest(lane);
+    retryOldest(lane);
     if (queuedCount > 0) {
       wake(lane);
       if (!writes.isEmpty()) {
@@ -229,19 +229,19 @@ public final class Lanes {
    * A running command was refused, so its coordinator no longer keeps later writes behind it. It is
    * sent again when the rest of its lane is answered or refused, unless a later one was answered.
    */
-  void beforeRepeating(Open open, Consumer<Boolean> mayRepeat) {
+  void beforeRetry(Open open, Consumer<Boolean> mayRetry) {
     Lane lane = laneOf(open);
     if (lane.refused == null) {
       lane.refused = new TreeMap<>();
     }
-    lane.refused.put(open.number, mayRepeat);
+    lane.refused.put(open.number, mayRetry);
     if (!lane.queue.isEmpty()) {
       ready.remove(lane.queue.element()); // the gate may have held it back
     }
-    repeatOldest(lane);
+    retryOldest(lane);
   }
 
-  private static void repeatOldest(Lane lane) {
+  private static void retryOldest(Lane lane) {
     if (lane.running == 0) {
       lane.refused = null;
     } else if (lane.refused != null && lane.refused.size() == lane.running) {

@@ -195,12 +195,12 @@ public final class PipelineOrder {
     }
   }
 
-  /** See {@link ReplyTarget#beforeRepeating}. */
-  public void beforeRepeating(Open open, Consumer<Boolean> mayRepeat) {
+  /** See {@link ReplyTarget#beforeRetry}. */
+  public void beforeRetry(Open open, Consumer<Boolean> mayRetry) {
     if (open == BARRIER) {
-      mayRepeat.accept(true);
+      mayRetry.accept(true);
     } else {
-      lanes.beforeRepeating(open, mayRepeat);
+      lanes.beforeRetry(open, mayRetry);
     }
   }
 

@@ -195,11 +195,11 @@ final class LanesTest implements CommandRouting, Batching {
     isPaused = true;
     assertThat(finish("SET {t}a")).containsExactly("SET {t}b");
     Request refused = (Request) running.get("SET {t}b").batch().get(0).target();
-    List<Boolean> mayRepeat = new ArrayList<>();
-    order.beforeRepeating(refused.open, mayRepeat::add);
+    List<Boolean> mayRetry = new ArrayList<>();
+    order.beforeRetry(refused.open, mayRetry::add);
     isPaused = false;
 
-    assertThat(mayRepeat).containsExactly(true);
+    assertThat(mayRetry).containsExactly(true);
     assertThat(send()).containsExactly("SET {t}b");
     assertThat(finish("SET {t}b")).containsExactly("INCR {t}a");
   }
