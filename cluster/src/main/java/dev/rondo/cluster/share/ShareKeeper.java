@@ -22,12 +22,19 @@ public final class ShareKeeper {
   /** Nodes that start within this time are equally cold. */
   private static final long SAME_START_MILLIS = 10_000;
 
+  /**
+   * All leases move when a join ends, and all nodes are busy for a moment. The first requests of a
+   * new node are slow, too, so it takes none for three seconds.
+   */
+  private static final int WINDOWS_AFTER_JOIN = 3000 / DelayProbe.WINDOW_MILLIS;
+
   private final ShareSettings settings;
   private final Membership membership;
   private final DelayProbe probe;
   private final BooleanSupplier isInRing;
   private final SharePolicy policy;
   private final List<Runnable> whenDrained = new ArrayList<>();
+  private int windowsToWait;
 
   public ShareKeeper(
       ShareSettings settings, Membership membership, DelayProbe probe, BooleanSupplier isInRing) {
@@ -50,7 +57,8 @@ public final class ShareKeeper {
     } else if (phase == Phase.WARMING_UP && isUp && !hasWarmerPeer(view)) {
       policy.fill();
     } else if (hasWindowEnded) {
-      policy.windowEnded(isUp && isInRing.getAsBoolean(), probe.delay(), peerDelayMillis(view));
+      windowsToWait = isInRing.getAsBoolean() ? Math.max(0, windowsToWait - 1) : WINDOWS_AFTER_JOIN;
+      policy.windowEnded(isUp && windowsToWait == 0, probe.delay(), peerDelayMillis(view));
     }
     publish(view.self());
     if (!whenDrained.isEmpty() && policy.share().steps() == 0) {

@@ -1,4 +1,5 @@
 package dev.rondo.server.simulation;
+import dev.rondo.cluster.gossip.MemberState;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -115,6 +116,28 @@ final class ShareSimulationTest {
               .filteredOn(operation -> operation.at != node)
               .allMatch(Operation::isDone);
           cluster.history.checkIsLinearizable();
+        });
+  }
+
+  @Test
+  void newNodeTakesNoLeaseWhileTheOthersRecoverFromItsJoin() {
+    Seeds.run(
+        Seeds.count(1, 4),
+        simulation -> {
+          SimCluster cluster = warm(simulation, 3);
+          SimMember joining = cluster.add();
+          joining.start();
+          simulation.runUntil(
+              "it is up",
+              Duration.ofSeconds(60),
+              Duration.ofMillis(20),
+              () -> joining.node().members().self().state() == MemberState.UP);
+          simulation.runFor(Duration.ofSeconds(2));
+          assertThat(share(joining).steps()).isZero();
+          awaitLeaseholders(cluster, FAILOVER);
+
+          awaitFullShares(cluster, Duration.ofSeconds(15));
+          assertThat(leases(joining)).isPositive();
         });
   }
 
