@@ -1,10 +1,10 @@
 package dev.rondo.server.simulation;
-import dev.rondo.cluster.gossip.MemberState;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.gossip.LeaseShare;
 import dev.rondo.cluster.gossip.LeaseShare.Phase;
+import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.share.Delay;
 import dev.rondo.cluster.share.ShareSettings;
 import dev.rondo.cluster.simulation.Seeds;
